@@ -91,6 +91,31 @@ export const accessService = {
     mokv.v1.SetPolicyRequest,
     mokv.v1.SetPolicyResponse,
   ),
+  listSubjects: method(
+    '/mokv.v1.Access/ListSubjects',
+    mokv.v1.ListSubjectsRequest,
+    mokv.v1.ListSubjectsResponse,
+  ),
+  changeSubject: method(
+    '/mokv.v1.Access/ChangeSubject',
+    mokv.v1.ChangeSubjectRequest,
+    mokv.v1.SubjectResponse,
+  ),
+  removeSubject: method(
+    '/mokv.v1.Access/RemoveSubject',
+    mokv.v1.RemoveSubjectRequest,
+    mokv.v1.SubjectResponse,
+  ),
+  createToken: method(
+    '/mokv.v1.Access/CreateToken',
+    mokv.v1.CreateTokenRequest,
+    mokv.v1.TokenResponse,
+  ),
+  revokeToken: method(
+    '/mokv.v1.Access/RevokeToken',
+    mokv.v1.RevokeTokenRequest,
+    mokv.v1.TokenResponse,
+  ),
 };
 
 export const clusterService = {

@@ -7085,6 +7085,12 @@ export namespace mokv {
 
             /** WhoAmIResponse nodeId */
             nodeId?: (string|null);
+
+            /** WhoAmIResponse tokenId */
+            tokenId?: (string|null);
+
+            /** WhoAmIResponse takesTokens */
+            takesTokens?: (boolean|null);
         }
 
         /** Represents a WhoAmIResponse. */
@@ -7107,6 +7113,12 @@ export namespace mokv {
 
             /** WhoAmIResponse nodeId. */
             public nodeId: string;
+
+            /** WhoAmIResponse tokenId. */
+            public tokenId: string;
+
+            /** WhoAmIResponse takesTokens. */
+            public takesTokens: boolean;
 
             /**
              * Creates a new WhoAmIResponse instance using the specified properties.
@@ -7208,6 +7220,12 @@ export namespace mokv {
 
             /** ExplainResponse roles */
             roles?: (string[]|null);
+
+            /** ExplainResponse origins */
+            origins?: (string[]|null);
+
+            /** ExplainResponse grantCommand */
+            grantCommand?: (string|null);
         }
 
         /** Represents an ExplainResponse. */
@@ -7233,6 +7251,12 @@ export namespace mokv {
 
             /** ExplainResponse roles. */
             public roles: string[];
+
+            /** ExplainResponse origins. */
+            public origins: string[];
+
+            /** ExplainResponse grantCommand. */
+            public grantCommand: string;
 
             /**
              * Creates a new ExplainResponse instance using the specified properties.
@@ -7316,6 +7340,9 @@ export namespace mokv {
 
             /** WhoCanResponse users */
             users?: (string[]|null);
+
+            /** WhoCanResponse origins */
+            origins?: (string[]|null);
         }
 
         /** Represents a WhoCanResponse. */
@@ -7329,6 +7356,9 @@ export namespace mokv {
 
             /** WhoCanResponse users. */
             public users: string[];
+
+            /** WhoCanResponse origins. */
+            public origins: string[];
 
             /**
              * Creates a new WhoCanResponse instance using the specified properties.
@@ -7582,6 +7612,708 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetPolicyResponse;
+        }
+
+        /** Properties of a Subject. */
+        interface ISubject {
+
+            /** Subject name */
+            name?: (string|null);
+
+            /** Subject isRole */
+            isRole?: (boolean|null);
+
+            /** Subject rules */
+            rules?: (mokv.v1.IAccessRule[]|null);
+
+            /** Subject roles */
+            roles?: (string[]|null);
+
+            /** Subject hasPassword */
+            hasPassword?: (boolean|null);
+
+            /** Subject tokens */
+            tokens?: (mokv.v1.IToken[]|null);
+
+            /** Subject certificates */
+            certificates?: (mokv.v1.IIssuedCertificate[]|null);
+
+            /** Subject createdMs */
+            createdMs?: (number|null);
+
+            /** Subject fileRules */
+            fileRules?: (string[]|null);
+        }
+
+        /** Represents a Subject. */
+        class Subject implements ISubject {
+
+            /**
+             * Constructs a new Subject.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISubject);
+
+            /** Subject name. */
+            public name: string;
+
+            /** Subject isRole. */
+            public isRole: boolean;
+
+            /** Subject rules. */
+            public rules: mokv.v1.IAccessRule[];
+
+            /** Subject roles. */
+            public roles: string[];
+
+            /** Subject hasPassword. */
+            public hasPassword: boolean;
+
+            /** Subject tokens. */
+            public tokens: mokv.v1.IToken[];
+
+            /** Subject certificates. */
+            public certificates: mokv.v1.IIssuedCertificate[];
+
+            /** Subject createdMs. */
+            public createdMs: number;
+
+            /** Subject fileRules. */
+            public fileRules: string[];
+
+            /**
+             * Creates a new Subject instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Subject instance
+             */
+            public static create(properties?: mokv.v1.ISubject): mokv.v1.Subject;
+
+            /**
+             * Encodes the specified Subject message. Does not implicitly {@link mokv.v1.Subject.verify|verify} messages.
+             * @param message Subject message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISubject, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Subject message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Subject
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Subject;
+        }
+
+        /** Properties of an AccessRule. */
+        interface IAccessRule {
+
+            /** AccessRule action */
+            action?: (string|null);
+
+            /** AccessRule object */
+            object?: (string|null);
+        }
+
+        /** Represents an AccessRule. */
+        class AccessRule implements IAccessRule {
+
+            /**
+             * Constructs a new AccessRule.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IAccessRule);
+
+            /** AccessRule action. */
+            public action: string;
+
+            /** AccessRule object. */
+            public object: string;
+
+            /**
+             * Creates a new AccessRule instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AccessRule instance
+             */
+            public static create(properties?: mokv.v1.IAccessRule): mokv.v1.AccessRule;
+
+            /**
+             * Encodes the specified AccessRule message. Does not implicitly {@link mokv.v1.AccessRule.verify|verify} messages.
+             * @param message AccessRule message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IAccessRule, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AccessRule message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns AccessRule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AccessRule;
+        }
+
+        /** Properties of a Token. */
+        interface IToken {
+
+            /** Token id */
+            id?: (string|null);
+
+            /** Token user */
+            user?: (string|null);
+
+            /** Token createdMs */
+            createdMs?: (number|null);
+
+            /** Token expiresMs */
+            expiresMs?: (number|null);
+
+            /** Token note */
+            note?: (string|null);
+        }
+
+        /** Represents a Token. */
+        class Token implements IToken {
+
+            /**
+             * Constructs a new Token.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IToken);
+
+            /** Token id. */
+            public id: string;
+
+            /** Token user. */
+            public user: string;
+
+            /** Token createdMs. */
+            public createdMs: number;
+
+            /** Token expiresMs. */
+            public expiresMs: number;
+
+            /** Token note. */
+            public note: string;
+
+            /**
+             * Creates a new Token instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Token instance
+             */
+            public static create(properties?: mokv.v1.IToken): mokv.v1.Token;
+
+            /**
+             * Encodes the specified Token message. Does not implicitly {@link mokv.v1.Token.verify|verify} messages.
+             * @param message Token message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Token message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Token
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Token;
+        }
+
+        /** Properties of an IssuedCertificate. */
+        interface IIssuedCertificate {
+
+            /** IssuedCertificate serial */
+            serial?: (string|null);
+
+            /** IssuedCertificate expiresMs */
+            expiresMs?: (number|null);
+        }
+
+        /** Represents an IssuedCertificate. */
+        class IssuedCertificate implements IIssuedCertificate {
+
+            /**
+             * Constructs a new IssuedCertificate.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IIssuedCertificate);
+
+            /** IssuedCertificate serial. */
+            public serial: string;
+
+            /** IssuedCertificate expiresMs. */
+            public expiresMs: number;
+
+            /**
+             * Creates a new IssuedCertificate instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssuedCertificate instance
+             */
+            public static create(properties?: mokv.v1.IIssuedCertificate): mokv.v1.IssuedCertificate;
+
+            /**
+             * Encodes the specified IssuedCertificate message. Does not implicitly {@link mokv.v1.IssuedCertificate.verify|verify} messages.
+             * @param message IssuedCertificate message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IIssuedCertificate, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssuedCertificate message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns IssuedCertificate
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssuedCertificate;
+        }
+
+        /** Properties of a ListSubjectsRequest. */
+        interface IListSubjectsRequest {
+        }
+
+        /** Represents a ListSubjectsRequest. */
+        class ListSubjectsRequest implements IListSubjectsRequest {
+
+            /**
+             * Constructs a new ListSubjectsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListSubjectsRequest);
+
+            /**
+             * Creates a new ListSubjectsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListSubjectsRequest instance
+             */
+            public static create(properties?: mokv.v1.IListSubjectsRequest): mokv.v1.ListSubjectsRequest;
+
+            /**
+             * Encodes the specified ListSubjectsRequest message. Does not implicitly {@link mokv.v1.ListSubjectsRequest.verify|verify} messages.
+             * @param message ListSubjectsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IListSubjectsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListSubjectsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListSubjectsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListSubjectsRequest;
+        }
+
+        /** Properties of a ListSubjectsResponse. */
+        interface IListSubjectsResponse {
+
+            /** ListSubjectsResponse subjects */
+            subjects?: (mokv.v1.ISubject[]|null);
+        }
+
+        /** Represents a ListSubjectsResponse. */
+        class ListSubjectsResponse implements IListSubjectsResponse {
+
+            /**
+             * Constructs a new ListSubjectsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListSubjectsResponse);
+
+            /** ListSubjectsResponse subjects. */
+            public subjects: mokv.v1.ISubject[];
+
+            /**
+             * Creates a new ListSubjectsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListSubjectsResponse instance
+             */
+            public static create(properties?: mokv.v1.IListSubjectsResponse): mokv.v1.ListSubjectsResponse;
+
+            /**
+             * Encodes the specified ListSubjectsResponse message. Does not implicitly {@link mokv.v1.ListSubjectsResponse.verify|verify} messages.
+             * @param message ListSubjectsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IListSubjectsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListSubjectsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListSubjectsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListSubjectsResponse;
+        }
+
+        /** Properties of a ChangeSubjectRequest. */
+        interface IChangeSubjectRequest {
+
+            /** ChangeSubjectRequest name */
+            name?: (string|null);
+
+            /** ChangeSubjectRequest isRole */
+            isRole?: (boolean|null);
+
+            /** ChangeSubjectRequest add */
+            add?: (boolean|null);
+
+            /** ChangeSubjectRequest grant */
+            grant?: (mokv.v1.IAccessRule[]|null);
+
+            /** ChangeSubjectRequest revoke */
+            revoke?: (mokv.v1.IAccessRule[]|null);
+
+            /** ChangeSubjectRequest grantRoles */
+            grantRoles?: (string[]|null);
+
+            /** ChangeSubjectRequest revokeRoles */
+            revokeRoles?: (string[]|null);
+
+            /** ChangeSubjectRequest password */
+            password?: (string|null);
+
+            /** ChangeSubjectRequest certificate */
+            certificate?: (mokv.v1.IIssuedCertificate|null);
+        }
+
+        /** Represents a ChangeSubjectRequest. */
+        class ChangeSubjectRequest implements IChangeSubjectRequest {
+
+            /**
+             * Constructs a new ChangeSubjectRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IChangeSubjectRequest);
+
+            /** ChangeSubjectRequest name. */
+            public name: string;
+
+            /** ChangeSubjectRequest isRole. */
+            public isRole: boolean;
+
+            /** ChangeSubjectRequest add. */
+            public add: boolean;
+
+            /** ChangeSubjectRequest grant. */
+            public grant: mokv.v1.IAccessRule[];
+
+            /** ChangeSubjectRequest revoke. */
+            public revoke: mokv.v1.IAccessRule[];
+
+            /** ChangeSubjectRequest grantRoles. */
+            public grantRoles: string[];
+
+            /** ChangeSubjectRequest revokeRoles. */
+            public revokeRoles: string[];
+
+            /** ChangeSubjectRequest password. */
+            public password?: (string|null);
+
+            /** ChangeSubjectRequest certificate. */
+            public certificate?: (mokv.v1.IIssuedCertificate|null);
+
+            /**
+             * Creates a new ChangeSubjectRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ChangeSubjectRequest instance
+             */
+            public static create(properties?: mokv.v1.IChangeSubjectRequest): mokv.v1.ChangeSubjectRequest;
+
+            /**
+             * Encodes the specified ChangeSubjectRequest message. Does not implicitly {@link mokv.v1.ChangeSubjectRequest.verify|verify} messages.
+             * @param message ChangeSubjectRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IChangeSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeSubjectRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ChangeSubjectRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ChangeSubjectRequest;
+        }
+
+        /** Properties of a RemoveSubjectRequest. */
+        interface IRemoveSubjectRequest {
+
+            /** RemoveSubjectRequest name */
+            name?: (string|null);
+
+            /** RemoveSubjectRequest isRole */
+            isRole?: (boolean|null);
+        }
+
+        /** Represents a RemoveSubjectRequest. */
+        class RemoveSubjectRequest implements IRemoveSubjectRequest {
+
+            /**
+             * Constructs a new RemoveSubjectRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRemoveSubjectRequest);
+
+            /** RemoveSubjectRequest name. */
+            public name: string;
+
+            /** RemoveSubjectRequest isRole. */
+            public isRole: boolean;
+
+            /**
+             * Creates a new RemoveSubjectRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RemoveSubjectRequest instance
+             */
+            public static create(properties?: mokv.v1.IRemoveSubjectRequest): mokv.v1.RemoveSubjectRequest;
+
+            /**
+             * Encodes the specified RemoveSubjectRequest message. Does not implicitly {@link mokv.v1.RemoveSubjectRequest.verify|verify} messages.
+             * @param message RemoveSubjectRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRemoveSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RemoveSubjectRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RemoveSubjectRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RemoveSubjectRequest;
+        }
+
+        /** Properties of a SubjectResponse. */
+        interface ISubjectResponse {
+
+            /** SubjectResponse subject */
+            subject?: (mokv.v1.ISubject|null);
+
+            /** SubjectResponse warnings */
+            warnings?: (string[]|null);
+        }
+
+        /** Represents a SubjectResponse. */
+        class SubjectResponse implements ISubjectResponse {
+
+            /**
+             * Constructs a new SubjectResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISubjectResponse);
+
+            /** SubjectResponse subject. */
+            public subject?: (mokv.v1.ISubject|null);
+
+            /** SubjectResponse warnings. */
+            public warnings: string[];
+
+            /**
+             * Creates a new SubjectResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SubjectResponse instance
+             */
+            public static create(properties?: mokv.v1.ISubjectResponse): mokv.v1.SubjectResponse;
+
+            /**
+             * Encodes the specified SubjectResponse message. Does not implicitly {@link mokv.v1.SubjectResponse.verify|verify} messages.
+             * @param message SubjectResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISubjectResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SubjectResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SubjectResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SubjectResponse;
+        }
+
+        /** Properties of a CreateTokenRequest. */
+        interface ICreateTokenRequest {
+
+            /** CreateTokenRequest user */
+            user?: (string|null);
+
+            /** CreateTokenRequest ttlMs */
+            ttlMs?: (number|null);
+
+            /** CreateTokenRequest note */
+            note?: (string|null);
+        }
+
+        /** Represents a CreateTokenRequest. */
+        class CreateTokenRequest implements ICreateTokenRequest {
+
+            /**
+             * Constructs a new CreateTokenRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ICreateTokenRequest);
+
+            /** CreateTokenRequest user. */
+            public user: string;
+
+            /** CreateTokenRequest ttlMs. */
+            public ttlMs: number;
+
+            /** CreateTokenRequest note. */
+            public note: string;
+
+            /**
+             * Creates a new CreateTokenRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CreateTokenRequest instance
+             */
+            public static create(properties?: mokv.v1.ICreateTokenRequest): mokv.v1.CreateTokenRequest;
+
+            /**
+             * Encodes the specified CreateTokenRequest message. Does not implicitly {@link mokv.v1.CreateTokenRequest.verify|verify} messages.
+             * @param message CreateTokenRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ICreateTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CreateTokenRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns CreateTokenRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CreateTokenRequest;
+        }
+
+        /** Properties of a RevokeTokenRequest. */
+        interface IRevokeTokenRequest {
+
+            /** RevokeTokenRequest id */
+            id?: (string|null);
+        }
+
+        /** Represents a RevokeTokenRequest. */
+        class RevokeTokenRequest implements IRevokeTokenRequest {
+
+            /**
+             * Constructs a new RevokeTokenRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRevokeTokenRequest);
+
+            /** RevokeTokenRequest id. */
+            public id: string;
+
+            /**
+             * Creates a new RevokeTokenRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevokeTokenRequest instance
+             */
+            public static create(properties?: mokv.v1.IRevokeTokenRequest): mokv.v1.RevokeTokenRequest;
+
+            /**
+             * Encodes the specified RevokeTokenRequest message. Does not implicitly {@link mokv.v1.RevokeTokenRequest.verify|verify} messages.
+             * @param message RevokeTokenRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRevokeTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevokeTokenRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RevokeTokenRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeTokenRequest;
+        }
+
+        /** Properties of a TokenResponse. */
+        interface ITokenResponse {
+
+            /** TokenResponse token */
+            token?: (mokv.v1.IToken|null);
+
+            /** TokenResponse secret */
+            secret?: (string|null);
+
+            /** TokenResponse warnings */
+            warnings?: (string[]|null);
+        }
+
+        /** Represents a TokenResponse. */
+        class TokenResponse implements ITokenResponse {
+
+            /**
+             * Constructs a new TokenResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ITokenResponse);
+
+            /** TokenResponse token. */
+            public token?: (mokv.v1.IToken|null);
+
+            /** TokenResponse secret. */
+            public secret: string;
+
+            /** TokenResponse warnings. */
+            public warnings: string[];
+
+            /**
+             * Creates a new TokenResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TokenResponse instance
+             */
+            public static create(properties?: mokv.v1.ITokenResponse): mokv.v1.TokenResponse;
+
+            /**
+             * Encodes the specified TokenResponse message. Does not implicitly {@link mokv.v1.TokenResponse.verify|verify} messages.
+             * @param message TokenResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ITokenResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TokenResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns TokenResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TokenResponse;
         }
 
         /** Properties of a MembersRequest. */
@@ -11188,6 +11920,324 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedResult;
+        }
+
+        /** Properties of a StoredSubjects. */
+        interface IStoredSubjects {
+
+            /** StoredSubjects subjects */
+            subjects?: (mokv.v1.IStoredSubject[]|null);
+
+            /** StoredSubjects version */
+            version?: (number|null);
+
+            /** StoredSubjects loginKey */
+            loginKey?: (string|null);
+        }
+
+        /** Represents a StoredSubjects. */
+        class StoredSubjects implements IStoredSubjects {
+
+            /**
+             * Constructs a new StoredSubjects.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IStoredSubjects);
+
+            /** StoredSubjects subjects. */
+            public subjects: mokv.v1.IStoredSubject[];
+
+            /** StoredSubjects version. */
+            public version: number;
+
+            /** StoredSubjects loginKey. */
+            public loginKey: string;
+
+            /**
+             * Creates a new StoredSubjects instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StoredSubjects instance
+             */
+            public static create(properties?: mokv.v1.IStoredSubjects): mokv.v1.StoredSubjects;
+
+            /**
+             * Encodes the specified StoredSubjects message. Does not implicitly {@link mokv.v1.StoredSubjects.verify|verify} messages.
+             * @param message StoredSubjects message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IStoredSubjects, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoredSubjects message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns StoredSubjects
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubjects;
+        }
+
+        /** Properties of a StoredSubject. */
+        interface IStoredSubject {
+
+            /** StoredSubject name */
+            name?: (string|null);
+
+            /** StoredSubject isRole */
+            isRole?: (boolean|null);
+
+            /** StoredSubject rules */
+            rules?: (mokv.v1.StoredSubject.IRule[]|null);
+
+            /** StoredSubject roles */
+            roles?: (string[]|null);
+
+            /** StoredSubject passwordHash */
+            passwordHash?: (string|null);
+
+            /** StoredSubject tokens */
+            tokens?: (mokv.v1.StoredSubject.IToken[]|null);
+
+            /** StoredSubject certificates */
+            certificates?: (mokv.v1.StoredSubject.ICertificate[]|null);
+
+            /** StoredSubject createdMs */
+            createdMs?: (number|null);
+        }
+
+        /** Represents a StoredSubject. */
+        class StoredSubject implements IStoredSubject {
+
+            /**
+             * Constructs a new StoredSubject.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IStoredSubject);
+
+            /** StoredSubject name. */
+            public name: string;
+
+            /** StoredSubject isRole. */
+            public isRole: boolean;
+
+            /** StoredSubject rules. */
+            public rules: mokv.v1.StoredSubject.IRule[];
+
+            /** StoredSubject roles. */
+            public roles: string[];
+
+            /** StoredSubject passwordHash. */
+            public passwordHash: string;
+
+            /** StoredSubject tokens. */
+            public tokens: mokv.v1.StoredSubject.IToken[];
+
+            /** StoredSubject certificates. */
+            public certificates: mokv.v1.StoredSubject.ICertificate[];
+
+            /** StoredSubject createdMs. */
+            public createdMs: number;
+
+            /**
+             * Creates a new StoredSubject instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StoredSubject instance
+             */
+            public static create(properties?: mokv.v1.IStoredSubject): mokv.v1.StoredSubject;
+
+            /**
+             * Encodes the specified StoredSubject message. Does not implicitly {@link mokv.v1.StoredSubject.verify|verify} messages.
+             * @param message StoredSubject message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IStoredSubject, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoredSubject message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns StoredSubject
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject;
+        }
+
+        namespace StoredSubject {
+
+            /** Properties of a Rule. */
+            interface IRule {
+
+                /** Rule action */
+                action?: (string|null);
+
+                /** Rule object */
+                object?: (string|null);
+            }
+
+            /** Represents a Rule. */
+            class Rule implements IRule {
+
+                /**
+                 * Constructs a new Rule.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredSubject.IRule);
+
+                /** Rule action. */
+                public action: string;
+
+                /** Rule object. */
+                public object: string;
+
+                /**
+                 * Creates a new Rule instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Rule instance
+                 */
+                public static create(properties?: mokv.v1.StoredSubject.IRule): mokv.v1.StoredSubject.Rule;
+
+                /**
+                 * Encodes the specified Rule message. Does not implicitly {@link mokv.v1.StoredSubject.Rule.verify|verify} messages.
+                 * @param message Rule message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredSubject.IRule, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Rule message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Rule
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Rule;
+            }
+
+            /** Properties of a Token. */
+            interface IToken {
+
+                /** Token id */
+                id?: (string|null);
+
+                /** Token hash */
+                hash?: (string|null);
+
+                /** Token createdMs */
+                createdMs?: (number|null);
+
+                /** Token expiresMs */
+                expiresMs?: (number|null);
+
+                /** Token note */
+                note?: (string|null);
+            }
+
+            /** Represents a Token. */
+            class Token implements IToken {
+
+                /**
+                 * Constructs a new Token.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredSubject.IToken);
+
+                /** Token id. */
+                public id: string;
+
+                /** Token hash. */
+                public hash: string;
+
+                /** Token createdMs. */
+                public createdMs: number;
+
+                /** Token expiresMs. */
+                public expiresMs: number;
+
+                /** Token note. */
+                public note: string;
+
+                /**
+                 * Creates a new Token instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Token instance
+                 */
+                public static create(properties?: mokv.v1.StoredSubject.IToken): mokv.v1.StoredSubject.Token;
+
+                /**
+                 * Encodes the specified Token message. Does not implicitly {@link mokv.v1.StoredSubject.Token.verify|verify} messages.
+                 * @param message Token message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredSubject.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Token message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Token
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Token;
+            }
+
+            /** Properties of a Certificate. */
+            interface ICertificate {
+
+                /** Certificate serial */
+                serial?: (string|null);
+
+                /** Certificate expiresMs */
+                expiresMs?: (number|null);
+            }
+
+            /** Represents a Certificate. */
+            class Certificate implements ICertificate {
+
+                /**
+                 * Constructs a new Certificate.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredSubject.ICertificate);
+
+                /** Certificate serial. */
+                public serial: string;
+
+                /** Certificate expiresMs. */
+                public expiresMs: number;
+
+                /**
+                 * Creates a new Certificate instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Certificate instance
+                 */
+                public static create(properties?: mokv.v1.StoredSubject.ICertificate): mokv.v1.StoredSubject.Certificate;
+
+                /**
+                 * Encodes the specified Certificate message. Does not implicitly {@link mokv.v1.StoredSubject.Certificate.verify|verify} messages.
+                 * @param message Certificate message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredSubject.ICertificate, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Certificate message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Certificate
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Certificate;
+            }
         }
 
         /** Properties of a ForwardedCall. */

@@ -18818,6 +18818,8 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<string>|null} [roles] WhoAmIResponse roles
              * @property {Array.<string>|null} [rules] WhoAmIResponse rules
              * @property {string|null} [nodeId] WhoAmIResponse nodeId
+             * @property {string|null} [tokenId] WhoAmIResponse tokenId
+             * @property {boolean|null} [takesTokens] WhoAmIResponse takesTokens
              */
 
             /**
@@ -18870,6 +18872,22 @@ export const mokv = $root.mokv = (() => {
             WhoAmIResponse.prototype.nodeId = "";
 
             /**
+             * WhoAmIResponse tokenId.
+             * @member {string} tokenId
+             * @memberof mokv.v1.WhoAmIResponse
+             * @instance
+             */
+            WhoAmIResponse.prototype.tokenId = "";
+
+            /**
+             * WhoAmIResponse takesTokens.
+             * @member {boolean} takesTokens
+             * @memberof mokv.v1.WhoAmIResponse
+             * @instance
+             */
+            WhoAmIResponse.prototype.takesTokens = false;
+
+            /**
              * Creates a new WhoAmIResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.WhoAmIResponse
@@ -18907,6 +18925,10 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 3, wireType 2 =*/26).string(message.rules[i]);
                 if (message.nodeId != null && Object.hasOwnProperty.call(message, "nodeId"))
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.nodeId);
+                if (message.tokenId != null && Object.hasOwnProperty.call(message, "tokenId"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.tokenId);
+                if (message.takesTokens != null && Object.hasOwnProperty.call(message, "takesTokens"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.takesTokens);
                 return writer;
             };
 
@@ -18962,6 +18984,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.nodeId = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.tokenId = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            message.takesTokens = reader.bool();
                             break;
                         }
                     default:
@@ -19140,6 +19170,8 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [nearest] ExplainResponse nearest
              * @property {string|null} [grant] ExplainResponse grant
              * @property {Array.<string>|null} [roles] ExplainResponse roles
+             * @property {Array.<string>|null} [origins] ExplainResponse origins
+             * @property {string|null} [grantCommand] ExplainResponse grantCommand
              */
 
             /**
@@ -19153,6 +19185,7 @@ export const mokv = $root.mokv = (() => {
             function ExplainResponse(properties) {
                 this.rules = [];
                 this.roles = [];
+                this.origins = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -19200,6 +19233,22 @@ export const mokv = $root.mokv = (() => {
             ExplainResponse.prototype.roles = $util.emptyArray;
 
             /**
+             * ExplainResponse origins.
+             * @member {Array.<string>} origins
+             * @memberof mokv.v1.ExplainResponse
+             * @instance
+             */
+            ExplainResponse.prototype.origins = $util.emptyArray;
+
+            /**
+             * ExplainResponse grantCommand.
+             * @member {string} grantCommand
+             * @memberof mokv.v1.ExplainResponse
+             * @instance
+             */
+            ExplainResponse.prototype.grantCommand = "";
+
+            /**
              * Creates a new ExplainResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ExplainResponse
@@ -19239,6 +19288,11 @@ export const mokv = $root.mokv = (() => {
                 if (message.roles != null && message.roles.length)
                     for (let i = 0; i < message.roles.length; ++i)
                         writer.uint32(/* id 5, wireType 2 =*/42).string(message.roles[i]);
+                if (message.origins != null && message.origins.length)
+                    for (let i = 0; i < message.origins.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.origins[i]);
+                if (message.grantCommand != null && Object.hasOwnProperty.call(message, "grantCommand"))
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.grantCommand);
                 return writer;
             };
 
@@ -19298,6 +19352,16 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.roles && message.roles.length))
                                 message.roles = [];
                             message.roles.push(reader.string());
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.origins && message.origins.length))
+                                message.origins = [];
+                            message.origins.push(reader.string());
+                            break;
+                        }
+                    case 7: {
+                            message.grantCommand = reader.string();
                             break;
                         }
                     default:
@@ -19457,6 +19521,7 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface IWhoCanResponse
              * @property {Array.<string>|null} [users] WhoCanResponse users
+             * @property {Array.<string>|null} [origins] WhoCanResponse origins
              */
 
             /**
@@ -19469,6 +19534,7 @@ export const mokv = $root.mokv = (() => {
              */
             function WhoCanResponse(properties) {
                 this.users = [];
+                this.origins = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -19482,6 +19548,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             WhoCanResponse.prototype.users = $util.emptyArray;
+
+            /**
+             * WhoCanResponse origins.
+             * @member {Array.<string>} origins
+             * @memberof mokv.v1.WhoCanResponse
+             * @instance
+             */
+            WhoCanResponse.prototype.origins = $util.emptyArray;
 
             /**
              * Creates a new WhoCanResponse instance using the specified properties.
@@ -19514,6 +19588,9 @@ export const mokv = $root.mokv = (() => {
                 if (message.users != null && message.users.length)
                     for (let i = 0; i < message.users.length; ++i)
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.users[i]);
+                if (message.origins != null && message.origins.length)
+                    for (let i = 0; i < message.origins.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.origins[i]);
                 return writer;
             };
 
@@ -19555,6 +19632,12 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.users && message.users.length))
                                 message.users = [];
                             message.users.push(reader.string());
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.origins && message.origins.length))
+                                message.origins = [];
+                            message.origins.push(reader.string());
                             break;
                         }
                     default:
@@ -20180,6 +20263,1896 @@ export const mokv = $root.mokv = (() => {
             };
 
             return SetPolicyResponse;
+        })();
+
+        v1.Subject = (function() {
+
+            /**
+             * Properties of a Subject.
+             * @memberof mokv.v1
+             * @interface ISubject
+             * @property {string|null} [name] Subject name
+             * @property {boolean|null} [isRole] Subject isRole
+             * @property {Array.<mokv.v1.IAccessRule>|null} [rules] Subject rules
+             * @property {Array.<string>|null} [roles] Subject roles
+             * @property {boolean|null} [hasPassword] Subject hasPassword
+             * @property {Array.<mokv.v1.IToken>|null} [tokens] Subject tokens
+             * @property {Array.<mokv.v1.IIssuedCertificate>|null} [certificates] Subject certificates
+             * @property {number|null} [createdMs] Subject createdMs
+             * @property {Array.<string>|null} [fileRules] Subject fileRules
+             */
+
+            /**
+             * Constructs a new Subject.
+             * @memberof mokv.v1
+             * @classdesc Represents a Subject.
+             * @implements ISubject
+             * @constructor
+             * @param {mokv.v1.ISubject=} [properties] Properties to set
+             */
+            function Subject(properties) {
+                this.rules = [];
+                this.roles = [];
+                this.tokens = [];
+                this.certificates = [];
+                this.fileRules = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Subject name.
+             * @member {string} name
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.name = "";
+
+            /**
+             * Subject isRole.
+             * @member {boolean} isRole
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.isRole = false;
+
+            /**
+             * Subject rules.
+             * @member {Array.<mokv.v1.IAccessRule>} rules
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.rules = $util.emptyArray;
+
+            /**
+             * Subject roles.
+             * @member {Array.<string>} roles
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.roles = $util.emptyArray;
+
+            /**
+             * Subject hasPassword.
+             * @member {boolean} hasPassword
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.hasPassword = false;
+
+            /**
+             * Subject tokens.
+             * @member {Array.<mokv.v1.IToken>} tokens
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.tokens = $util.emptyArray;
+
+            /**
+             * Subject certificates.
+             * @member {Array.<mokv.v1.IIssuedCertificate>} certificates
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.certificates = $util.emptyArray;
+
+            /**
+             * Subject createdMs.
+             * @member {number} createdMs
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.createdMs = 0;
+
+            /**
+             * Subject fileRules.
+             * @member {Array.<string>} fileRules
+             * @memberof mokv.v1.Subject
+             * @instance
+             */
+            Subject.prototype.fileRules = $util.emptyArray;
+
+            /**
+             * Creates a new Subject instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Subject
+             * @static
+             * @param {mokv.v1.ISubject=} [properties] Properties to set
+             * @returns {mokv.v1.Subject} Subject instance
+             */
+            Subject.create = function create(properties) {
+                return new Subject(properties);
+            };
+
+            /**
+             * Encodes the specified Subject message. Does not implicitly {@link mokv.v1.Subject.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Subject
+             * @static
+             * @param {mokv.v1.ISubject} message Subject message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Subject.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.isRole != null && Object.hasOwnProperty.call(message, "isRole"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isRole);
+                if (message.rules != null && message.rules.length)
+                    for (let i = 0; i < message.rules.length; ++i)
+                        $root.mokv.v1.AccessRule.encode(message.rules[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.roles != null && message.roles.length)
+                    for (let i = 0; i < message.roles.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.roles[i]);
+                if (message.hasPassword != null && Object.hasOwnProperty.call(message, "hasPassword"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.hasPassword);
+                if (message.tokens != null && message.tokens.length)
+                    for (let i = 0; i < message.tokens.length; ++i)
+                        $root.mokv.v1.Token.encode(message.tokens[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                if (message.certificates != null && message.certificates.length)
+                    for (let i = 0; i < message.certificates.length; ++i)
+                        $root.mokv.v1.IssuedCertificate.encode(message.certificates[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
+                if (message.createdMs != null && Object.hasOwnProperty.call(message, "createdMs"))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.createdMs);
+                if (message.fileRules != null && message.fileRules.length)
+                    for (let i = 0; i < message.fileRules.length; ++i)
+                        writer.uint32(/* id 9, wireType 2 =*/74).string(message.fileRules[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Subject message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Subject
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Subject} Subject
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Subject.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.Subject();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.isRole = reader.bool();
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.rules && message.rules.length))
+                                message.rules = [];
+                            message.rules.push($root.mokv.v1.AccessRule.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.roles && message.roles.length))
+                                message.roles = [];
+                            message.roles.push(reader.string());
+                            break;
+                        }
+                    case 5: {
+                            message.hasPassword = reader.bool();
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.tokens && message.tokens.length))
+                                message.tokens = [];
+                            message.tokens.push($root.mokv.v1.Token.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.certificates && message.certificates.length))
+                                message.certificates = [];
+                            message.certificates.push($root.mokv.v1.IssuedCertificate.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 8: {
+                            message.createdMs = reader.uint64();
+                            break;
+                        }
+                    case 9: {
+                            if (!(message.fileRules && message.fileRules.length))
+                                message.fileRules = [];
+                            message.fileRules.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Subject;
+        })();
+
+        v1.AccessRule = (function() {
+
+            /**
+             * Properties of an AccessRule.
+             * @memberof mokv.v1
+             * @interface IAccessRule
+             * @property {string|null} [action] AccessRule action
+             * @property {string|null} [object] AccessRule object
+             */
+
+            /**
+             * Constructs a new AccessRule.
+             * @memberof mokv.v1
+             * @classdesc Represents an AccessRule.
+             * @implements IAccessRule
+             * @constructor
+             * @param {mokv.v1.IAccessRule=} [properties] Properties to set
+             */
+            function AccessRule(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * AccessRule action.
+             * @member {string} action
+             * @memberof mokv.v1.AccessRule
+             * @instance
+             */
+            AccessRule.prototype.action = "";
+
+            /**
+             * AccessRule object.
+             * @member {string} object
+             * @memberof mokv.v1.AccessRule
+             * @instance
+             */
+            AccessRule.prototype.object = "";
+
+            /**
+             * Creates a new AccessRule instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.AccessRule
+             * @static
+             * @param {mokv.v1.IAccessRule=} [properties] Properties to set
+             * @returns {mokv.v1.AccessRule} AccessRule instance
+             */
+            AccessRule.create = function create(properties) {
+                return new AccessRule(properties);
+            };
+
+            /**
+             * Encodes the specified AccessRule message. Does not implicitly {@link mokv.v1.AccessRule.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.AccessRule
+             * @static
+             * @param {mokv.v1.IAccessRule} message AccessRule message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AccessRule.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.action != null && Object.hasOwnProperty.call(message, "action"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.action);
+                if (message.object != null && Object.hasOwnProperty.call(message, "object"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.object);
+                return writer;
+            };
+
+            /**
+             * Decodes an AccessRule message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.AccessRule
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.AccessRule} AccessRule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AccessRule.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.AccessRule();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.action = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.object = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return AccessRule;
+        })();
+
+        v1.Token = (function() {
+
+            /**
+             * Properties of a Token.
+             * @memberof mokv.v1
+             * @interface IToken
+             * @property {string|null} [id] Token id
+             * @property {string|null} [user] Token user
+             * @property {number|null} [createdMs] Token createdMs
+             * @property {number|null} [expiresMs] Token expiresMs
+             * @property {string|null} [note] Token note
+             */
+
+            /**
+             * Constructs a new Token.
+             * @memberof mokv.v1
+             * @classdesc Represents a Token.
+             * @implements IToken
+             * @constructor
+             * @param {mokv.v1.IToken=} [properties] Properties to set
+             */
+            function Token(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Token id.
+             * @member {string} id
+             * @memberof mokv.v1.Token
+             * @instance
+             */
+            Token.prototype.id = "";
+
+            /**
+             * Token user.
+             * @member {string} user
+             * @memberof mokv.v1.Token
+             * @instance
+             */
+            Token.prototype.user = "";
+
+            /**
+             * Token createdMs.
+             * @member {number} createdMs
+             * @memberof mokv.v1.Token
+             * @instance
+             */
+            Token.prototype.createdMs = 0;
+
+            /**
+             * Token expiresMs.
+             * @member {number} expiresMs
+             * @memberof mokv.v1.Token
+             * @instance
+             */
+            Token.prototype.expiresMs = 0;
+
+            /**
+             * Token note.
+             * @member {string} note
+             * @memberof mokv.v1.Token
+             * @instance
+             */
+            Token.prototype.note = "";
+
+            /**
+             * Creates a new Token instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Token
+             * @static
+             * @param {mokv.v1.IToken=} [properties] Properties to set
+             * @returns {mokv.v1.Token} Token instance
+             */
+            Token.create = function create(properties) {
+                return new Token(properties);
+            };
+
+            /**
+             * Encodes the specified Token message. Does not implicitly {@link mokv.v1.Token.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Token
+             * @static
+             * @param {mokv.v1.IToken} message Token message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Token.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.user);
+                if (message.createdMs != null && Object.hasOwnProperty.call(message, "createdMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.createdMs);
+                if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresMs);
+                if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.note);
+                return writer;
+            };
+
+            /**
+             * Decodes a Token message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Token
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Token} Token
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Token.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.Token();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.id = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.user = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.createdMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.expiresMs = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.note = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Token;
+        })();
+
+        v1.IssuedCertificate = (function() {
+
+            /**
+             * Properties of an IssuedCertificate.
+             * @memberof mokv.v1
+             * @interface IIssuedCertificate
+             * @property {string|null} [serial] IssuedCertificate serial
+             * @property {number|null} [expiresMs] IssuedCertificate expiresMs
+             */
+
+            /**
+             * Constructs a new IssuedCertificate.
+             * @memberof mokv.v1
+             * @classdesc Represents an IssuedCertificate.
+             * @implements IIssuedCertificate
+             * @constructor
+             * @param {mokv.v1.IIssuedCertificate=} [properties] Properties to set
+             */
+            function IssuedCertificate(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * IssuedCertificate serial.
+             * @member {string} serial
+             * @memberof mokv.v1.IssuedCertificate
+             * @instance
+             */
+            IssuedCertificate.prototype.serial = "";
+
+            /**
+             * IssuedCertificate expiresMs.
+             * @member {number} expiresMs
+             * @memberof mokv.v1.IssuedCertificate
+             * @instance
+             */
+            IssuedCertificate.prototype.expiresMs = 0;
+
+            /**
+             * Creates a new IssuedCertificate instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.IssuedCertificate
+             * @static
+             * @param {mokv.v1.IIssuedCertificate=} [properties] Properties to set
+             * @returns {mokv.v1.IssuedCertificate} IssuedCertificate instance
+             */
+            IssuedCertificate.create = function create(properties) {
+                return new IssuedCertificate(properties);
+            };
+
+            /**
+             * Encodes the specified IssuedCertificate message. Does not implicitly {@link mokv.v1.IssuedCertificate.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.IssuedCertificate
+             * @static
+             * @param {mokv.v1.IIssuedCertificate} message IssuedCertificate message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            IssuedCertificate.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.serial != null && Object.hasOwnProperty.call(message, "serial"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.serial);
+                if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.expiresMs);
+                return writer;
+            };
+
+            /**
+             * Decodes an IssuedCertificate message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.IssuedCertificate
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.IssuedCertificate} IssuedCertificate
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            IssuedCertificate.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.IssuedCertificate();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.serial = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.expiresMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return IssuedCertificate;
+        })();
+
+        v1.ListSubjectsRequest = (function() {
+
+            /**
+             * Properties of a ListSubjectsRequest.
+             * @memberof mokv.v1
+             * @interface IListSubjectsRequest
+             */
+
+            /**
+             * Constructs a new ListSubjectsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListSubjectsRequest.
+             * @implements IListSubjectsRequest
+             * @constructor
+             * @param {mokv.v1.IListSubjectsRequest=} [properties] Properties to set
+             */
+            function ListSubjectsRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new ListSubjectsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListSubjectsRequest
+             * @static
+             * @param {mokv.v1.IListSubjectsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.ListSubjectsRequest} ListSubjectsRequest instance
+             */
+            ListSubjectsRequest.create = function create(properties) {
+                return new ListSubjectsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ListSubjectsRequest message. Does not implicitly {@link mokv.v1.ListSubjectsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListSubjectsRequest
+             * @static
+             * @param {mokv.v1.IListSubjectsRequest} message ListSubjectsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListSubjectsRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a ListSubjectsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListSubjectsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListSubjectsRequest} ListSubjectsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListSubjectsRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ListSubjectsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ListSubjectsRequest;
+        })();
+
+        v1.ListSubjectsResponse = (function() {
+
+            /**
+             * Properties of a ListSubjectsResponse.
+             * @memberof mokv.v1
+             * @interface IListSubjectsResponse
+             * @property {Array.<mokv.v1.ISubject>|null} [subjects] ListSubjectsResponse subjects
+             */
+
+            /**
+             * Constructs a new ListSubjectsResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListSubjectsResponse.
+             * @implements IListSubjectsResponse
+             * @constructor
+             * @param {mokv.v1.IListSubjectsResponse=} [properties] Properties to set
+             */
+            function ListSubjectsResponse(properties) {
+                this.subjects = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ListSubjectsResponse subjects.
+             * @member {Array.<mokv.v1.ISubject>} subjects
+             * @memberof mokv.v1.ListSubjectsResponse
+             * @instance
+             */
+            ListSubjectsResponse.prototype.subjects = $util.emptyArray;
+
+            /**
+             * Creates a new ListSubjectsResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListSubjectsResponse
+             * @static
+             * @param {mokv.v1.IListSubjectsResponse=} [properties] Properties to set
+             * @returns {mokv.v1.ListSubjectsResponse} ListSubjectsResponse instance
+             */
+            ListSubjectsResponse.create = function create(properties) {
+                return new ListSubjectsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ListSubjectsResponse message. Does not implicitly {@link mokv.v1.ListSubjectsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListSubjectsResponse
+             * @static
+             * @param {mokv.v1.IListSubjectsResponse} message ListSubjectsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListSubjectsResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.subjects != null && message.subjects.length)
+                    for (let i = 0; i < message.subjects.length; ++i)
+                        $root.mokv.v1.Subject.encode(message.subjects[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a ListSubjectsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListSubjectsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListSubjectsResponse} ListSubjectsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListSubjectsResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ListSubjectsResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.subjects && message.subjects.length))
+                                message.subjects = [];
+                            message.subjects.push($root.mokv.v1.Subject.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ListSubjectsResponse;
+        })();
+
+        v1.ChangeSubjectRequest = (function() {
+
+            /**
+             * Properties of a ChangeSubjectRequest.
+             * @memberof mokv.v1
+             * @interface IChangeSubjectRequest
+             * @property {string|null} [name] ChangeSubjectRequest name
+             * @property {boolean|null} [isRole] ChangeSubjectRequest isRole
+             * @property {boolean|null} [add] ChangeSubjectRequest add
+             * @property {Array.<mokv.v1.IAccessRule>|null} [grant] ChangeSubjectRequest grant
+             * @property {Array.<mokv.v1.IAccessRule>|null} [revoke] ChangeSubjectRequest revoke
+             * @property {Array.<string>|null} [grantRoles] ChangeSubjectRequest grantRoles
+             * @property {Array.<string>|null} [revokeRoles] ChangeSubjectRequest revokeRoles
+             * @property {string|null} [password] ChangeSubjectRequest password
+             * @property {mokv.v1.IIssuedCertificate|null} [certificate] ChangeSubjectRequest certificate
+             */
+
+            /**
+             * Constructs a new ChangeSubjectRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a ChangeSubjectRequest.
+             * @implements IChangeSubjectRequest
+             * @constructor
+             * @param {mokv.v1.IChangeSubjectRequest=} [properties] Properties to set
+             */
+            function ChangeSubjectRequest(properties) {
+                this.grant = [];
+                this.revoke = [];
+                this.grantRoles = [];
+                this.revokeRoles = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ChangeSubjectRequest name.
+             * @member {string} name
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.name = "";
+
+            /**
+             * ChangeSubjectRequest isRole.
+             * @member {boolean} isRole
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.isRole = false;
+
+            /**
+             * ChangeSubjectRequest add.
+             * @member {boolean} add
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.add = false;
+
+            /**
+             * ChangeSubjectRequest grant.
+             * @member {Array.<mokv.v1.IAccessRule>} grant
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.grant = $util.emptyArray;
+
+            /**
+             * ChangeSubjectRequest revoke.
+             * @member {Array.<mokv.v1.IAccessRule>} revoke
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.revoke = $util.emptyArray;
+
+            /**
+             * ChangeSubjectRequest grantRoles.
+             * @member {Array.<string>} grantRoles
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.grantRoles = $util.emptyArray;
+
+            /**
+             * ChangeSubjectRequest revokeRoles.
+             * @member {Array.<string>} revokeRoles
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.revokeRoles = $util.emptyArray;
+
+            /**
+             * ChangeSubjectRequest password.
+             * @member {string|null|undefined} password
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.password = null;
+
+            /**
+             * ChangeSubjectRequest certificate.
+             * @member {mokv.v1.IIssuedCertificate|null|undefined} certificate
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @instance
+             */
+            ChangeSubjectRequest.prototype.certificate = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(ChangeSubjectRequest.prototype, "_password", {
+                get: $util.oneOfGetter($oneOfFields = ["password"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new ChangeSubjectRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @static
+             * @param {mokv.v1.IChangeSubjectRequest=} [properties] Properties to set
+             * @returns {mokv.v1.ChangeSubjectRequest} ChangeSubjectRequest instance
+             */
+            ChangeSubjectRequest.create = function create(properties) {
+                return new ChangeSubjectRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ChangeSubjectRequest message. Does not implicitly {@link mokv.v1.ChangeSubjectRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @static
+             * @param {mokv.v1.IChangeSubjectRequest} message ChangeSubjectRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ChangeSubjectRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.isRole != null && Object.hasOwnProperty.call(message, "isRole"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isRole);
+                if (message.add != null && Object.hasOwnProperty.call(message, "add"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.add);
+                if (message.grant != null && message.grant.length)
+                    for (let i = 0; i < message.grant.length; ++i)
+                        $root.mokv.v1.AccessRule.encode(message.grant[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                if (message.revoke != null && message.revoke.length)
+                    for (let i = 0; i < message.revoke.length; ++i)
+                        $root.mokv.v1.AccessRule.encode(message.revoke[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                if (message.grantRoles != null && message.grantRoles.length)
+                    for (let i = 0; i < message.grantRoles.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.grantRoles[i]);
+                if (message.revokeRoles != null && message.revokeRoles.length)
+                    for (let i = 0; i < message.revokeRoles.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.revokeRoles[i]);
+                if (message.password != null && Object.hasOwnProperty.call(message, "password"))
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.password);
+                if (message.certificate != null && Object.hasOwnProperty.call(message, "certificate"))
+                    $root.mokv.v1.IssuedCertificate.encode(message.certificate, writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a ChangeSubjectRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ChangeSubjectRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ChangeSubjectRequest} ChangeSubjectRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ChangeSubjectRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ChangeSubjectRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.isRole = reader.bool();
+                            break;
+                        }
+                    case 3: {
+                            message.add = reader.bool();
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.grant && message.grant.length))
+                                message.grant = [];
+                            message.grant.push($root.mokv.v1.AccessRule.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 5: {
+                            if (!(message.revoke && message.revoke.length))
+                                message.revoke = [];
+                            message.revoke.push($root.mokv.v1.AccessRule.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.grantRoles && message.grantRoles.length))
+                                message.grantRoles = [];
+                            message.grantRoles.push(reader.string());
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.revokeRoles && message.revokeRoles.length))
+                                message.revokeRoles = [];
+                            message.revokeRoles.push(reader.string());
+                            break;
+                        }
+                    case 8: {
+                            message.password = reader.string();
+                            break;
+                        }
+                    case 9: {
+                            message.certificate = $root.mokv.v1.IssuedCertificate.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ChangeSubjectRequest;
+        })();
+
+        v1.RemoveSubjectRequest = (function() {
+
+            /**
+             * Properties of a RemoveSubjectRequest.
+             * @memberof mokv.v1
+             * @interface IRemoveSubjectRequest
+             * @property {string|null} [name] RemoveSubjectRequest name
+             * @property {boolean|null} [isRole] RemoveSubjectRequest isRole
+             */
+
+            /**
+             * Constructs a new RemoveSubjectRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a RemoveSubjectRequest.
+             * @implements IRemoveSubjectRequest
+             * @constructor
+             * @param {mokv.v1.IRemoveSubjectRequest=} [properties] Properties to set
+             */
+            function RemoveSubjectRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RemoveSubjectRequest name.
+             * @member {string} name
+             * @memberof mokv.v1.RemoveSubjectRequest
+             * @instance
+             */
+            RemoveSubjectRequest.prototype.name = "";
+
+            /**
+             * RemoveSubjectRequest isRole.
+             * @member {boolean} isRole
+             * @memberof mokv.v1.RemoveSubjectRequest
+             * @instance
+             */
+            RemoveSubjectRequest.prototype.isRole = false;
+
+            /**
+             * Creates a new RemoveSubjectRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RemoveSubjectRequest
+             * @static
+             * @param {mokv.v1.IRemoveSubjectRequest=} [properties] Properties to set
+             * @returns {mokv.v1.RemoveSubjectRequest} RemoveSubjectRequest instance
+             */
+            RemoveSubjectRequest.create = function create(properties) {
+                return new RemoveSubjectRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RemoveSubjectRequest message. Does not implicitly {@link mokv.v1.RemoveSubjectRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RemoveSubjectRequest
+             * @static
+             * @param {mokv.v1.IRemoveSubjectRequest} message RemoveSubjectRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RemoveSubjectRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.isRole != null && Object.hasOwnProperty.call(message, "isRole"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isRole);
+                return writer;
+            };
+
+            /**
+             * Decodes a RemoveSubjectRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RemoveSubjectRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RemoveSubjectRequest} RemoveSubjectRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RemoveSubjectRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RemoveSubjectRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.isRole = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RemoveSubjectRequest;
+        })();
+
+        v1.SubjectResponse = (function() {
+
+            /**
+             * Properties of a SubjectResponse.
+             * @memberof mokv.v1
+             * @interface ISubjectResponse
+             * @property {mokv.v1.ISubject|null} [subject] SubjectResponse subject
+             * @property {Array.<string>|null} [warnings] SubjectResponse warnings
+             */
+
+            /**
+             * Constructs a new SubjectResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a SubjectResponse.
+             * @implements ISubjectResponse
+             * @constructor
+             * @param {mokv.v1.ISubjectResponse=} [properties] Properties to set
+             */
+            function SubjectResponse(properties) {
+                this.warnings = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * SubjectResponse subject.
+             * @member {mokv.v1.ISubject|null|undefined} subject
+             * @memberof mokv.v1.SubjectResponse
+             * @instance
+             */
+            SubjectResponse.prototype.subject = null;
+
+            /**
+             * SubjectResponse warnings.
+             * @member {Array.<string>} warnings
+             * @memberof mokv.v1.SubjectResponse
+             * @instance
+             */
+            SubjectResponse.prototype.warnings = $util.emptyArray;
+
+            /**
+             * Creates a new SubjectResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SubjectResponse
+             * @static
+             * @param {mokv.v1.ISubjectResponse=} [properties] Properties to set
+             * @returns {mokv.v1.SubjectResponse} SubjectResponse instance
+             */
+            SubjectResponse.create = function create(properties) {
+                return new SubjectResponse(properties);
+            };
+
+            /**
+             * Encodes the specified SubjectResponse message. Does not implicitly {@link mokv.v1.SubjectResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SubjectResponse
+             * @static
+             * @param {mokv.v1.ISubjectResponse} message SubjectResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SubjectResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.subject != null && Object.hasOwnProperty.call(message, "subject"))
+                    $root.mokv.v1.Subject.encode(message.subject, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SubjectResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SubjectResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SubjectResponse} SubjectResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SubjectResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.SubjectResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.subject = $root.mokv.v1.Subject.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return SubjectResponse;
+        })();
+
+        v1.CreateTokenRequest = (function() {
+
+            /**
+             * Properties of a CreateTokenRequest.
+             * @memberof mokv.v1
+             * @interface ICreateTokenRequest
+             * @property {string|null} [user] CreateTokenRequest user
+             * @property {number|null} [ttlMs] CreateTokenRequest ttlMs
+             * @property {string|null} [note] CreateTokenRequest note
+             */
+
+            /**
+             * Constructs a new CreateTokenRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a CreateTokenRequest.
+             * @implements ICreateTokenRequest
+             * @constructor
+             * @param {mokv.v1.ICreateTokenRequest=} [properties] Properties to set
+             */
+            function CreateTokenRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * CreateTokenRequest user.
+             * @member {string} user
+             * @memberof mokv.v1.CreateTokenRequest
+             * @instance
+             */
+            CreateTokenRequest.prototype.user = "";
+
+            /**
+             * CreateTokenRequest ttlMs.
+             * @member {number} ttlMs
+             * @memberof mokv.v1.CreateTokenRequest
+             * @instance
+             */
+            CreateTokenRequest.prototype.ttlMs = 0;
+
+            /**
+             * CreateTokenRequest note.
+             * @member {string} note
+             * @memberof mokv.v1.CreateTokenRequest
+             * @instance
+             */
+            CreateTokenRequest.prototype.note = "";
+
+            /**
+             * Creates a new CreateTokenRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.CreateTokenRequest
+             * @static
+             * @param {mokv.v1.ICreateTokenRequest=} [properties] Properties to set
+             * @returns {mokv.v1.CreateTokenRequest} CreateTokenRequest instance
+             */
+            CreateTokenRequest.create = function create(properties) {
+                return new CreateTokenRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CreateTokenRequest message. Does not implicitly {@link mokv.v1.CreateTokenRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.CreateTokenRequest
+             * @static
+             * @param {mokv.v1.ICreateTokenRequest} message CreateTokenRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CreateTokenRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.user);
+                if (message.ttlMs != null && Object.hasOwnProperty.call(message, "ttlMs"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.ttlMs);
+                if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.note);
+                return writer;
+            };
+
+            /**
+             * Decodes a CreateTokenRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.CreateTokenRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.CreateTokenRequest} CreateTokenRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CreateTokenRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.CreateTokenRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.user = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.ttlMs = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.note = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return CreateTokenRequest;
+        })();
+
+        v1.RevokeTokenRequest = (function() {
+
+            /**
+             * Properties of a RevokeTokenRequest.
+             * @memberof mokv.v1
+             * @interface IRevokeTokenRequest
+             * @property {string|null} [id] RevokeTokenRequest id
+             */
+
+            /**
+             * Constructs a new RevokeTokenRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a RevokeTokenRequest.
+             * @implements IRevokeTokenRequest
+             * @constructor
+             * @param {mokv.v1.IRevokeTokenRequest=} [properties] Properties to set
+             */
+            function RevokeTokenRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RevokeTokenRequest id.
+             * @member {string} id
+             * @memberof mokv.v1.RevokeTokenRequest
+             * @instance
+             */
+            RevokeTokenRequest.prototype.id = "";
+
+            /**
+             * Creates a new RevokeTokenRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RevokeTokenRequest
+             * @static
+             * @param {mokv.v1.IRevokeTokenRequest=} [properties] Properties to set
+             * @returns {mokv.v1.RevokeTokenRequest} RevokeTokenRequest instance
+             */
+            RevokeTokenRequest.create = function create(properties) {
+                return new RevokeTokenRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RevokeTokenRequest message. Does not implicitly {@link mokv.v1.RevokeTokenRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RevokeTokenRequest
+             * @static
+             * @param {mokv.v1.IRevokeTokenRequest} message RevokeTokenRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevokeTokenRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevokeTokenRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RevokeTokenRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RevokeTokenRequest} RevokeTokenRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevokeTokenRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RevokeTokenRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.id = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RevokeTokenRequest;
+        })();
+
+        v1.TokenResponse = (function() {
+
+            /**
+             * Properties of a TokenResponse.
+             * @memberof mokv.v1
+             * @interface ITokenResponse
+             * @property {mokv.v1.IToken|null} [token] TokenResponse token
+             * @property {string|null} [secret] TokenResponse secret
+             * @property {Array.<string>|null} [warnings] TokenResponse warnings
+             */
+
+            /**
+             * Constructs a new TokenResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a TokenResponse.
+             * @implements ITokenResponse
+             * @constructor
+             * @param {mokv.v1.ITokenResponse=} [properties] Properties to set
+             */
+            function TokenResponse(properties) {
+                this.warnings = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * TokenResponse token.
+             * @member {mokv.v1.IToken|null|undefined} token
+             * @memberof mokv.v1.TokenResponse
+             * @instance
+             */
+            TokenResponse.prototype.token = null;
+
+            /**
+             * TokenResponse secret.
+             * @member {string} secret
+             * @memberof mokv.v1.TokenResponse
+             * @instance
+             */
+            TokenResponse.prototype.secret = "";
+
+            /**
+             * TokenResponse warnings.
+             * @member {Array.<string>} warnings
+             * @memberof mokv.v1.TokenResponse
+             * @instance
+             */
+            TokenResponse.prototype.warnings = $util.emptyArray;
+
+            /**
+             * Creates a new TokenResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.TokenResponse
+             * @static
+             * @param {mokv.v1.ITokenResponse=} [properties] Properties to set
+             * @returns {mokv.v1.TokenResponse} TokenResponse instance
+             */
+            TokenResponse.create = function create(properties) {
+                return new TokenResponse(properties);
+            };
+
+            /**
+             * Encodes the specified TokenResponse message. Does not implicitly {@link mokv.v1.TokenResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.TokenResponse
+             * @static
+             * @param {mokv.v1.ITokenResponse} message TokenResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            TokenResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.token != null && Object.hasOwnProperty.call(message, "token"))
+                    $root.mokv.v1.Token.encode(message.token, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.secret != null && Object.hasOwnProperty.call(message, "secret"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.secret);
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.warnings[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a TokenResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.TokenResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.TokenResponse} TokenResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            TokenResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.TokenResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.token = $root.mokv.v1.Token.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.secret = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return TokenResponse;
         })();
 
         v1.MembersRequest = (function() {
@@ -29731,6 +31704,846 @@ export const mokv = $root.mokv = (() => {
             };
 
             return RememberedResult;
+        })();
+
+        v1.StoredSubjects = (function() {
+
+            /**
+             * Properties of a StoredSubjects.
+             * @memberof mokv.v1
+             * @interface IStoredSubjects
+             * @property {Array.<mokv.v1.IStoredSubject>|null} [subjects] StoredSubjects subjects
+             * @property {number|null} [version] StoredSubjects version
+             * @property {string|null} [loginKey] StoredSubjects loginKey
+             */
+
+            /**
+             * Constructs a new StoredSubjects.
+             * @memberof mokv.v1
+             * @classdesc Represents a StoredSubjects.
+             * @implements IStoredSubjects
+             * @constructor
+             * @param {mokv.v1.IStoredSubjects=} [properties] Properties to set
+             */
+            function StoredSubjects(properties) {
+                this.subjects = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * StoredSubjects subjects.
+             * @member {Array.<mokv.v1.IStoredSubject>} subjects
+             * @memberof mokv.v1.StoredSubjects
+             * @instance
+             */
+            StoredSubjects.prototype.subjects = $util.emptyArray;
+
+            /**
+             * StoredSubjects version.
+             * @member {number} version
+             * @memberof mokv.v1.StoredSubjects
+             * @instance
+             */
+            StoredSubjects.prototype.version = 0;
+
+            /**
+             * StoredSubjects loginKey.
+             * @member {string} loginKey
+             * @memberof mokv.v1.StoredSubjects
+             * @instance
+             */
+            StoredSubjects.prototype.loginKey = "";
+
+            /**
+             * Creates a new StoredSubjects instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.StoredSubjects
+             * @static
+             * @param {mokv.v1.IStoredSubjects=} [properties] Properties to set
+             * @returns {mokv.v1.StoredSubjects} StoredSubjects instance
+             */
+            StoredSubjects.create = function create(properties) {
+                return new StoredSubjects(properties);
+            };
+
+            /**
+             * Encodes the specified StoredSubjects message. Does not implicitly {@link mokv.v1.StoredSubjects.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.StoredSubjects
+             * @static
+             * @param {mokv.v1.IStoredSubjects} message StoredSubjects message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StoredSubjects.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.subjects != null && message.subjects.length)
+                    for (let i = 0; i < message.subjects.length; ++i)
+                        $root.mokv.v1.StoredSubject.encode(message.subjects[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.version);
+                if (message.loginKey != null && Object.hasOwnProperty.call(message, "loginKey"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.loginKey);
+                return writer;
+            };
+
+            /**
+             * Decodes a StoredSubjects message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.StoredSubjects
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.StoredSubjects} StoredSubjects
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StoredSubjects.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.StoredSubjects();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.subjects && message.subjects.length))
+                                message.subjects = [];
+                            message.subjects.push($root.mokv.v1.StoredSubject.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            message.version = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.loginKey = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return StoredSubjects;
+        })();
+
+        v1.StoredSubject = (function() {
+
+            /**
+             * Properties of a StoredSubject.
+             * @memberof mokv.v1
+             * @interface IStoredSubject
+             * @property {string|null} [name] StoredSubject name
+             * @property {boolean|null} [isRole] StoredSubject isRole
+             * @property {Array.<mokv.v1.StoredSubject.IRule>|null} [rules] StoredSubject rules
+             * @property {Array.<string>|null} [roles] StoredSubject roles
+             * @property {string|null} [passwordHash] StoredSubject passwordHash
+             * @property {Array.<mokv.v1.StoredSubject.IToken>|null} [tokens] StoredSubject tokens
+             * @property {Array.<mokv.v1.StoredSubject.ICertificate>|null} [certificates] StoredSubject certificates
+             * @property {number|null} [createdMs] StoredSubject createdMs
+             */
+
+            /**
+             * Constructs a new StoredSubject.
+             * @memberof mokv.v1
+             * @classdesc Represents a StoredSubject.
+             * @implements IStoredSubject
+             * @constructor
+             * @param {mokv.v1.IStoredSubject=} [properties] Properties to set
+             */
+            function StoredSubject(properties) {
+                this.rules = [];
+                this.roles = [];
+                this.tokens = [];
+                this.certificates = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * StoredSubject name.
+             * @member {string} name
+             * @memberof mokv.v1.StoredSubject
+             * @instance
+             */
+            StoredSubject.prototype.name = "";
+
+            /**
+             * StoredSubject isRole.
+             * @member {boolean} isRole
+             * @memberof mokv.v1.StoredSubject
+             * @instance
+             */
+            StoredSubject.prototype.isRole = false;
+
+            /**
+             * StoredSubject rules.
+             * @member {Array.<mokv.v1.StoredSubject.IRule>} rules
+             * @memberof mokv.v1.StoredSubject
+             * @instance
+             */
+            StoredSubject.prototype.rules = $util.emptyArray;
+
+            /**
+             * StoredSubject roles.
+             * @member {Array.<string>} roles
+             * @memberof mokv.v1.StoredSubject
+             * @instance
+             */
+            StoredSubject.prototype.roles = $util.emptyArray;
+
+            /**
+             * StoredSubject passwordHash.
+             * @member {string} passwordHash
+             * @memberof mokv.v1.StoredSubject
+             * @instance
+             */
+            StoredSubject.prototype.passwordHash = "";
+
+            /**
+             * StoredSubject tokens.
+             * @member {Array.<mokv.v1.StoredSubject.IToken>} tokens
+             * @memberof mokv.v1.StoredSubject
+             * @instance
+             */
+            StoredSubject.prototype.tokens = $util.emptyArray;
+
+            /**
+             * StoredSubject certificates.
+             * @member {Array.<mokv.v1.StoredSubject.ICertificate>} certificates
+             * @memberof mokv.v1.StoredSubject
+             * @instance
+             */
+            StoredSubject.prototype.certificates = $util.emptyArray;
+
+            /**
+             * StoredSubject createdMs.
+             * @member {number} createdMs
+             * @memberof mokv.v1.StoredSubject
+             * @instance
+             */
+            StoredSubject.prototype.createdMs = 0;
+
+            /**
+             * Creates a new StoredSubject instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.StoredSubject
+             * @static
+             * @param {mokv.v1.IStoredSubject=} [properties] Properties to set
+             * @returns {mokv.v1.StoredSubject} StoredSubject instance
+             */
+            StoredSubject.create = function create(properties) {
+                return new StoredSubject(properties);
+            };
+
+            /**
+             * Encodes the specified StoredSubject message. Does not implicitly {@link mokv.v1.StoredSubject.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.StoredSubject
+             * @static
+             * @param {mokv.v1.IStoredSubject} message StoredSubject message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StoredSubject.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.isRole != null && Object.hasOwnProperty.call(message, "isRole"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isRole);
+                if (message.rules != null && message.rules.length)
+                    for (let i = 0; i < message.rules.length; ++i)
+                        $root.mokv.v1.StoredSubject.Rule.encode(message.rules[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.roles != null && message.roles.length)
+                    for (let i = 0; i < message.roles.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.roles[i]);
+                if (message.passwordHash != null && Object.hasOwnProperty.call(message, "passwordHash"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.passwordHash);
+                if (message.tokens != null && message.tokens.length)
+                    for (let i = 0; i < message.tokens.length; ++i)
+                        $root.mokv.v1.StoredSubject.Token.encode(message.tokens[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                if (message.certificates != null && message.certificates.length)
+                    for (let i = 0; i < message.certificates.length; ++i)
+                        $root.mokv.v1.StoredSubject.Certificate.encode(message.certificates[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
+                if (message.createdMs != null && Object.hasOwnProperty.call(message, "createdMs"))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.createdMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a StoredSubject message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.StoredSubject
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.StoredSubject} StoredSubject
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StoredSubject.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.StoredSubject();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.isRole = reader.bool();
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.rules && message.rules.length))
+                                message.rules = [];
+                            message.rules.push($root.mokv.v1.StoredSubject.Rule.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.roles && message.roles.length))
+                                message.roles = [];
+                            message.roles.push(reader.string());
+                            break;
+                        }
+                    case 5: {
+                            message.passwordHash = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.tokens && message.tokens.length))
+                                message.tokens = [];
+                            message.tokens.push($root.mokv.v1.StoredSubject.Token.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.certificates && message.certificates.length))
+                                message.certificates = [];
+                            message.certificates.push($root.mokv.v1.StoredSubject.Certificate.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 8: {
+                            message.createdMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            StoredSubject.Rule = (function() {
+
+                /**
+                 * Properties of a Rule.
+                 * @memberof mokv.v1.StoredSubject
+                 * @interface IRule
+                 * @property {string|null} [action] Rule action
+                 * @property {string|null} [object] Rule object
+                 */
+
+                /**
+                 * Constructs a new Rule.
+                 * @memberof mokv.v1.StoredSubject
+                 * @classdesc Represents a Rule.
+                 * @implements IRule
+                 * @constructor
+                 * @param {mokv.v1.StoredSubject.IRule=} [properties] Properties to set
+                 */
+                function Rule(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Rule action.
+                 * @member {string} action
+                 * @memberof mokv.v1.StoredSubject.Rule
+                 * @instance
+                 */
+                Rule.prototype.action = "";
+
+                /**
+                 * Rule object.
+                 * @member {string} object
+                 * @memberof mokv.v1.StoredSubject.Rule
+                 * @instance
+                 */
+                Rule.prototype.object = "";
+
+                /**
+                 * Creates a new Rule instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredSubject.Rule
+                 * @static
+                 * @param {mokv.v1.StoredSubject.IRule=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredSubject.Rule} Rule instance
+                 */
+                Rule.create = function create(properties) {
+                    return new Rule(properties);
+                };
+
+                /**
+                 * Encodes the specified Rule message. Does not implicitly {@link mokv.v1.StoredSubject.Rule.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredSubject.Rule
+                 * @static
+                 * @param {mokv.v1.StoredSubject.IRule} message Rule message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Rule.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.action != null && Object.hasOwnProperty.call(message, "action"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.action);
+                    if (message.object != null && Object.hasOwnProperty.call(message, "object"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.object);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Rule message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredSubject.Rule
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredSubject.Rule} Rule
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Rule.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredSubject.Rule();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.action = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.object = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Rule;
+            })();
+
+            StoredSubject.Token = (function() {
+
+                /**
+                 * Properties of a Token.
+                 * @memberof mokv.v1.StoredSubject
+                 * @interface IToken
+                 * @property {string|null} [id] Token id
+                 * @property {string|null} [hash] Token hash
+                 * @property {number|null} [createdMs] Token createdMs
+                 * @property {number|null} [expiresMs] Token expiresMs
+                 * @property {string|null} [note] Token note
+                 */
+
+                /**
+                 * Constructs a new Token.
+                 * @memberof mokv.v1.StoredSubject
+                 * @classdesc Represents a Token.
+                 * @implements IToken
+                 * @constructor
+                 * @param {mokv.v1.StoredSubject.IToken=} [properties] Properties to set
+                 */
+                function Token(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Token id.
+                 * @member {string} id
+                 * @memberof mokv.v1.StoredSubject.Token
+                 * @instance
+                 */
+                Token.prototype.id = "";
+
+                /**
+                 * Token hash.
+                 * @member {string} hash
+                 * @memberof mokv.v1.StoredSubject.Token
+                 * @instance
+                 */
+                Token.prototype.hash = "";
+
+                /**
+                 * Token createdMs.
+                 * @member {number} createdMs
+                 * @memberof mokv.v1.StoredSubject.Token
+                 * @instance
+                 */
+                Token.prototype.createdMs = 0;
+
+                /**
+                 * Token expiresMs.
+                 * @member {number} expiresMs
+                 * @memberof mokv.v1.StoredSubject.Token
+                 * @instance
+                 */
+                Token.prototype.expiresMs = 0;
+
+                /**
+                 * Token note.
+                 * @member {string} note
+                 * @memberof mokv.v1.StoredSubject.Token
+                 * @instance
+                 */
+                Token.prototype.note = "";
+
+                /**
+                 * Creates a new Token instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredSubject.Token
+                 * @static
+                 * @param {mokv.v1.StoredSubject.IToken=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredSubject.Token} Token instance
+                 */
+                Token.create = function create(properties) {
+                    return new Token(properties);
+                };
+
+                /**
+                 * Encodes the specified Token message. Does not implicitly {@link mokv.v1.StoredSubject.Token.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredSubject.Token
+                 * @static
+                 * @param {mokv.v1.StoredSubject.IToken} message Token message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Token.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                    if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.hash);
+                    if (message.createdMs != null && Object.hasOwnProperty.call(message, "createdMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.createdMs);
+                    if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresMs);
+                    if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.note);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Token message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredSubject.Token
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredSubject.Token} Token
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Token.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredSubject.Token();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.id = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.hash = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.createdMs = reader.uint64();
+                                break;
+                            }
+                        case 4: {
+                                message.expiresMs = reader.uint64();
+                                break;
+                            }
+                        case 5: {
+                                message.note = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Token;
+            })();
+
+            StoredSubject.Certificate = (function() {
+
+                /**
+                 * Properties of a Certificate.
+                 * @memberof mokv.v1.StoredSubject
+                 * @interface ICertificate
+                 * @property {string|null} [serial] Certificate serial
+                 * @property {number|null} [expiresMs] Certificate expiresMs
+                 */
+
+                /**
+                 * Constructs a new Certificate.
+                 * @memberof mokv.v1.StoredSubject
+                 * @classdesc Represents a Certificate.
+                 * @implements ICertificate
+                 * @constructor
+                 * @param {mokv.v1.StoredSubject.ICertificate=} [properties] Properties to set
+                 */
+                function Certificate(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Certificate serial.
+                 * @member {string} serial
+                 * @memberof mokv.v1.StoredSubject.Certificate
+                 * @instance
+                 */
+                Certificate.prototype.serial = "";
+
+                /**
+                 * Certificate expiresMs.
+                 * @member {number} expiresMs
+                 * @memberof mokv.v1.StoredSubject.Certificate
+                 * @instance
+                 */
+                Certificate.prototype.expiresMs = 0;
+
+                /**
+                 * Creates a new Certificate instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredSubject.Certificate
+                 * @static
+                 * @param {mokv.v1.StoredSubject.ICertificate=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredSubject.Certificate} Certificate instance
+                 */
+                Certificate.create = function create(properties) {
+                    return new Certificate(properties);
+                };
+
+                /**
+                 * Encodes the specified Certificate message. Does not implicitly {@link mokv.v1.StoredSubject.Certificate.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredSubject.Certificate
+                 * @static
+                 * @param {mokv.v1.StoredSubject.ICertificate} message Certificate message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Certificate.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.serial != null && Object.hasOwnProperty.call(message, "serial"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.serial);
+                    if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.expiresMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Certificate message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredSubject.Certificate
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredSubject.Certificate} Certificate
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Certificate.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredSubject.Certificate();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.serial = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.expiresMs = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Certificate;
+            })();
+
+            return StoredSubject;
         })();
 
         v1.ForwardedCall = (function() {

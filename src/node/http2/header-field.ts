@@ -11,6 +11,7 @@ export type FieldKind =
   | 'clusterId'
   | 'forwardClusterId'
   | 'requiresLeader'
+  | 'token'
   | 'origin'
   | 'other'
   | 'malformed';
@@ -40,6 +41,10 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   ['mokv-forward-cluster-id', 'forwardClusterId'],
   ['hasleader', 'requiresLeader'],
   ['grpc-metadata-hasleader', 'requiresLeader'],
+  ['authorization', 'token'],
+  // The clients of etcd send these two.
+  ['token', 'token'],
+  ['grpc-metadata-token', 'token'],
   ['origin', 'origin'],
   // Fields of HTTP/1 connections, which HTTP/2 forbids (RFC 9113 §8.2.2).
   ['connection', 'malformed'],

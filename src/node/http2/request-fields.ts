@@ -20,6 +20,8 @@ export class RequestFields {
   timeout: string | undefined;
   encoding: string | undefined;
   clusterId: string | undefined;
+  /** What the caller shows in place of a certificate, as it stands in the header. */
+  token: string | undefined;
   asksToForward = false;
   requiresLeader = false;
   hasOrigin = false;
@@ -38,6 +40,7 @@ export class RequestFields {
     this.timeout = undefined;
     this.encoding = undefined;
     this.clusterId = undefined;
+    this.token = undefined;
     this.asksToForward = false;
     this.requiresLeader = false;
     this.hasOrigin = false;
@@ -91,6 +94,9 @@ export class RequestFields {
         break;
       case 'requiresLeader':
         this.requiresLeader = field.value === 'true';
+        break;
+      case 'token':
+        this.token ??= field.value;
         break;
       case 'origin':
         this.hasOrigin = true;

@@ -5,7 +5,14 @@ import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
 export type RequestHead = Readonly<
   Pick<
     RequestFields,
-    'method' | 'path' | 'timeout' | 'requiresLeader' | 'hasOrigin' | 'isTooLarge' | 'contentLength'
+    | 'method'
+    | 'path'
+    | 'timeout'
+    | 'token'
+    | 'requiresLeader'
+    | 'hasOrigin'
+    | 'isTooLarge'
+    | 'contentLength'
   >
 >;
 
@@ -29,9 +36,10 @@ export interface HttpExchange {
 const noTrailers = Buffer.alloc(0);
 
 export function http2Exchange(stream: ServerStream, fields: RequestFields): HttpExchange {
-  const { method, path, timeout, requiresLeader, hasOrigin, isTooLarge, contentLength } = fields;
+  const { method, path, timeout, token, requiresLeader, hasOrigin, isTooLarge, contentLength } =
+    fields;
   return {
-    head: { method, path, timeout, requiresLeader, hasOrigin, isTooLarge, contentLength },
+    head: { method, path, timeout, token, requiresLeader, hasOrigin, isTooLarge, contentLength },
     get isClosed() {
       return stream.isClosed;
     },

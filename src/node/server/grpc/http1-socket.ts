@@ -76,6 +76,7 @@ class Http1Exchange implements HttpExchange {
       method,
       path,
       timeout: headers['grpc-timeout']?.toString(),
+      token: (headers.authorization ?? headers['grpc-metadata-token'])?.toString(),
       requiresLeader: headers['grpc-metadata-hasleader'] === 'true',
       hasOrigin: headers.origin !== undefined,
       contentLength: headers['content-length'],
