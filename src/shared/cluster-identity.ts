@@ -22,6 +22,7 @@ export interface ClusterIdentity {
  *  5  Each node stores its entries in segments (storage/segments.ts), which the programs before cannot read.
  *  6  A restore keeps versions, the order of creation and leases. The log sets the sizes of history and sessions.
  *  7  Changes have authors. Prefixes can keep versions. Counters.
+ *  8  The cluster has users and roles.
  */
 export const clusterVersions = {
   first: 1,
@@ -31,7 +32,8 @@ export const clusterVersions = {
   segments: 5,
   longRun: 6,
   authors: 7,
-  current: 7,
+  users: 8,
+  current: 8,
 } as const;
 
 const idLength = 16;

@@ -9471,6 +9471,9 @@ export namespace mokv {
             /** Command purge */
             purge?: (mokv.v1.ITxnRange|null);
 
+            /** Command setSubject */
+            setSubject?: (mokv.v1.ISetSubjectCommand|null);
+
             /** Command request */
             request?: (mokv.v1.IRequestKey|null);
 
@@ -9538,6 +9541,9 @@ export namespace mokv {
             /** Command purge. */
             public purge?: (mokv.v1.ITxnRange|null);
 
+            /** Command setSubject. */
+            public setSubject?: (mokv.v1.ISetSubjectCommand|null);
+
             /** Command request. */
             public request?: (mokv.v1.IRequestKey|null);
 
@@ -9548,7 +9554,7 @@ export namespace mokv {
             public note: Uint8Array;
 
             /** Command kind. */
-            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge");
+            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -10751,6 +10757,9 @@ export namespace mokv {
 
             /** FinishRestoreCommand kept */
             kept?: (number|null);
+
+            /** FinishRestoreCommand subjects */
+            subjects?: (mokv.v1.IStoredSubjects|null);
         }
 
         /** Represents a FinishRestoreCommand. */
@@ -10780,6 +10789,9 @@ export namespace mokv {
             /** FinishRestoreCommand kept. */
             public kept: number;
 
+            /** FinishRestoreCommand subjects. */
+            public subjects?: (mokv.v1.IStoredSubjects|null);
+
             /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
              * @param [properties] Properties to set
@@ -10804,6 +10816,69 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FinishRestoreCommand;
+        }
+
+        /** Properties of a SetSubjectCommand. */
+        interface ISetSubjectCommand {
+
+            /** SetSubjectCommand version */
+            version?: (number|null);
+
+            /** SetSubjectCommand name */
+            name?: (string|null);
+
+            /** SetSubjectCommand subject */
+            subject?: (mokv.v1.IStoredSubject|null);
+
+            /** SetSubjectCommand loginKey */
+            loginKey?: (string|null);
+        }
+
+        /** Represents a SetSubjectCommand. */
+        class SetSubjectCommand implements ISetSubjectCommand {
+
+            /**
+             * Constructs a new SetSubjectCommand.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISetSubjectCommand);
+
+            /** SetSubjectCommand version. */
+            public version: number;
+
+            /** SetSubjectCommand name. */
+            public name: string;
+
+            /** SetSubjectCommand subject. */
+            public subject?: (mokv.v1.IStoredSubject|null);
+
+            /** SetSubjectCommand loginKey. */
+            public loginKey: string;
+
+            /**
+             * Creates a new SetSubjectCommand instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetSubjectCommand instance
+             */
+            public static create(properties?: mokv.v1.ISetSubjectCommand): mokv.v1.SetSubjectCommand;
+
+            /**
+             * Encodes the specified SetSubjectCommand message. Does not implicitly {@link mokv.v1.SetSubjectCommand.verify|verify} messages.
+             * @param message SetSubjectCommand message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISetSubjectCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetSubjectCommand message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SetSubjectCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetSubjectCommand;
         }
 
         /** Properties of a SnapshotRecord. */
@@ -11246,6 +11321,9 @@ export namespace mokv {
 
             /** SnapshotHeader restoredMs */
             restoredMs?: (number|null);
+
+            /** SnapshotHeader subjects */
+            subjects?: (mokv.v1.IStoredSubjects|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -11313,6 +11391,9 @@ export namespace mokv {
 
             /** SnapshotHeader restoredMs. */
             public restoredMs: number;
+
+            /** SnapshotHeader subjects. */
+            public subjects?: (mokv.v1.IStoredSubjects|null);
 
             /**
              * Creates a new SnapshotHeader instance using the specified properties.

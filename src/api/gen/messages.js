@@ -25142,6 +25142,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IStateLimits|null} [setLimits] Command setLimits
              * @property {mokv.v1.IKeptRule|null} [setRetention] Command setRetention
              * @property {mokv.v1.ITxnRange|null} [purge] Command purge
+             * @property {mokv.v1.ISetSubjectCommand|null} [setSubject] Command setSubject
              * @property {mokv.v1.IRequestKey|null} [request] Command request
              * @property {Uint8Array|null} [user] Command user
              * @property {Uint8Array|null} [note] Command note
@@ -25291,6 +25292,14 @@ export const mokv = $root.mokv = (() => {
             Command.prototype.purge = null;
 
             /**
+             * Command setSubject.
+             * @member {mokv.v1.ISetSubjectCommand|null|undefined} setSubject
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.setSubject = null;
+
+            /**
              * Command request.
              * @member {mokv.v1.IRequestKey|null|undefined} request
              * @memberof mokv.v1.Command
@@ -25319,12 +25328,12 @@ export const mokv = $root.mokv = (() => {
 
             /**
              * Command kind.
-             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|undefined} kind
+             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject"|undefined} kind
              * @memberof mokv.v1.Command
              * @instance
              */
             Object.defineProperty(Command.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision", "setLimits", "setRetention", "purge"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision", "setLimits", "setRetention", "purge", "setSubject"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -25394,6 +25403,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 18, wireType 2 =*/146).bytes(message.note);
                 if (message.purge != null && Object.hasOwnProperty.call(message, "purge"))
                     $root.mokv.v1.TxnRange.encode(message.purge, writer.uint32(/* id 19, wireType 2 =*/154).fork(), q + 1).ldelim();
+                if (message.setSubject != null && Object.hasOwnProperty.call(message, "setSubject"))
+                    $root.mokv.v1.SetSubjectCommand.encode(message.setSubject, writer.uint32(/* id 20, wireType 2 =*/162).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -25493,6 +25504,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 19: {
                             message.purge = $root.mokv.v1.TxnRange.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 20: {
+                            message.setSubject = $root.mokv.v1.SetSubjectCommand.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     case 16: {
@@ -28607,6 +28622,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [leases] FinishRestoreCommand leases
              * @property {number|null} [lastLeaseId] FinishRestoreCommand lastLeaseId
              * @property {number|null} [kept] FinishRestoreCommand kept
+             * @property {mokv.v1.IStoredSubjects|null} [subjects] FinishRestoreCommand subjects
              */
 
             /**
@@ -28673,6 +28689,14 @@ export const mokv = $root.mokv = (() => {
             FinishRestoreCommand.prototype.kept = 0;
 
             /**
+             * FinishRestoreCommand subjects.
+             * @member {mokv.v1.IStoredSubjects|null|undefined} subjects
+             * @memberof mokv.v1.FinishRestoreCommand
+             * @instance
+             */
+            FinishRestoreCommand.prototype.subjects = null;
+
+            /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.FinishRestoreCommand
@@ -28712,6 +28736,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.lastLeaseId);
                 if (message.kept != null && Object.hasOwnProperty.call(message, "kept"))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.kept);
+                if (message.subjects != null && Object.hasOwnProperty.call(message, "subjects"))
+                    $root.mokv.v1.StoredSubjects.encode(message.subjects, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -28773,6 +28799,10 @@ export const mokv = $root.mokv = (() => {
                             message.kept = reader.uint64();
                             break;
                         }
+                    case 7: {
+                            message.subjects = $root.mokv.v1.StoredSubjects.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -28787,6 +28817,170 @@ export const mokv = $root.mokv = (() => {
             };
 
             return FinishRestoreCommand;
+        })();
+
+        v1.SetSubjectCommand = (function() {
+
+            /**
+             * Properties of a SetSubjectCommand.
+             * @memberof mokv.v1
+             * @interface ISetSubjectCommand
+             * @property {number|null} [version] SetSubjectCommand version
+             * @property {string|null} [name] SetSubjectCommand name
+             * @property {mokv.v1.IStoredSubject|null} [subject] SetSubjectCommand subject
+             * @property {string|null} [loginKey] SetSubjectCommand loginKey
+             */
+
+            /**
+             * Constructs a new SetSubjectCommand.
+             * @memberof mokv.v1
+             * @classdesc Represents a SetSubjectCommand.
+             * @implements ISetSubjectCommand
+             * @constructor
+             * @param {mokv.v1.ISetSubjectCommand=} [properties] Properties to set
+             */
+            function SetSubjectCommand(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * SetSubjectCommand version.
+             * @member {number} version
+             * @memberof mokv.v1.SetSubjectCommand
+             * @instance
+             */
+            SetSubjectCommand.prototype.version = 0;
+
+            /**
+             * SetSubjectCommand name.
+             * @member {string} name
+             * @memberof mokv.v1.SetSubjectCommand
+             * @instance
+             */
+            SetSubjectCommand.prototype.name = "";
+
+            /**
+             * SetSubjectCommand subject.
+             * @member {mokv.v1.IStoredSubject|null|undefined} subject
+             * @memberof mokv.v1.SetSubjectCommand
+             * @instance
+             */
+            SetSubjectCommand.prototype.subject = null;
+
+            /**
+             * SetSubjectCommand loginKey.
+             * @member {string} loginKey
+             * @memberof mokv.v1.SetSubjectCommand
+             * @instance
+             */
+            SetSubjectCommand.prototype.loginKey = "";
+
+            /**
+             * Creates a new SetSubjectCommand instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SetSubjectCommand
+             * @static
+             * @param {mokv.v1.ISetSubjectCommand=} [properties] Properties to set
+             * @returns {mokv.v1.SetSubjectCommand} SetSubjectCommand instance
+             */
+            SetSubjectCommand.create = function create(properties) {
+                return new SetSubjectCommand(properties);
+            };
+
+            /**
+             * Encodes the specified SetSubjectCommand message. Does not implicitly {@link mokv.v1.SetSubjectCommand.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SetSubjectCommand
+             * @static
+             * @param {mokv.v1.ISetSubjectCommand} message SetSubjectCommand message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SetSubjectCommand.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.version);
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
+                if (message.subject != null && Object.hasOwnProperty.call(message, "subject"))
+                    $root.mokv.v1.StoredSubject.encode(message.subject, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.loginKey != null && Object.hasOwnProperty.call(message, "loginKey"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.loginKey);
+                return writer;
+            };
+
+            /**
+             * Decodes a SetSubjectCommand message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SetSubjectCommand
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SetSubjectCommand} SetSubjectCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SetSubjectCommand.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.SetSubjectCommand();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.version = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.subject = $root.mokv.v1.StoredSubject.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 4: {
+                            message.loginKey = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return SetSubjectCommand;
         })();
 
         v1.SnapshotRecord = (function() {
@@ -29814,6 +30008,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IStateLimits|null} [limits] SnapshotHeader limits
              * @property {number|null} [kept] SnapshotHeader kept
              * @property {number|null} [restoredMs] SnapshotHeader restoredMs
+             * @property {mokv.v1.IStoredSubjects|null} [subjects] SnapshotHeader subjects
              */
 
             /**
@@ -29984,6 +30179,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.restoredMs = 0;
 
             /**
+             * SnapshotHeader subjects.
+             * @member {mokv.v1.IStoredSubjects|null|undefined} subjects
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.subjects = null;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -30049,6 +30252,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 21, wireType 0 =*/168).uint64(message.kept);
                 if (message.restoredMs != null && Object.hasOwnProperty.call(message, "restoredMs"))
                     writer.uint32(/* id 22, wireType 0 =*/176).uint64(message.restoredMs);
+                if (message.subjects != null && Object.hasOwnProperty.call(message, "subjects"))
+                    $root.mokv.v1.StoredSubjects.encode(message.subjects, writer.uint32(/* id 23, wireType 2 =*/186).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -30160,6 +30365,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 22: {
                             message.restoredMs = reader.uint64();
+                            break;
+                        }
+                    case 23: {
+                            message.subjects = $root.mokv.v1.StoredSubjects.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:

@@ -14,6 +14,7 @@ type KeyspaceCommand = Exclude<
       | 'compact'
       | 'setLimits'
       | 'setRetention'
+      | 'setSubject'
       | 'purge';
   }
 >;

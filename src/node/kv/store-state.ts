@@ -6,6 +6,7 @@ import { Retention } from './retention/retention.ts';
 import { emptyHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
 import { defaultStateLimits, type StateLimits } from './state-limits.ts';
+import { noSubjects, type Subjects } from './subjects.ts';
 import { Items, type ItemsView } from './tree/items.ts';
 
 /** The whole replicated state. */
@@ -23,6 +24,7 @@ export interface StoreState {
   readonly limits: StateLimits;
   readonly history: HistoryState;
   readonly retention: Retention;
+  readonly subjects: Subjects;
   /** The last id that the store chose for a lease. */
   readonly lastLeaseId: number;
   readonly leases: LeaseTerms;
@@ -56,6 +58,7 @@ export interface StoreView extends KeyReads {
   readonly appliedIndex: number;
   readonly revision: number;
   readonly retention: Retention;
+  readonly subjects: Subjects;
   /** The hash of every command applied so far (running-hash.ts), equal on all nodes at the same index. */
   readonly appliedHash: bigint;
   /** When a lease ends unless it is kept alive, Unix milliseconds; undefined when there is none with this id. */
@@ -76,6 +79,7 @@ export function emptyState(): StoreState {
     limits: defaultStateLimits,
     history: noHistory(0),
     retention: new Retention(),
+    subjects: noSubjects,
     lastLeaseId: 0,
     leases: noLeases(),
     sessions: new ClientSessions(),

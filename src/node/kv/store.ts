@@ -36,6 +36,7 @@ import {
   type StoreState,
   type StoreView,
 } from './store-state.ts';
+import { type SubjectChange, type Subjects, subjectsAfter, subjectsAt } from './subjects.ts';
 import { type Past, transact } from './transaction.ts';
 import type { Item, Items } from './tree/items.ts';
 
@@ -58,6 +59,7 @@ export class Store {
   #keys: Keyspace;
   #history: RecentChanges;
   #retention: Retention;
+  #subjects: Subjects;
   readonly #stamper = new Stamper();
   readonly #sessions: ClientSessions;
   #staged: StagedRestore;
@@ -76,6 +78,7 @@ export class Store {
     this.#limits = state.limits;
     this.#history = new RecentChanges(state.history, state.limits.historyBytes);
     this.#retention = state.retention;
+    this.#subjects = state.subjects;
     this.#sessions = state.sessions;
     this.#sessions.bytesMax = state.limits.sessionsBytes;
     this.#staged = state.staged;
@@ -147,6 +150,10 @@ export class Store {
   /** Like the history, a restore replaces it. */
   get retention(): Retention {
     return this.#retention;
+  }
+
+  get subjects(): Subjects {
+    return this.#subjects;
   }
 
   /** Until the cluster has an identity it follows the first version. */
@@ -251,6 +258,7 @@ export class Store {
       appliedIndex: this.#appliedIndex,
       revision,
       retention: this.#retention.clone(),
+      subjects: this.#subjects,
       appliedHash: BigInt(this.#appliedHash),
       cluster: this.#cluster,
       leaseEndMs: (id) => {
@@ -271,6 +279,7 @@ export class Store {
       limits: this.#limits,
       history: this.#hasEtcdRules ? this.#history.state() : noHistory(this.revision),
       retention: this.#retention.clone(),
+      subjects: this.#subjects,
       sessions: this.#sessions.view(),
       staged: this.#staged.clone(),
     };
@@ -282,7 +291,7 @@ export class Store {
 
   /**
    * Returns the store as it was at a revision; undefined when that is below `history.compactedRevision` or in the
-   * future. The applied index, the hash, the leases and the retention are the present ones. It takes a short step for
+   * future. Only its keys and its revision are those of that time. It takes a short step for
    * each event since the revision, between which the store may change. Afterwards `query` has the revision at once.
    */
   *stepsToViewAt(revision: number, storesMax?: number): Generator<void, StoreView | undefined> {
@@ -340,6 +349,8 @@ export class Store {
         return this.#finishRestore(command);
       case 'setLimits':
         return this.#setLimits(command.limits);
+      case 'setSubject':
+        return this.#setSubject(command);
       case 'compact':
         return this.#compact(command.revision);
       case 'setRetention':
@@ -379,6 +390,13 @@ export class Store {
     return { type: 'done', revision: this.revision };
   }
 
+  #setSubject(change: SubjectChange): CommandOutcome {
+    if (change.version !== this.#subjects.version)
+      return { type: 'rejected', reason: 'the users and roles have changed meanwhile' };
+    this.#subjects = subjectsAfter(this.#subjects, change);
+    return { type: 'done', revision: this.revision };
+  }
+
   /** It is no failure that the limits of the history have dropped the revision already. */
   #compact(revision: number): CommandOutcome {
     const { compaction } = this.#history;
@@ -411,6 +429,7 @@ export class Store {
     if (this.#hasAuthors) {
       this.#retention = this.#staged.retention.restoredAt(this.#now, this.#retention.rules);
     }
+    if (command.subjects) this.#subjects = subjectsAt(this.#subjects.version + 1, command.subjects);
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);
     this.#changes = [];

@@ -56,6 +56,51 @@ export function subjectsAfter(before: Subjects, change: SubjectChange): Subjects
   return { version: before.version + 1, loginKey: before.loginKey || change.loginKey, byName };
 }
 
+/** What a restore puts in the place of all users and roles. */
+export interface RestoredSubjects {
+  readonly subjects: Subject[];
+  /** A new one, so that no log-in outlasts the restore. */
+  readonly loginKey: string;
+}
+
+export function subjectsAt(version: number, { subjects, loginKey }: RestoredSubjects): Subjects {
+  return { version, loginKey, byName: new Map(subjects.map((one) => [one.name, one])) };
+}
+
+/** It has the login key, so it is not for a backup. */
+export function messageOfSubjects({ byName, ...rest }: Subjects): mokv.v1.IStoredSubjects {
+  return { ...rest, subjects: [...byName.values()] };
+}
+
+export function readSubjects({ subjects, loginKey }: mokv.v1.IStoredSubjects): RestoredSubjects {
+  return { subjects: (subjects ?? []).map(readSubject), loginKey: loginKey ?? '' };
+}
+
+export function readSubject(message: mokv.v1.IStoredSubject): Subject {
+  return {
+    name: message.name ?? '',
+    isRole: message.isRole ?? false,
+    rules: (message.rules ?? []).map((rule) => ({
+      action: rule.action ?? '',
+      object: rule.object ?? '',
+    })),
+    roles: message.roles ?? [],
+    passwordHash: message.passwordHash ?? '',
+    tokens: (message.tokens ?? []).map((token) => ({
+      id: token.id ?? '',
+      hash: token.hash ?? '',
+      createdMs: token.createdMs ?? 0,
+      expiresMs: token.expiresMs ?? 0,
+      note: token.note ?? '',
+    })),
+    certificates: (message.certificates ?? []).map((certificate) => ({
+      serial: certificate.serial ?? '',
+      expiresMs: certificate.expiresMs ?? 0,
+    })),
+    createdMs: message.createdMs ?? 0,
+  };
+}
+
 /** What they take in a backup. */
 export function bytesOfSubjects({ byName }: Pick<Subjects, 'byName'>): number {
   return mokv.v1.StoredSubjects.encode({ subjects: [...byName.values()] }).finish().length;

@@ -5,6 +5,7 @@ import { leaderChange, notLeader, overloaded } from '../../shared/leader-errors.
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
 import { unknownIn } from '../kv/commands/command-versions.ts';
+import { bytesOfSubjects, noSubjects, subjectsAfter, subjectsBytesMax } from '../kv/subjects.ts';
 import type { Proposed, Refusal } from '../raft/output.ts';
 import { HeldBack } from './held-back.ts';
 import type { Allowance } from './large-writes.ts';
@@ -310,6 +311,10 @@ function commandBytes(command: Command | TransactionOperation): number {
         sum(command.keys, ({ key, value }) => key.length + value.length) +
         sum(command.kept ?? [], ({ length }) => length)
       );
+    case 'finishRestore':
+      return command.subjects ? subjectsBytesMax : 0;
+    case 'setSubject':
+      return bytesOfSubjects(subjectsAfter(noSubjects, command));
     case 'grantLease':
       return command.owner.length;
     default:

@@ -5,6 +5,7 @@ import type { History, RevisionChange } from '../kv/history/history.ts';
 import type { Lease } from '../kv/leases.ts';
 import type { Retention } from '../kv/retention/retention.ts';
 import type { StoreView } from '../kv/store-state.ts';
+import type { Subjects } from '../kv/subjects.ts';
 import type { Item } from '../kv/tree/items.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Pacer } from '../pacer/pacer.ts';
@@ -82,6 +83,8 @@ export interface LocalNode extends StoreClock {
   readonly history: History;
   /** Like the history. A view has one that does not change. */
   readonly retention: Pick<Retention, 'rules' | 'kept' | 'ruleOf' | 'partsOf' | 'sinceOf'>;
+  /** Another object after each change. After a snapshot or a restore with users, each subject is another one, too. */
+  readonly subjects: Subjects;
   /** Until the returned function is called. The listener must not throw and not take long. */
   followChanges(listener: ChangeListener): () => void;
   /** Asks the store as it stands. */

@@ -77,6 +77,9 @@ export function localNodeOf(
     get storeBytes() {
       return replica.store.bytes;
     },
+    get subjects() {
+      return replica.store.subjects;
+    },
     get retention() {
       return replica.store.retention;
     },

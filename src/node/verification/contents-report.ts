@@ -1,5 +1,6 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { StateView } from '../kv/store-state.ts';
+import { messageOfSubjects } from '../kv/subjects.ts';
 import { contentFieldsOf, unpack } from '../kv/tree/packed-item.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 
@@ -17,7 +18,7 @@ export interface ContentsReport {
   readonly lineage: string;
   /** The hash of the keys and values. */
   readonly values: string;
-  /** The hash of revisions, versions, times to live, leases, authors and retention. A snapshot of mökv has none of them. */
+  /** The hash of revisions, versions, times to live, leases, authors, retention and users. A snapshot of mökv has none. */
   readonly metadata: string;
 }
 
@@ -59,6 +60,9 @@ export async function reportOn(
     metadata.add(record);
     if (slices.isOver(1 + (record.length >> 10))) await pause();
   }
+  // Older releases, which have none, must come to the same hash.
+  if (state.subjects.version > 0)
+    metadata.add(Buffer.from(JSON.stringify(messageOfSubjects(state.subjects))));
   metadata.add(`${state.revision}`);
   return {
     index: state.appliedIndex,

@@ -158,6 +158,7 @@ export class StoreModel {
       case 'setRetention':
       case 'purge':
         throw new Error('the model of retention is in test/support/kv/past-model.ts');
+      case 'setSubject':
       case 'setLimits':
         return { type: 'done', revision: this.revision };
       case 'expire':

@@ -166,6 +166,10 @@ export class FakeNode implements LocalNode {
     return this.#store.view();
   }
 
+  get subjects() {
+    return this.#store.subjects;
+  }
+
   get retention() {
     return this.#store.retention;
   }

@@ -9,6 +9,7 @@ import { isAlias, type LeaseName } from '../leases.ts';
 import { decodeKept, readSetting } from '../retention/kept-record.ts';
 import { readStamp, stampField } from '../stamp.ts';
 import { type StateLimits, stateBytesMin } from '../state-limits.ts';
+import { readSubject, readSubjects } from '../subjects.ts';
 import type {
   Command,
   DeleteRangeWrite,
@@ -53,6 +54,8 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
       return { setLimits: command.limits };
     case 'setRetention':
       return { setRetention: { ...command, prefix: bytesOf(command.prefix) } };
+    case 'setSubject':
+      return { setSubject: { ...command, subject: command.subject ?? null } };
     case 'purge':
       return { purge: messageOfEnds(command) };
     case 'keepLease':
@@ -71,8 +74,8 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
       return { stageRestore: { restoreId: bytesOf(command.restoreId), keys, leases, kept } };
     }
     case 'finishRestore': {
-      const { type: _, request: __, restoreId, ...numbers } = command;
-      return { finishRestore: { restoreId: bytesOf(restoreId), ...numbers } };
+      const { type: _, request: __, restoreId, ...rest } = command;
+      return { finishRestore: { restoreId: bytesOf(restoreId), ...rest } };
     }
     default:
       return messageOfWrite(command);
@@ -127,6 +130,14 @@ function messageOfWrite(write: Write): WriteMessage {
   }
 }
 
+/** A snapshot has no form for their outcomes. */
+const neverRemembered = new Set<Command['type']>([
+  'setLimits',
+  'setRetention',
+  'purge',
+  'setSubject',
+]);
+
 /**
  * The command of a message, or a rejection when it breaks a rule. When a message has two kinds, the first one
  * counts. Keys and values are copied out of the entry; what conditions and comparisons name is not.
@@ -138,9 +149,7 @@ export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
     if (message.user?.length) Object.assign(command, { user: byteStringOf(message.user) });
     if (message.note?.length) Object.assign(command, { note: byteStringOf(message.note) });
     if (!message.request) return command;
-    if (command.type === 'setLimits') throw broken('a request key on new limits');
-    if (command.type === 'setRetention' || command.type === 'purge')
-      throw broken('a request key on a change of retention');
+    if (neverRemembered.has(command.type)) throw broken(`a request key on ${command.type}`);
     if (isOfEtcd(command)) throw broken("a request key on a command of etcd's API");
     return { ...command, request: readRequest(message.request) };
   } catch (error) {
@@ -169,7 +178,20 @@ function readUpkeep(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: '
   if (message.setLimits) return { type: 'setLimits', limits: readLimits(message.setLimits) };
   if (message.setRetention) return { type: 'setRetention', ...readSetting(message.setRetention) };
   if (message.purge) return { type: 'purge', ...readEnds(message.purge) };
+  if (message.setSubject) return readSetSubject(message.setSubject);
   throw broken('a command of no known kind');
+}
+
+function readSetSubject(message: mokv.v1.ISetSubjectCommand): LoggedOf<'setSubject'> {
+  const { version, name, subject, loginKey } = message;
+  if (!name || (subject && subject.name !== name)) throw broken('a user or role without its name');
+  return {
+    type: 'setSubject',
+    version: version ?? 0,
+    name,
+    subject: subject ? readSubject(subject) : undefined,
+    loginKey: loginKey ?? '',
+  };
 }
 
 function readGrantLease(message: mokv.v1.IGrantLeaseCommand): LoggedOf<'grantLease'> {
@@ -328,7 +350,7 @@ export function readStagedLease({ id, alias, ttlMs, leftMs }: mokv.v1.IStagedLea
 }
 
 function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'finishRestore'> {
-  const { restoreId, keys, leases, kept, revision, lastLeaseId } = message;
+  const { restoreId, keys, leases, kept, revision, lastLeaseId, subjects } = message;
   if (revision && revision > revisionMax) throw broken(`a restore to revision ${revision}`);
   if (lastLeaseId && lastLeaseId > revisionMax) throw broken(`a restore to lease ${lastLeaseId}`);
   return {
@@ -339,6 +361,7 @@ function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'fi
     ...(leases ? { leases } : {}),
     ...(kept ? { kept } : {}),
     ...(lastLeaseId ? { lastLeaseId } : {}),
+    ...(subjects ? { subjects: readSubjects(subjects) } : {}),
   };
 }
 

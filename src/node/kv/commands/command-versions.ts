@@ -17,6 +17,8 @@ type Part = Command | LoggedCommand | TransactionOperation<Value>;
  * no such command, and the store rejects it as the older programs do.
  */
 export function unknownIn(version: number, command: Part): string | undefined {
+  if (version >= clusterVersions.users) return undefined;
+  if (changesSubjects(command)) return 'users and roles';
   if (version >= clusterVersions.authors) return undefined;
   if (hasIncrement(command)) return 'an increment';
   if (keepsPast(command)) return 'kept versions';
@@ -25,6 +27,10 @@ export function unknownIn(version: number, command: Part): string | undefined {
   if (restoresMoreThanValues(command)) return 'a restore of versions and leases';
   if (version >= clusterVersions.etcd) return undefined;
   return isOfEtcd(command) ? "etcd's API" : unknownBytes(command);
+}
+
+function changesSubjects(part: Part): boolean {
+  return part.type === 'finishRestore' ? Boolean(part.subjects) : part.type === 'setSubject';
 }
 
 export function hasIncrement(part: Part): boolean {

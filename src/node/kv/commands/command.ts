@@ -5,6 +5,7 @@ import type { Lease, LeaseName } from '../leases.ts';
 import type { RuleSetting } from '../retention/kept-record.ts';
 import type { Signature, Stamp } from '../stamp.ts';
 import type { StateLimits } from '../state-limits.ts';
+import type { RestoredSubjects, SubjectChange } from '../subjects.ts';
 import type { Item, ItemEntry } from '../tree/items.ts';
 import type { Compare, Condition } from './condition.ts';
 
@@ -59,6 +60,7 @@ type Change<Value> =
   | { readonly type: 'firstRevision' }
   | { readonly type: 'setLimits'; readonly limits: StateLimits }
   | ({ readonly type: 'setRetention' } & RuleSetting)
+  | ({ readonly type: 'setSubject' } & SubjectChange)
   /** Forgets every earlier value of a range. */
   | ({ readonly type: 'purge' } & KeyRange)
   | {
@@ -78,6 +80,8 @@ type Change<Value> =
       /** The new revision is above this one, and the ids of new leases are above `lastLeaseId`. */
       readonly revision: number;
       readonly lastLeaseId?: number;
+      /** Without them the cluster keeps its own. */
+      readonly subjects?: RestoredSubjects;
     };
 
 /** A change of keys. Inside a transaction it has no condition. */

@@ -16,6 +16,7 @@ import { readStamp } from '../stamp.ts';
 import { defaultStateLimits } from '../state-limits.ts';
 import { Store } from '../store.ts';
 import type { StoreState } from '../store-state.ts';
+import { readSubjects, subjectsAt } from '../subjects.ts';
 import { KeyRecord } from '../tree/key-record.ts';
 import { type ItemRecord, pack, readItemRecord } from '../tree/packed-item.ts';
 import { UndoReader } from './snapshot-history.ts';
@@ -233,7 +234,14 @@ export class SnapshotReader {
 interface Header {
   readonly state: Pick<
     StoreState,
-    'revision' | 'appliedHash' | 'timeMs' | 'leaseClockMs' | 'lastLeaseId' | 'cluster' | 'limits'
+    | 'revision'
+    | 'appliedHash'
+    | 'timeMs'
+    | 'leaseClockMs'
+    | 'lastLeaseId'
+    | 'cluster'
+    | 'limits'
+    | 'subjects'
   >;
   readonly history: Pick<StoreState['history'], 'compactedRevision' | 'compaction'>;
   readonly counts: Counts;
@@ -300,6 +308,7 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
       timeMs,
       leaseClockMs: format < snapshotFormats.withHistory ? timeMs : header.leaseClockMs,
       limits,
+      subjects: subjectsAt(header.subjects?.version ?? 0, readSubjects(header.subjects ?? {})),
       lastLeaseId: header.lastLeaseId,
       // A backup has the id of its cluster and no version: a store made of it belongs to no cluster.
       cluster: id && version ? { id, version } : undefined,

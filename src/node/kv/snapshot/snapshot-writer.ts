@@ -8,6 +8,7 @@ import { keyOfEvent } from '../history/events.ts';
 import { type Undo, undoLogOf } from '../history/history.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import type { StateView, StoreView } from '../store-state.ts';
+import { messageOfSubjects } from '../subjects.ts';
 import {
   eventFieldsBytesMax,
   expiryOf,
@@ -91,9 +92,13 @@ function* drainedChunks(state: StateView, chunks: Chunks): Generator<Uint8Array,
   yield* chunks.last();
 }
 
-/** A backup has the keys and their retention, in the same format. Leases and sessions belong to their cluster. */
+/**
+ * A backup has the keys, their retention, and the users and roles, in the same format. Leases, sessions and the login
+ * key belong to their cluster.
+ */
 export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
   const { revision, keys, appliedHash, cluster, retention } = view;
+  const subjects = [...view.subjects.byName.values()];
   const chunks = new Chunks();
   chunks.add({
     header: {
@@ -102,9 +107,11 @@ export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefi
       keys,
       appliedHash: Number(appliedHash),
       clusterId: cluster?.id ?? '',
+      subjects: subjects.length === 0 ? null : { subjects },
       ...retentionFields(view),
     },
   });
+  yield* chunks.full();
   yield* itemChunks(chunks, withoutLeases(view));
   for (const kept of retention.records()) {
     chunks.add({ kept });
@@ -251,7 +258,7 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
 
 /** The oldest format that holds the state, with the fields that only this one has. */
 function formatOf(state: StateView): mokv.v1.ISnapshotHeader {
-  const { cluster, leaseClockMs, history, limits, retention } = state;
+  const { cluster, leaseClockMs, history, limits, retention, subjects } = state;
   if (cluster === undefined) return { format: snapshotFormats.first };
   if (cluster.version < clusterVersions.etcd) return { format: snapshotFormats.withCluster };
   return {
@@ -262,6 +269,7 @@ function formatOf(state: StateView): mokv.v1.ISnapshotHeader {
     compaction: history.compaction,
     limits: areSameLimits(limits, defaultStateLimits) ? null : limits,
     restoredMs: retention.restoredMs || null,
+    subjects: subjects.version === 0 ? null : messageOfSubjects(subjects),
   };
 }
 
