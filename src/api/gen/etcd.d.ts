@@ -170,6 +170,9 @@ export namespace etcdserverpb {
     /** Properties of an AuthenticateResponse. */
     interface IAuthenticateResponse {
 
+        /** AuthenticateResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
         /** AuthenticateResponse token */
         token?: (string|null);
     }
@@ -182,6 +185,9 @@ export namespace etcdserverpb {
          * @param [properties] Properties to set
          */
         constructor(properties?: etcdserverpb.IAuthenticateResponse);
+
+        /** AuthenticateResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
 
         /** AuthenticateResponse token. */
         public token: string;

@@ -482,6 +482,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Properties of an AuthenticateResponse.
          * @memberof etcdserverpb
          * @interface IAuthenticateResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] AuthenticateResponse header
          * @property {string|null} [token] AuthenticateResponse token
          */
 
@@ -499,6 +500,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
         }
+
+        /**
+         * AuthenticateResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.AuthenticateResponse
+         * @instance
+         */
+        AuthenticateResponse.prototype.header = null;
 
         /**
          * AuthenticateResponse token.
@@ -524,6 +533,8 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 q = 0;
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
             if (message.token != null && Object.hasOwnProperty.call(message, "token"))
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.token);
             return writer;
@@ -563,6 +574,10 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 if (tag === error)
                     break;
                 switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
                 case 2: {
                         message.token = reader.string();
                         break;

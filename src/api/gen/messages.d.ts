@@ -12350,6 +12350,9 @@ export namespace mokv {
 
             /** ForwardedCall request */
             request?: (Uint8Array|null);
+
+            /** ForwardedCall tokenId */
+            tokenId?: (string|null);
         }
 
         /** Represents a ForwardedCall. */
@@ -12387,6 +12390,9 @@ export namespace mokv {
 
             /** ForwardedCall request. */
             public request: Uint8Array;
+
+            /** ForwardedCall tokenId. */
+            public tokenId: string;
 
             /**
              * Creates a new ForwardedCall instance using the specified properties.

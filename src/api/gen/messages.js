@@ -32770,6 +32770,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [clusterId] ForwardedCall clusterId
              * @property {number|null} [timeoutMs] ForwardedCall timeoutMs
              * @property {Uint8Array|null} [request] ForwardedCall request
+             * @property {string|null} [tokenId] ForwardedCall tokenId
              */
 
             /**
@@ -32860,6 +32861,14 @@ export const mokv = $root.mokv = (() => {
             ForwardedCall.prototype.request = $util.newBuffer([]);
 
             /**
+             * ForwardedCall tokenId.
+             * @member {string} tokenId
+             * @memberof mokv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.tokenId = "";
+
+            /**
              * Creates a new ForwardedCall instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ForwardedCall
@@ -32905,6 +32914,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.timeoutMs);
                 if (message.request != null && Object.hasOwnProperty.call(message, "request"))
                     writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.request);
+                if (message.tokenId != null && Object.hasOwnProperty.call(message, "tokenId"))
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.tokenId);
                 return writer;
             };
 
@@ -32976,6 +32987,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 9: {
                             message.request = reader.bytes();
+                            break;
+                        }
+                    case 10: {
+                            message.tokenId = reader.string();
                             break;
                         }
                     default:

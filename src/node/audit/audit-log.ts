@@ -87,6 +87,7 @@ export class AuditLog implements AuditRecorder {
     const actor = {
       ...(user === undefined ? {} : { user }),
       address: peer,
+      ...(auth.token && { token: auth.token.id }),
       ...(fingerprint256 === undefined
         ? {}
         : { certificate: { serial: serialNumber, sha256: fingerprint256 } }),

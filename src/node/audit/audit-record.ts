@@ -6,7 +6,12 @@ import type { AuditedAct } from '../server/audit.ts';
 
 /** The actor is a user with a certificate, the node itself, or a system user while the node was stopped. */
 export type Actor =
-  | { readonly user?: string; readonly address: string; readonly certificate?: object }
+  | {
+      readonly user?: string;
+      readonly address: string;
+      readonly token?: string;
+      readonly certificate?: object;
+    }
   | { readonly node: string }
   | { readonly system_user: string; readonly host: string };
 

@@ -6,6 +6,7 @@ import {
   backupIntervalRule,
   choiceRule,
   ciphersRule,
+  clientAuthRule,
   clusterIdRule,
   commandRule,
   countRule,
@@ -186,6 +187,12 @@ export const configKeys = {
     rule: optionalPathRule,
     default: '',
     help: 'revocation lists (CRLs) of the CAs; the node refuses clients and nodes with a revoked certificate',
+  },
+  'client-auth': {
+    topic: 'security',
+    rule: clientAuthRule,
+    default: 'certificate',
+    help: 'how clients prove who they are; token lets in tokens and passwords without a client certificate',
   },
   'tls-min-version': {
     topic: 'security',

@@ -3,7 +3,13 @@ import { type ConfigKeyName, securityKeys } from './config-keys.ts';
 import { type ConfigSources, describeSource, lineOf, locate, wrongValue } from './config-source.ts';
 import { type ConfigValues, isOfTls13, listenerConflict, type NodeConfig } from './node-config.ts';
 
-const tlsKeys = [...securityKeys, 'tls-crl-file', 'tls-min-version', 'tls-ciphers'] as const;
+const tlsKeys = [
+  ...securityKeys,
+  'client-auth',
+  'tls-crl-file',
+  'tls-min-version',
+  'tls-ciphers',
+] as const;
 
 /** Refuses keys that are valid one by one, but not together. @throws USAGE or CONFIG. */
 export function refuseContradictions(

@@ -21,6 +21,8 @@ export interface NodeSecurity {
   readonly acl: { readonly modelFile: string; readonly policyFile: string };
   readonly serverTls: TlsFiles;
   readonly peerTls: TlsFiles;
+  /** Whether a client may show a token or a password in place of a certificate. */
+  readonly takesTokens: boolean;
   readonly tlsProtocol: TlsProtocol;
   /** Undefined if no revocation list is configured. */
   readonly crlFile: string | undefined;
@@ -189,6 +191,7 @@ function securityOf(values: ConfigValues): NodeSecurity {
       keyFile: values['peer-tls-key-file'],
       caFile: values['peer-tls-ca-file'],
     },
+    takesTokens: values['client-auth'].includes('token'),
     tlsProtocol: tlsProtocolOf(values),
     crlFile: values['tls-crl-file'] || undefined,
   };

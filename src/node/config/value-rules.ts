@@ -228,6 +228,16 @@ export const logLevelRule: typeof logLevels = {
 };
 
 /** A version of TLS. Names such as `TLSv1.2` are accepted, too. */
+/** Certificates cannot be turned off: they are the way in without a quorum. */
+export const clientAuthRule: ValueRule<readonly ('certificate' | 'token')[]> = {
+  form: 'list',
+  schema: z
+    .array(z.enum(['certificate', 'token']))
+    .refine((kinds) => kinds.includes('certificate')),
+  expected: 'certificate, or certificate,token',
+  placeholder: 'KIND,...',
+};
+
 export const tlsVersionRule: ValueRule<'1.2' | '1.3'> = {
   schema: z
     .string()

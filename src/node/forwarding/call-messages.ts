@@ -24,6 +24,7 @@ export function encodeCall(
     peer: caller.peer,
     certificateSerial: serialNumber,
     certificateSha256: fingerprint256,
+    tokenId: caller.auth.token?.id ?? null,
     clusterId: clusterId ?? '',
     timeoutMs:
       deadline === Number.POSITIVE_INFINITY ? 0 : Math.max(1, Math.ceil(deadline - Date.now())),
@@ -34,13 +35,16 @@ export function encodeCall(
 export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedCall {
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
-  const auth = fingerprint256 && { sslPeerCertificate: { serialNumber, fingerprint256 } };
+  const auth = {
+    ...(fingerprint256 && { sslPeerCertificate: { serialNumber, fingerprint256 } }),
+    ...(call.tokenId && { token: { id: call.tokenId } }),
+  };
   return {
     isCancelled,
     id: call.id,
     method: call.method,
     request: bufferOf(call.request),
-    caller: { user: call.user, peer: call.peer, auth: auth || {} },
+    caller: { user: call.user, peer: call.peer, auth },
     clusterId: call.clusterId || undefined,
     deadline: call.timeoutMs === 0 ? Number.POSITIVE_INFINITY : Date.now() + call.timeoutMs,
   };

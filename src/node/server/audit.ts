@@ -10,8 +10,9 @@ export interface AuditedCaller {
   /** Undefined when the caller could not be authenticated. */
   readonly user: string | undefined;
   readonly peer: string;
-  /** The same object for every call of a connection. */
+  /** The same object for the calls of a connection that have the same token, or none. */
   readonly auth: {
+    readonly token?: { readonly id: string };
     readonly sslPeerCertificate?: Pick<PeerCertificate, 'serialNumber' | 'fingerprint256'>;
   };
 }

@@ -18,6 +18,7 @@ import type { Readiness } from '../observability/readiness.ts';
 import { Authentication } from '../server/access/authentication.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
+import { ClusterUsers } from '../server/access/users/cluster-users.ts';
 import { accessRpcs } from '../server/administration/access-service.ts';
 import {
   administrationRpcs,
@@ -90,28 +91,25 @@ export async function startServices(
   shutdown: Shutdown,
   options: StartServicesOptions,
 ): Promise<void> {
-  const { config, log, metrics, authorization, node, gossip, readiness, certificates } = options;
-  if (certificates !== undefined) registerTlsMetrics(metrics.registry, certificates);
-  metrics.observe({
-    node,
-    certificateExpiryMs:
-      certificates && (() => notAfterOf(certificates.server.content.shown).getTime()),
-    crlExpiryMs: options.revocations && (() => options.revocations?.nextMs),
-    rulesDigest: () => authorization.inForce.digest,
-  });
+  const { config, log, authorization, node, gossip, readiness, certificates } = options;
+  observeNode(options);
+  const users =
+    config.security && new ClusterUsers(node, authorization, config.security.takesTokens);
+  // Clients have the rules of the cluster, too. Peers have only those of the file.
+  const access = { users, authorization: users ?? authorization };
   const fleetBytes = fleetBytesOf(config.memory, config.limits);
   const memory = new CallMemory({ ...config.memory, fleetBytes }, node);
   const store = new StoreService({
     memory,
     node,
-    authorization,
+    authorization: access.authorization,
     hasCaughtUp: () => readiness.hasCaughtUp,
     audit: options.audit,
     limits: config.limits,
   });
   shutdown.add(() => store.close());
   const batches = { store, statistics: options.statistics };
-  const gates = gatesOf(options, memory);
+  const gates = gatesOf(options, { ...access, memory });
   const served = {
     rpcs: [
       ...kvRpcs(store),
@@ -119,6 +117,7 @@ export async function startServices(
       ...etcdRpcs({
         leaderCalls: options.forwarding,
         ...options,
+        ...access,
         store,
         scheme: certificates ? 'https' : 'http',
       }),
@@ -131,10 +130,10 @@ export async function startServices(
         ownElectionTimeoutMs: config.electionTimeoutMs,
         auditFailure: () => options.audit.failure,
       }),
-      ...observationRpcs(options),
+      ...observationRpcs({ ...options, ...access }),
       ...administrationRpcs(options.administration),
       ...snapshotRpcs(options),
-      ...accessRpcs(node.id, authorization),
+      ...accessRpcs(node, authorization, users),
       ...gossipRpcs(gossip),
     ],
     probes: probeRpcs({ ...options, store }),
@@ -154,6 +153,23 @@ export async function startServices(
 
   await serveMetrics(shutdown, options);
   await listen(shutdown, handlers, memory, options);
+}
+
+function observeNode({
+  node,
+  metrics,
+  certificates,
+  revocations,
+  authorization,
+}: StartServicesOptions): void {
+  if (certificates !== undefined) registerTlsMetrics(metrics.registry, certificates);
+  metrics.observe({
+    node,
+    certificateExpiryMs:
+      certificates && (() => notAfterOf(certificates.server.content.shown).getTime()),
+    crlExpiryMs: revocations && (() => revocations.nextMs),
+    rulesDigest: () => authorization.inForce.digest,
+  });
 }
 
 function startGrpc(
@@ -185,8 +201,11 @@ interface Gates {
 /**
  * A call that one node passes on to the leader counts as one operation, there, and as one gRPC call, where it arrived.
  */
-function gatesOf(options: StartServicesOptions, memory: CallMemory): Gates {
-  const { config, node, authorization, log, metrics, journal, audit, statistics } = options;
+function gatesOf(
+  options: StartServicesOptions,
+  parts: Pick<Gate, 'memory' | 'users' | 'authorization'>,
+): Gates {
+  const { config, node, log, metrics, journal, audit, statistics } = options;
   const logCall = accessLog(log);
   const noteDenial = denialJournal(journal);
   const recordExecuted = (call: CallRecord): void => {
@@ -195,12 +214,11 @@ function gatesOf(options: StartServicesOptions, memory: CallMemory): Gates {
     logCall(call);
   };
   const ofClients: Gate = {
+    ...parts,
     node,
-    memory,
     startedMs: performance.now(),
     authentication:
       config.security === undefined ? anonymousAuthentication : new Authentication(Date.now),
-    authorization,
     audit,
     leaderCalls: options.forwarding,
     record: (call) => {

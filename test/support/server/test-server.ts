@@ -15,6 +15,7 @@ import {
   type Authorization,
   openAuthorization,
 } from '../../../src/node/server/access/authorization.ts';
+import { ClusterUsers } from '../../../src/node/server/access/users/cluster-users.ts';
 import { accessRpcs } from '../../../src/node/server/administration/access-service.ts';
 import {
   administrationRpcs,
@@ -66,6 +67,7 @@ export interface TestServerOptions {
   /** Whether the node behind it knows a leader from the start. */
   readonly hasLeader?: boolean;
   readonly audit?: FakeAudit;
+  readonly takesTokens?: boolean;
 }
 
 const serviceLimits: ServiceLimits = {
@@ -96,6 +98,7 @@ export class TestServer {
   readonly rpcs: Rpc[];
   readonly probes: Rpc[];
   readonly readiness: Readiness;
+  readonly users: ClusterUsers;
   reloadFailures = 0;
   #authorization: Authorization | undefined;
   /** For services that are made before it is opened. */
@@ -115,9 +118,11 @@ export class TestServer {
       limits = {},
       audit,
       shares,
+      takesTokens = false,
     }: TestServerOptions,
   ) {
     this.node = fakeNode;
+    this.users = new ClusterUsers(fakeNode, this.#access, takesTokens);
     this.audit = audit ?? new FakeAudit();
     this.authority = authority;
     this.directory = directory;
@@ -128,7 +133,7 @@ export class TestServer {
     const store = new StoreService({
       memory: this.memory,
       node: this.node,
-      authorization: this.#access,
+      authorization: this.users,
       hasCaughtUp: () => this.readiness.hasCaughtUp,
       audit: this.audit,
       limits: this.limits,
@@ -144,7 +149,8 @@ export class TestServer {
       ...etcdRpcs({
         ...operators,
         store,
-        authorization: this.#access,
+        authorization: this.users,
+        users: this.users,
         scheme: 'https',
         leaderCalls: { execute: (call) => started(this.#ownCalls).execute(call, undefined) },
       }),
@@ -158,10 +164,10 @@ export class TestServer {
         authorization: this.#access,
         auditFailure: () => undefined,
       }),
-      ...observationRpcs({ ...operators, authorization: this.#access }),
+      ...observationRpcs({ ...operators, authorization: this.users }),
       ...administrationRpcs(this.administration),
       ...snapshotRpcs(operators),
-      ...accessRpcs(this.node.id, this.#access),
+      ...accessRpcs(node, this.#access, this.users),
       ...gossipRpcs(this.gossip),
       ...moreRpcs,
     ];
@@ -287,7 +293,8 @@ export class TestServer {
       memory: this.memory,
       node: this.node,
       authentication: new Authentication(Date.now),
-      authorization: this.#authorization,
+      authorization: this.users,
+      users: this.users,
       audit: this.audit,
       record: (call) => {
         this.calls.push(call);

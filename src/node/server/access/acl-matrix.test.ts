@@ -262,6 +262,11 @@ const matrix = [
   ['sessions', [keysService.sessions, {}], ofAnyGrant],
   ['leases', leases, [unknown, denied, ok, ok, ok, ok, ok, ok]],
   ['get servers', getServers, [unknown, denied, ok, ok, ok, ok, ok, ok]],
+  ['list subjects', [accessService.listSubjects, {}], ofAdmin(ok)],
+  ['change subject', [accessService.changeSubject, { name: 'eve', add: true }], ofAdmin(ok)],
+  ['create token', [accessService.createToken, { user: 'eve' }], ofAdmin(ok)],
+  ['revoke token', [accessService.revokeToken, { id: '0123456789ab' }], ofAdmin(absent)],
+  ['remove subject', [accessService.removeSubject, { name: 'eve' }], ofAdmin(ok)],
   ['who am i', whoAmI, [unknown, ok, ok, ok, ok, ok, ok, ok]],
   ...clusterViews.map(
     ([name, request]) =>

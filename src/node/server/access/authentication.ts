@@ -11,7 +11,11 @@ export type CallerCertificate = Pick<PeerCertificate, 'ca' | 'subject' | 'valid_
 export interface AuthContext {
   /** The certificate that the client has shown in its TLS handshake. */
   readonly sslPeerCertificate?: PeerCertificate;
-  /** The error for every call of this connection, whatever its certificate contains. */
+  /** The valid token or log-in of the call. It names the user in place of the certificate. */
+  readonly token?: { readonly user: string; readonly id: string };
+  /** The refusal is for want of a valid token, and does not hold for the methods that anybody may call. */
+  readonly isStranger?: true;
+  /** The error for the call, whatever its certificate contains. */
   readonly refusal?: MokvError | undefined;
   /** The caller whom another node of the cluster has authenticated. No connection of a client has it. */
   readonly forwarded?: AuditedCaller;
@@ -31,8 +35,8 @@ type Identity =
   | { readonly type: 'refused'; readonly error: MokvError };
 
 /**
- * Finds the user of a call from the certificate of its connection, and never from data that the caller writes into the
- * call. A certificate is read once per connection. Its expiry is checked for every call, because a connection may
+ * Finds the user of a call from its token or the certificate of its connection. A token never makes up for a bad
+ * certificate. A certificate is read once per connection. Its expiry is checked for every call, because a connection may
  * outlive its certificate.
  */
 export class Authentication {
@@ -46,10 +50,15 @@ export class Authentication {
 
   /** @throws UNAUTHENTICATED */
   userOf(call: AuthenticatedCall): string {
-    const { sslPeerCertificate: certificate, refusal } = call.getAuthContext();
+    const { sslPeerCertificate: certificate, refusal, token } = call.getAuthContext();
     if (refusal !== undefined) throw refusal;
-    if (certificate === undefined)
-      throw unauthenticated('the connection has no client certificate');
+    const owner = certificate && this.#ownerOf(certificate);
+    const user = token?.user ?? owner;
+    if (user === undefined) throw unauthenticated('the connection has no client certificate');
+    return user;
+  }
+
+  #ownerOf(certificate: PeerCertificate): string {
     let identity = this.#known.get(certificate);
     if (identity === undefined) {
       identity = identityOf(certificate);

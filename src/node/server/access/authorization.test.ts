@@ -243,15 +243,17 @@ describe('openAuthorization', () => {
 
 describe('a denial', () => {
   it('names the user, the action and the key, and the line that would grant it', () => {
-    expect(denial(permissionDenied('nobody', 'produce', 'a'))).toEqual([
+    expect(denial(permissionDenied({ subjects: new Map() }, 'nobody', 'produce', 'a'))).toEqual([
       'user "nobody" may not produce key "a"',
       'to grant it, add to the policy file: p, nobody, a, produce',
     ]);
-    expect(denial(permissionDenied('nobody', 'admin', 'cluster'))).toEqual([
-      'user "nobody" may not admin the cluster',
-      'to grant it, add to the policy file: p, nobody, cluster, admin',
-    ]);
-    expect(denial(noKeyAllowed('nobody', 'consume'))).toEqual([
+    expect(denial(permissionDenied({ subjects: new Map() }, 'nobody', 'admin', 'cluster'))).toEqual(
+      [
+        'user "nobody" may not admin the cluster',
+        'to grant it, add to the policy file: p, nobody, cluster, admin',
+      ],
+    );
+    expect(denial(noKeyAllowed({ subjects: new Map() }, 'nobody', 'consume'))).toEqual([
       'user "nobody" may not consume any key',
       'to grant all keys, add to the policy file: p, nobody, *, consume',
     ]);
@@ -259,7 +261,7 @@ describe('a denial', () => {
 
   it('suggests no line that would mean something else', () => {
     for (const key of ['a, b', 'x*', '"', 'a\nb', '', 'k'.repeat(1000)]) {
-      expect(denial(permissionDenied('u', 'consume', key))[1]).toBe(
+      expect(denial(permissionDenied({ subjects: new Map() }, 'u', 'consume', key))[1]).toBe(
         'to grant it, add to the policy file: p, u, <key or prefix*>, consume',
       );
     }

@@ -5,8 +5,8 @@ import { quoted } from '../../../shared/quoted.ts';
 import { withConfigurationFile } from '../../../shared/spare-threads.ts';
 import { watchFiles } from './file-watcher.ts';
 import type { Policy, PolicyText } from './policy.ts';
-import { hasAdmin } from './policy-explanation.ts';
-import { type Action, clusterObject } from './policy-file.ts';
+import { hasAdmin, type Question } from './policy-explanation.ts';
+import { type Action, clusterObject, wordOf } from './policy-file.ts';
 import {
   compileRules,
   plannedChanges,
@@ -177,20 +177,56 @@ function withoutAdmin(policyFile: string): MokvError {
   });
 }
 
-/** The error names the user, the action and the object, and the policy line that would grant the right. */
-export function permissionDenied(user: string, action: Action, object: string): MokvError {
+type Subjects = Pick<Policy, 'subjects'>;
+
+/** The error names the user, the action and the object, and what would grant the right. */
+export function permissionDenied(
+  policy: Subjects,
+  user: string,
+  action: Action,
+  object: string,
+): MokvError {
   const isKey = action === 'produce' || action === 'consume';
-  const what = isKey ? `${action} key ${quoted(object)}` : `${action} the ${object}`;
-  return new MokvError('PERMISSION_DENIED', `user "${user}" may not ${what}`, {
-    hint: `to grant it, add to the policy file: ${policyLine(user, action, object)}`,
-  });
+  const what = isKey ? `key ${quoted(object)}` : `the ${object}`;
+  return denial(policy, { user, action, object }, what);
 }
 
 /** Like permissionDenied, for a method that needs the right on any one key. */
-export function noKeyAllowed(user: string, action: Action): MokvError {
-  return new MokvError('PERMISSION_DENIED', `user "${user}" may not ${action} any key`, {
-    hint: `to grant all keys, add to the policy file: p, ${user}, *, ${action}`,
-  });
+export function noKeyAllowed(policy: Subjects, user: string, action: Action): MokvError {
+  const hint = `to grant all keys, add to the policy file: p, ${user}, *, ${action}`;
+  return denial(policy, { user, action, object: '' }, 'any key', hint);
+}
+
+/** A user of the cluster hears the words of `mokv user`, and any other those of the policy file. */
+export function denial(
+  policy: Subjects,
+  question: Question,
+  what: string,
+  hintOfFile?: string,
+): MokvError {
+  const { user, action, object } = question;
+  const command = grantCommand(policy, question);
+  const hint = command
+    ? `to grant it: ${command}`
+    : (hintOfFile ?? `to grant it, add to the policy file: ${policyLine(user, action, object)}`);
+  return new MokvError(
+    'PERMISSION_DENIED',
+    `user "${user}" may not ${command ? wordOf(action) : action} ${what}`,
+    { hint },
+  );
+}
+
+/** Undefined unless the user is one of the cluster. It names only a key that is safe to paste into a shell. */
+export function grantCommand(
+  { subjects }: Subjects,
+  { user, action, object }: Question,
+): string | undefined {
+  const subject = subjects.get(user);
+  if (subject === undefined || action === 'peer') return undefined;
+  const command = `mokv ${subject.isRole ? 'role' : 'user'} grant ${user} --${wordOf(action)}`;
+  if (action === 'admin' || action === 'observe') return command;
+  if (!/^(?:[\w/][\w./:@=+-]{0,127})?[\w*]$/.test(object)) return `${command} PREFIX/`;
+  return `${command} ${object.endsWith('*') ? `'${object}'` : object}`;
 }
 
 export function policyLine(user: string, action: Action, object: string): string {

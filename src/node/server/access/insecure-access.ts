@@ -5,13 +5,13 @@ import type { Authorization } from './authorization.ts';
 import { compilePolicy } from './policy.ts';
 
 /** The user of every call on a node without TLS, where no certificate names one. */
-const everybody = 'anonymous';
+export const anonymousUser = 'anonymous';
 
 export const anonymousAuthentication: Pick<Authentication, 'userOf'> = {
   userOf: (call) => {
     const { refusal } = call.getAuthContext();
     if (refusal !== undefined) throw refusal;
-    return everybody;
+    return anonymousUser;
   },
 };
 
@@ -22,10 +22,10 @@ export async function allowAll(): Promise<Authorization> {
     model: modelText,
     policyFile: '(none: the node runs with --insecure)',
     policy: [
-      `p, ${everybody}, *, produce`,
-      `p, ${everybody}, *, consume`,
-      `p, ${everybody}, cluster, admin`,
-      `p, ${everybody}, cluster, observe`,
+      `p, ${anonymousUser}, *, produce`,
+      `p, ${anonymousUser}, *, consume`,
+      `p, ${anonymousUser}, cluster, admin`,
+      `p, ${anonymousUser}, cluster, observe`,
       '',
     ].join('\n'),
   };
@@ -41,7 +41,7 @@ export async function allowAll(): Promise<Authorization> {
   };
 }
 
-function noUsers(): MokvError {
+export function noUsers(): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
     'this node runs with --insecure: it has no users to give rights to',

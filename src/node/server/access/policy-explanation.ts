@@ -1,12 +1,5 @@
 import type { Policy } from './policy.ts';
-import {
-  type Action,
-  actions,
-  clusterActions,
-  type KeyAction,
-  type Rule,
-  rolesOf,
-} from './policy-file.ts';
+import { type Action, clusterActions, type KeyAction, type Rule } from './policy-file.ts';
 
 /** Asks whether a user may do something to a key or to the cluster. */
 export interface Question {
@@ -15,43 +8,51 @@ export interface Question {
   readonly object: string;
 }
 
+type Origin = 'file' | 'cluster';
+
 export interface Explanation {
   readonly allowed: boolean;
   /** The roles of the user, also those that it has through other roles. */
   readonly roles: readonly string[];
   /** The policy lines that match. */
   readonly rules: readonly string[];
+  readonly origins: readonly Origin[];
   /** The most similar policy line if none matches. */
   readonly nearest: string | undefined;
 }
 
-export function isAction(word: string): word is Action {
-  return actions.some((action) => action === word);
-}
-
 export function explain(policy: Policy, question: Question): Explanation {
-  const { user, action, object } = question;
-  const subjects = rolesOf(policy.file.roles, user);
-  const own = policy.file.rules.filter((rule) => subjects.has(rule.subject));
-  const matching = own.filter((rule) => rule.action === action && matches(rule, object));
+  const own = rulesAbout(policy, question.user);
+  const matching = own.filter((rule) => answers(rule, question));
   return {
     allowed: isAllowed(policy, question),
-    roles: [...subjects].filter((subject) => subject !== user),
+    roles: policy.rolesOf(question.user),
     rules: matching.map(ruleLine),
+    origins: matching.map(originOf),
     nearest: matching.length > 0 ? undefined : nearestLine(own, question),
   };
 }
 
-/** Returns every user whom the policy names, directly or by a role, and who may do this. */
+/** Returns every user of the file or the cluster who may do this. */
 export function whoCan(policy: Policy, { action, object }: Omit<Question, 'user'>): string[] {
+  const { file, subjects } = policy;
   const roleNames = new Set(rolesGiven(policy));
-  const subjects = [
-    ...policy.file.rules.map(({ subject }) => subject),
-    ...policy.file.roles.keys(),
+  const isRole = (name: string): boolean => subjects.get(name)?.isRole ?? roleNames.has(name);
+  const names = [
+    ...file.rules.map(({ subject }) => subject),
+    ...file.roles.keys(),
+    ...subjects.keys(),
   ];
-  return [...new Set(subjects)]
-    .filter((user) => !roleNames.has(user) && isAllowed(policy, { user, action, object }))
+  return [...new Set(names)]
+    .filter((user) => !isRole(user) && isAllowed(policy, { user, action, object }))
     .sort();
+}
+
+/** Where the rules are that allow it. */
+export function originOfRight(policy: Policy, question: Question): Origin | 'both' {
+  const matching = policy.rulesOf(question.user).filter((rule) => answers(rule, question));
+  const [origin = 'file', other] = new Set(matching.map(originOf));
+  return other === undefined ? origin : 'both';
 }
 
 /**
@@ -69,8 +70,28 @@ export function hasAdmin(policy: Policy, users: ReadonlySet<string>, before = po
 
 /** Every policy line about the user or one of the user's roles. */
 export function linesAbout(policy: Policy, user: string): string[] {
-  const subjects = rolesOf(policy.file.roles, user);
-  return policy.file.rules.filter((rule) => subjects.has(rule.subject)).map(ruleLine);
+  return rulesAbout(policy, user).map(ruleLine);
+}
+
+/** The lines of the file that have this name. */
+export function fileLinesOf(policy: Policy, name: string): string[] {
+  if (!policy.isInFile(name)) return [];
+  const { rules, roles } = policy.file;
+  const links = [...roles].flatMap(([member, of]) => of.map((role) => [member, role]));
+  return [
+    ...rules.filter(({ subject }) => subject === name).map(ruleLine),
+    ...links.filter((link) => link.includes(name)).map((link) => `g, ${link.join(', ')}`),
+  ];
+}
+
+/** Those of the file come first, in its order. */
+function rulesAbout(policy: Policy, user: string): Rule[] {
+  const own = new Set(policy.rulesOf(user));
+  return [...new Set([...policy.file.rules.filter((rule) => own.has(rule)), ...own])];
+}
+
+function originOf({ isOfCluster }: Rule): Origin {
+  return isOfCluster ? 'cluster' : 'file';
 }
 
 function rolesGiven({ file }: Policy): string[] {
@@ -84,7 +105,8 @@ function isAllowed(policy: Policy, { user, action, object }: Question): boolean 
     : policy.mayCluster(user, cluster);
 }
 
-function matches(rule: Rule, object: string): boolean {
+function answers(rule: Rule, { action, object }: Question): boolean {
+  if (rule.action !== action) return false;
   return rule.object.endsWith('*')
     ? object.startsWith(rule.object.slice(0, -1))
     : rule.object === object;

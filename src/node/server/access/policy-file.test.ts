@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { processorMs } from '../../../../test/support/processor-time.ts';
 import type { AclModel } from './acl-model.ts';
-import { parsePolicy, rolesOf } from './policy-file.ts';
+import { parsePolicy } from './policy-file.ts';
 
 const plain: AclModel = { roles: false, denies: false, text: '' };
 const full: AclModel = { roles: true, denies: true, text: '' };
@@ -39,7 +39,7 @@ describe('parsePolicy', () => {
     const text = 'p, staff, *, consume, allow\np, alice, secret/*, consume, deny\ng, alice, staff';
     const { rules, roles } = parsePolicy(text, 'p', full);
     expect(rules.map(({ effect }) => effect)).toEqual(['allow', 'deny']);
-    expect([...rolesOf(roles, 'alice')]).toEqual(['alice', 'staff']);
+    expect([...roles]).toEqual([['alice', ['staff']]]);
   });
 
   it('warns of a rule that stands there twice, and keeps one', () => {

@@ -24,6 +24,17 @@ export type KeyAction = (typeof keyActions)[number];
 export type ClusterAction = (typeof clusterActions)[number];
 export type Action = KeyAction | ClusterAction;
 
+/** Takes `read` and `write`, too. */
+export function actionOf(word: string): Action | undefined {
+  return actions.find((action) => action === word || wordOf(action) === word);
+}
+
+/** What `mokv user` calls an action. */
+export function wordOf(action: Action): string {
+  if (action === 'consume') return 'read';
+  return action === 'produce' ? 'write' : action;
+}
+
 export interface Rule {
   /** A user, or a role that `g` lines give to users. */
   readonly subject: string;
@@ -31,6 +42,8 @@ export interface Rule {
   readonly object: string;
   readonly action: Action;
   readonly effect: 'allow' | 'deny';
+  /** It stands in no file. */
+  readonly isOfCluster?: true;
 }
 
 export interface PolicyFile {
@@ -86,10 +99,13 @@ function sectionDefect([section = '', ...rest]: readonly string[]): string {
 }
 
 /** A name is taken as it stands, also where it looks like another one. */
-function doubtsAbout(fields: readonly string[]): string[] {
-  const [section, , role = ''] = fields;
-  if (section === 'g' && /\s#/.test(role)) {
-    return [`the role is ${quoted(role)}: a comment needs a line of its own`];
+export function doubtsAbout(fields: readonly string[]): string[] {
+  const [section, , name = ''] = fields;
+  if (section === 'p' && name.endsWith('/')) {
+    return [`${quoted(name)} is one key; the keys below it are ${quoted(`${name}*`)}`];
+  }
+  if (section === 'g' && /\s#/.test(name)) {
+    return [`the role is ${quoted(name)}: a comment needs a line of its own`];
   }
   if (fields.some((field) => field !== field.normalize())) {
     return ['a name has an accent as a character of its own, and matches only names that do, too'];
@@ -101,7 +117,7 @@ function doubtsAbout(fields: readonly string[]): string[] {
 }
 
 const expectedForm =
-  'lines are "p, user, key or prefix*, produce|consume", "p, user, cluster, admin|observe|peer"';
+  'lines are "p, user, key or prefix*, read|write", "p, user, cluster, admin|observe|peer"';
 
 function parseRule(line: Line, fields: readonly string[], model: AclModel): Rule {
   const expected = model.denies ? 4 : 3;
@@ -110,9 +126,10 @@ function parseRule(line: Line, fields: readonly string[], model: AclModel): Rule
   }
   const [subject = '', object = '', action = '', effect = 'allow'] = fields;
   checkSubject(line, subject);
-  const known = actions.find((candidate) => candidate === action);
+  const known = actionOf(action);
   if (known === undefined) throw refused(line, `unknown action ${quoted(action)}`);
-  checkObject(line, object, known);
+  const defect = defectOfObject(object, known);
+  if (defect !== undefined) throw refused(line, defect);
   if (effect !== 'allow' && effect !== 'deny') {
     throw refused(line, `the effect is allow or deny, not ${quoted(effect)}`);
   }
@@ -123,15 +140,13 @@ function checkSubject(line: Line, subject: string): void {
   if (subject.includes('*')) throw refused(line, 'a user or role may not contain "*"');
 }
 
-function checkObject(line: Line, object: string, action: Action): void {
+export function defectOfObject(object: string, action: Action): string | undefined {
   if (clusterActions.some((candidate) => candidate === action)) {
-    if (object === clusterObject) return;
-    throw refused(line, `the object of ${action} is "${clusterObject}"`);
+    return object === clusterObject ? undefined : `the object of ${action} is "${clusterObject}"`;
   }
-  const star = object.indexOf('*');
-  if (star !== -1 && star !== object.length - 1) {
-    throw refused(line, 'a "*" may only stand once, at the end of the object');
-  }
+  return object.slice(0, -1).includes('*')
+    ? 'a "*" may only stand once, at the end of the object'
+    : undefined;
 }
 
 function addRole(
@@ -180,16 +195,6 @@ function checkRoles(roles: ReadonlyMap<string, readonly string[]>, file: string)
   }
 }
 
-/** Returns the subject with all its roles, including those that it has through other roles. */
-export function rolesOf(
-  roles: ReadonlyMap<string, readonly string[]>,
-  subject: string,
-): ReadonlySet<string> {
-  const found = new Set([subject]);
-  for (const member of found) for (const role of roles.get(member) ?? []) found.add(role);
-  return found;
-}
-
 /** Splits a line at commas. A field in double quotes may contain commas, and two quotes for one. */
 function parseFields(line: Line): string[] {
   const fields: string[] = [];
@@ -218,12 +223,12 @@ export function policyChange(before: string, after: string): AuditObject {
   const added = [...current].filter((rule) => !old.has(rule));
   const removed = [...old].filter((rule) => !current.has(rule));
   return {
-    ...listed('added', added),
-    ...listed('removed', removed),
+    ...listedRules('added', added),
+    ...listedRules('removed', removed),
   };
 }
 
-function listed(name: string, rules: readonly string[]): AuditObject {
+export function listedRules(name: string, rules: readonly string[]): AuditObject {
   if (rules.length === 0) return {};
   const left = rules.length - limits.linesMax;
   return {

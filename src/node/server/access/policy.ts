@@ -10,16 +10,17 @@ import {
   rangeOfKey,
   rangeOfPrefix,
 } from '../../kv/key-range.ts';
+import type { Subjects } from '../../kv/subjects.ts';
 import { type AclModel, parseAclModel } from './acl-model.ts';
 import {
   type Action,
+  actionOf,
   type ClusterAction,
   clusterObject,
   type KeyAction,
   type PolicyFile,
   parsePolicy,
   type Rule,
-  rolesOf,
 } from './policy-file.ts';
 
 const limits = {
@@ -43,7 +44,19 @@ export async function compilePolicy(text: PolicyText): Promise<Policy> {
   if (grouping.length > 0) casbinModel.addPolicies('g', 'g', grouping);
   const enforcer = await newEnforcer(casbinModel);
   await enforcer.buildRoleLinks();
-  return new Policy(enforcer, new RuleBook(rules, roles), model, file);
+  const names = new Set([...rules.map(({ subject }) => subject), ...grouping.flat()]);
+  const rulesOf = Map.groupBy(rules, (rule) => rule.subject);
+  return new Policy({ enforcer, model, file, names, rulesOf }, new Map());
+}
+
+/** A policy file, ready for decisions. */
+interface Compiled {
+  readonly enforcer: Enforcer;
+  readonly model: AclModel;
+  readonly file: PolicyFile;
+  /** Its users and roles. */
+  readonly names: ReadonlySet<string>;
+  readonly rulesOf: ReadonlyMap<string, readonly Rule[]>;
 }
 
 /**
@@ -52,27 +65,64 @@ export async function compilePolicy(text: PolicyText): Promise<Policy> {
  * because a decision depends on nothing else. Without a matching rule the answer is no.
  */
 export class Policy {
-  /** The rules and roles of the policy. */
   readonly file: PolicyFile;
-  readonly #enforcer: Enforcer;
+  /** The users and roles of the cluster that add to the file. */
+  readonly subjects: Subjects['byName'];
+  readonly #compiled: Compiled;
   readonly #handed: Assertion;
-  readonly #book: RuleBook;
-  readonly #model: AclModel;
+  readonly #book = new RuleBook((user) => this.rulesOf(user));
   #digest: string | undefined;
 
-  constructor(enforcer: Enforcer, book: RuleBook, model: AclModel, file: PolicyFile) {
-    const handed = enforcer.getModel().model.get('p')?.get('p');
+  constructor(compiled: Compiled, subjects: Subjects['byName']) {
+    const handed = compiled.enforcer.getModel().model.get('p')?.get('p');
     invariant(handed !== undefined, 'a Casbin model without policy definition');
-    this.#enforcer = enforcer;
+    this.#compiled = compiled;
     this.#handed = handed;
-    this.#book = book;
-    this.#model = model;
-    this.file = file;
+    this.file = compiled.file;
+    this.subjects = subjects;
   }
 
+  /** The same file with these users and roles. O(1). */
+  with(subjects: Subjects['byName']): Policy {
+    return new Policy(this.#compiled, subjects);
+  }
+
+  /** That of the file. */
   get digest(): string {
-    this.#digest ??= rulesDigest(this.file, this.#model);
+    this.#digest ??= rulesDigest(this.file, this.#compiled.model);
     return this.#digest;
+  }
+
+  isInFile(name: string): boolean {
+    return this.#compiled.names.has(name);
+  }
+
+  /** Whether the user, or a role that the file gives it, is one of the cluster. */
+  restsOnCluster(user: string): boolean {
+    if (this.subjects.size === 0) return false;
+    if (this.subjects.has(user)) return true;
+    return this.file.roles.has(user) && this.rolesOf(user).some((role) => this.subjects.has(role));
+  }
+
+  /** Includes those that the user has through other roles. */
+  rolesOf(user: string): string[] {
+    const found = new Set([user]);
+    for (const member of found) {
+      for (const role of this.file.roles.get(member) ?? []) found.add(role);
+      for (const role of this.subjects.get(member)?.roles ?? []) found.add(role);
+    }
+    return [...found].slice(1);
+  }
+
+  /** The rules of the user and of its roles. */
+  rulesOf(user: string): Rule[] {
+    return [user, ...this.rolesOf(user)].flatMap((subject) => [
+      ...(this.#compiled.rulesOf.get(subject) ?? []),
+      ...(this.subjects.get(subject)?.rules ?? []).flatMap(({ action: word, object }): Rule[] => {
+        const action = actionOf(word);
+        return action ? [{ subject, object, action, effect: 'allow', isOfCluster: true }] : [];
+      }),
+    ]);
   }
 
   mayKey(user: string, action: KeyAction, key: string): boolean {
@@ -111,10 +161,14 @@ export class Policy {
   }
 
   #ask(rules: readonly Rule[], user: string, action: Action, object: string): boolean {
-    this.#handed.policy = rules.map(({ subject, object: pattern, action: granted, effect }) =>
-      this.#model.denies ? [subject, pattern, granted, effect] : [subject, pattern, granted],
-    );
-    return this.#enforcer.enforceSync(user, object, action);
+    const { enforcer, model } = this.#compiled;
+    // Casbin knows only the roles of the file, whose model may have none. It gets the rules of others as the user's own.
+    const own = this.restsOnCluster(user) ? user : undefined;
+    this.#handed.policy = rules.map((rule) => {
+      const fields = [own ?? rule.subject, rule.object, rule.action];
+      return model.denies ? [...fields, rule.effect] : fields;
+    });
+    return enforcer.enforceSync(user, object, action);
   }
 }
 
@@ -130,15 +184,13 @@ function rulesDigest({ rules, roles }: PolicyFile, model: AclModel): string {
   return sha256Of(JSON.stringify([model.roles, model.denies, ...lines.sort()]));
 }
 
-/** Finds the rules of a user. */
+/** Remembers the indexed rules of recent users. */
 class RuleBook {
-  readonly #rulesOf: ReadonlyMap<string, readonly Rule[]>;
-  readonly #roles: ReadonlyMap<string, readonly string[]>;
+  readonly #rules: (user: string) => Rule[];
   readonly #indexes = new Map<string, Map<Action, RuleIndex>>();
 
-  constructor(rules: readonly Rule[], roles: ReadonlyMap<string, readonly string[]>) {
-    this.#rulesOf = Map.groupBy(rules, (rule) => rule.subject);
-    this.#roles = roles;
+  constructor(rulesOf: (user: string) => Rule[]) {
+    this.#rules = rulesOf;
   }
 
   of(user: string, action: Action): RuleIndex {
@@ -154,11 +206,6 @@ class RuleBook {
     if (this.#indexes.size >= limits.usersCachedMax) this.#indexes.clear();
     this.#indexes.set(user, new Map(this.#indexes.get(user)).set(action, index));
     return index;
-  }
-
-  #rules(user: string): Rule[] {
-    const subjects = [...rolesOf(this.#roles, user)];
-    return subjects.flatMap((subject) => this.#rulesOf.get(subject) ?? []);
   }
 }
 

@@ -4,46 +4,68 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { limits as sharedLimits } from '../../../shared/size-limits.ts';
-import { type Authorization, policyLine } from '../access/authorization.ts';
+import { type Authorization, grantCommand, policyLine } from '../access/authorization.ts';
+import type { Policy } from '../access/policy.ts';
 import {
   explain,
-  isAction,
+  hasAdmin,
   linesAbout,
+  originOfRight,
   type Question,
   whoCan,
 } from '../access/policy-explanation.ts';
 import {
+  actionOf,
   actions,
   clusterActions,
   clusterObject,
   policyChange,
-  rolesOf,
+  wordOf,
 } from '../access/policy-file.ts';
+import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { LocalNode } from '../local-node.ts';
 import { invalid } from '../refusals.ts';
+import { subjectRpcs } from './subject-service.ts';
 
 const limits = { policyBytesMax: 3 * 1024 * 1024 } as const;
 
 /** The service mokv.v1.Access, which shows and changes the access rules. */
-export function accessRpcs(nodeId: string, authorization: Authorization): Rpc[] {
+export function accessRpcs(
+  node: LocalNode,
+  authorization: Authorization,
+  users: ClusterUsers | undefined,
+): Rpc[] {
+  const inForce = users ?? authorization;
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   return [
     unary({
       method: accessService.whoAmI,
       requires: { type: 'authenticated' },
-      handle: (_, { user }) => whoAmI(nodeId, authorization, user),
+      handle: (_, { user, identity }) => {
+        users?.check(user);
+        const { policy } = inForce;
+        return {
+          user,
+          roles: policy.rolesOf(user),
+          rules: linesAbout(policy, user),
+          nodeId: node.id,
+          tokenId: identity.auth.token?.id ?? '',
+          takesTokens: users?.takesTokens ?? false,
+        };
+      },
     }),
     unary({
       method: accessService.explain,
       requires,
       audit: { type: 'look' },
-      handle: (request) => explanation(authorization, request),
+      handle: (request) => explanation(inForce.policy, request),
     }),
     unary({
       method: accessService.whoCan,
       requires,
       audit: { type: 'look' },
-      handle: (request) => ({ users: whoCan(authorization.policy, checked(request)) }),
+      handle: (request) => usersWhoCan(inForce.policy, checked(request)),
     }),
     unary({
       method: accessService.getPolicy,
@@ -64,37 +86,46 @@ export function accessRpcs(nodeId: string, authorization: Authorization): Rpc[] 
       },
       handle: async (request, call) => {
         const { policy } = await authorization.files();
-        const answer = await setPolicy(authorization, request, call.user);
+        const answer = await setPolicy(authorization, request, call.user, inForce.policy);
         call.auditDetail = policyChange(policy, request.policy);
         return answer;
       },
     }),
+    ...subjectRpcs(node, users),
   ];
 }
 
-function whoAmI(nodeId: string, { policy }: Authorization, user: string): mokv.v1.IWhoAmIResponse {
-  const roles = [...rolesOf(policy.file.roles, user)].filter((role) => role !== user);
-  return { user, roles, rules: linesAbout(policy, user), nodeId };
+function usersWhoCan(policy: Policy, question: Omit<Question, 'user'>): mokv.v1.IWhoCanResponse {
+  const users = whoCan(policy, question);
+  return { users, origins: users.map((user) => originOfRight(policy, { ...question, user })) };
 }
 
-function explanation(
-  { policy }: Authorization,
-  request: mokv.v1.ExplainRequest,
-): mokv.v1.IExplainResponse {
+function explanation(policy: Policy, request: mokv.v1.ExplainRequest): mokv.v1.IExplainResponse {
   if (request.user === '') throw invalid('a user must be named');
   const question = { ...checked(request), user: request.user };
-  const { allowed, roles, rules, nearest } = explain(policy, question);
+  const { allowed, roles, rules, origins, nearest } = explain(policy, question);
   const grant = policyLine(question.user, question.action, question.object);
-  return { allowed, roles: [...roles], rules: [...rules], nearest: nearest ?? '', grant };
+  return {
+    allowed,
+    roles: [...roles],
+    rules: [...rules],
+    nearest: nearest ?? '',
+    grant,
+    origins: [...origins],
+    grantCommand: grantCommand(policy, question) ?? '',
+  };
 }
 
 function checked(request: {
   readonly action: string;
   readonly object: string;
 }): Omit<Question, 'user'> {
-  const { action, object } = request;
-  if (!isAction(action)) {
-    throw invalid(`unknown action ${quoted(action)}: one of ${actions.join(', ')}`);
+  const { object } = request;
+  const action = actionOf(request.action);
+  if (action === undefined) {
+    throw invalid(
+      `unknown action ${quoted(request.action)}: one of ${actions.map(wordOf).join(', ')}`,
+    );
   }
   if (clusterActions.some((candidate) => candidate === action)) {
     if (object === '' || object === clusterObject) return { action, object: clusterObject };
@@ -118,6 +149,7 @@ async function setPolicy(
   authorization: Authorization,
   request: mokv.v1.SetPolicyRequest,
   user: string,
+  { subjects }: Policy,
 ): Promise<mokv.v1.ISetPolicyResponse> {
   const { policy: text, expectedDigest, validateOnly } = request;
   const model = request.model ?? undefined;
@@ -131,16 +163,33 @@ async function setPolicy(
     const code = error.code === 'FILE_PERMISSION' ? 'CONDITION_FAILED' : 'INVALID_ARGUMENT';
     throw new MokvError(code, error.message, { hint: error.hint, cause: error });
   });
-  if (!compiled.mayCluster(user, 'admin')) {
+  if (!compiled.with(subjects).mayCluster(user, 'admin')) {
     throw new MokvError('CONDITION_FAILED', `under this policy "${user}" could not set another`, {
       hint: `keep the line: p, ${user}, ${clusterObject}, admin`,
     });
+  }
+  if (
+    !compiled.mayCluster(user, 'admin') &&
+    !hasAdmin(compiled, new Set(['root']), authorization.policy)
+  ) {
+    throw new MokvError(
+      'CONDITION_FAILED',
+      'the file needs an administrator of its own, for the time without a quorum',
+      {
+        hint: `keep a line such as: p, root, ${clusterObject}, admin`,
+      },
+    );
   }
   if (expectedDigest !== '') await checkDigest(authorization, expectedDigest);
   if (!validateOnly) await authorization.replace(rules, user);
   return {
     digest: sha256Of(text),
-    warnings: [...compiled.file.warnings],
+    warnings: [
+      ...compiled.file.warnings,
+      ...[...subjects.values()]
+        .filter(({ name, isRole }) => !isRole && compiled.isInFile(name))
+        .map(({ name }) => `"${name}" is a user of the cluster, and gets these rules in addition`),
+    ],
     modelTaken: model !== undefined,
   };
 }

@@ -3,6 +3,7 @@ import { type CallStatus, errorOfCallStatus } from '../../../api/status-of-error
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
 import { leaderChange } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
+import { credentialReasons } from '../access/users/cluster-users.ts';
 import { expectOutcome } from '../store/outcomes.ts';
 
 // The clients of etcd tell errors apart by their texts, so these are etcd's to the letter.
@@ -38,14 +39,10 @@ export function accepted<Type extends CommandOutcome['type']>(
 export function translate(failure: CallStatus): CallStatus {
   const error = errorOfCallStatus(failure);
   const text = etcdTextOf(error);
-  if (text === undefined) {
-    return {
-      code: error.metadata.reason === 'recipe' ? statusCodes.UNKNOWN : failure.code,
-      details: wordsOf(error),
-    };
-  }
+  const status = statusOfReason[error.metadata.reason ?? ''] ?? failure.code;
+  if (text === undefined) return { code: status, details: wordsOf(error) };
   // To the clients of etcd UNAVAILABLE does not promise that nothing was written.
-  const code = error.code === 'OUTCOME_UNKNOWN' ? statusCodes.UNAVAILABLE : failure.code;
+  const code = error.code === 'OUTCOME_UNKNOWN' ? statusCodes.UNAVAILABLE : status;
   return { code, details: `etcdserver: ${text}` };
 }
 
@@ -73,6 +70,16 @@ const textOfReason: Readonly<Record<string, string>> = {
   [leaderChange]: 'leader changed',
   'store-full': 'mvcc: database space exceeded',
   'no-lease': 'requested lease not found',
+  // On the first two, the libraries log in again.
+  [credentialReasons.none]: 'user name is empty',
+  [credentialReasons.invalid]: 'invalid auth token',
+  [credentialReasons.password]: 'authentication failed, invalid user ID or password',
+};
+
+const statusOfReason: Readonly<Record<string, CallStatus['code']>> = {
+  recipe: statusCodes.UNKNOWN,
+  [credentialReasons.none]: statusCodes.INVALID_ARGUMENT,
+  [credentialReasons.password]: statusCodes.INVALID_ARGUMENT,
 };
 
 export function isCompacted(error: unknown): boolean {

@@ -149,7 +149,7 @@ async function alarm(
   const header = member.header();
   if (action === AlarmAction.GET) return { header, alarms };
   if (!authorization.policy.mayCluster(user, 'admin')) {
-    throw permissionDenied(user, 'admin', clusterObject);
+    throw permissionDenied(authorization.policy, user, 'admin', clusterObject);
   }
   if (action !== AlarmAction.DEACTIVATE) {
     throw new MokvError('UNIMPLEMENTED', 'an alarm of mokv cannot be raised by hand', {

@@ -6,6 +6,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { notLeader } from '../../../shared/leader-errors.ts';
 import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
+import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
@@ -32,6 +33,8 @@ export interface EtcdContext {
   readonly store: StoreService;
   readonly leaderCalls: LeaderCalls;
   readonly member: Member;
+  /** Undefined on a node without TLS. */
+  readonly users?: ClusterUsers | undefined;
 }
 
 /** etcd knows a member by a number, and mokv by its name. */

@@ -64,7 +64,7 @@ export function probeRpcs(options: ProbeOptions): Rpc[] {
       requires:
         name === 'metrics'
           ? { type: 'cluster', actions: ['observe', 'admin'] }
-          : { type: 'authenticated' },
+          : { type: 'anybody' },
       handle: (url: URL) => probe(options, url),
     }),
   );

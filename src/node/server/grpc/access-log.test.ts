@@ -64,7 +64,7 @@ it('tells who was denied which method, and not the name of the key', () => {
     durationMs: 1,
     code: status.PERMISSION_DENIED,
     key: 'secret/a',
-    error: permissionDenied('anna', 'consume', 'secret/a'),
+    error: permissionDenied({ subjects: new Map() }, 'anna', 'consume', 'secret/a'),
   });
   const events = journal.after(0);
   expect(events.map(({ text }) => text)).toEqual(['user "anna" was denied /api.KV/Get']);

@@ -8,8 +8,14 @@ import { InvariantViolation } from '../../../shared/invariant.ts';
 import { notLeader } from '../../../shared/leader-errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { AuthContext, Authentication } from '../access/authentication.ts';
-import { type Authorization, noKeyAllowed, permissionDenied } from '../access/authorization.ts';
+import {
+  type Authorization,
+  grantCommand,
+  noKeyAllowed,
+  permissionDenied,
+} from '../access/authorization.ts';
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
+import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
@@ -38,8 +44,10 @@ export type UserRequirement =
   | { readonly type: 'cluster'; readonly actions: readonly [ClusterAction, ...ClusterAction[]] }
   /** The user needs any right. */
   | { readonly type: 'anyGrant' }
-  /** Every user with a valid certificate may call, even one that the policy does not name. */
-  | { readonly type: 'authenticated' };
+  /** Every user with a valid certificate or token may call, even one that the policy does not name. */
+  | { readonly type: 'authenticated' }
+  /** On a node that takes tokens, so may a stranger, who has shown neither. */
+  | { readonly type: 'anybody' };
 
 /** A call that has ended, for the access log and the metrics. */
 export interface CallRecord {
@@ -64,7 +72,9 @@ export interface Gate {
   /** When the node began to serve, by performance.now(). */
   readonly startedMs: number;
   readonly authentication: Pick<Authentication, 'userOf'>;
-  readonly authorization: Authorization;
+  readonly authorization: Pick<Authorization, 'policy'>;
+  /** Undefined on a node without TLS. */
+  readonly users?: ClusterUsers | undefined;
   readonly audit: AuditRecorder;
   readonly memory: CallMemory;
   /** Undefined where calls are not passed on to the leader. */
@@ -237,8 +247,10 @@ export class CallContext {
   }
 
   #authenticate(subject: Requirement<never>['type']): string {
+    if (subject === 'anybody' && this.#call.getAuthContext().isStranger) return '';
     this.#user = this.#gate.authentication.userOf(this.#call);
     checkCluster(this.#gate.node, this.#call, subject);
+    if (subject !== 'anybody' && subject !== 'authenticated') this.#gate.users?.check(this.#user);
     return this.#user;
   }
 
@@ -312,21 +324,22 @@ function checkUser(
   switch (requirement.type) {
     case 'someKey':
       if (!requirement.actions.some((action) => policy.maySomeKey(user, action)))
-        throw noKeyAllowed(user, requirement.actions[0]);
+        throw noKeyAllowed(policy, user, requirement.actions[0]);
       return;
     case 'cluster':
       if (!requirement.actions.some((action) => policy.mayCluster(user, action))) {
-        throw permissionDenied(user, requirement.actions[0], clusterObject);
+        throw permissionDenied(policy, user, requirement.actions[0], clusterObject);
       }
       return;
     case 'anyGrant':
       if (!policy.hasGrant(user)) {
         throw new MokvError('PERMISSION_DENIED', `user "${user}" has no right on this cluster`, {
-          hint: `to grant one, add to the policy file a line such as: p, ${user}, *, consume`,
+          hint: `to grant one: ${grantCommand(policy, { user, action: 'consume', object: '' }) ?? `mokv user add ${user} --read PREFIX/`}`,
         });
       }
       return;
     case 'authenticated':
+    case 'anybody':
       return;
   }
 }

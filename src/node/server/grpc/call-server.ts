@@ -1,13 +1,15 @@
 import type { Socket } from 'node:net';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { onRetired } from '../../../shared/retired-connection.ts';
+import { onRetired, retireConnection } from '../../../shared/retired-connection.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
 import { fleetCosts } from '../../memory/budget.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
+import type { AuthContext } from '../access/authentication.ts';
+import { ConnectionUsers } from '../access/users/connection-users.ts';
 import { type CallMemory, sizes } from '../memory/call-memory.ts';
 import type { Gate, UnaryCall } from './call-context.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
@@ -27,12 +29,17 @@ const limits = {
   abandonedCallsMax: 1000,
   /** How long a refused caller stays connected, so that it can read the reason. */
   refusedMs: 5000,
+  /** How often the connections are searched for tokens and users that hold no longer. */
+  lapseLookMs: 500,
+  /** How long the calls under way on such a connection have to finish. */
+  lapsedMs: 2000,
 } as const;
 
 /** What serves a method. The type says which side sends several messages. */
 export type Handler<Request, Response> =
   | {
       readonly type: 'unary';
+      readonly isForAnybody?: boolean;
       /** `message` is the request, or an error if none could be read. */
       handle(call: UnaryCall, message: Buffer | MokvError): Promise<void>;
     }
@@ -65,7 +72,14 @@ export type ServeHttp = (
 
 type CallHead = Pick<
   RequestFields,
-  'path' | 'isTooLarge' | 'timeout' | 'encoding' | 'clusterId' | 'asksToForward' | 'requiresLeader'
+  | 'path'
+  | 'token'
+  | 'isTooLarge'
+  | 'timeout'
+  | 'encoding'
+  | 'clusterId'
+  | 'asksToForward'
+  | 'requiresLeader'
 >;
 
 type Accept = (call: TransportCall, connection: Connection) => void;
@@ -74,11 +88,15 @@ interface Method {
   readonly dialect: Dialect | undefined;
   /** The memory of a call, without its messages. */
   readonly callBytes: number;
+  readonly isForAnybody: boolean;
   readonly accept: Accept;
 }
 
 /** The name of all methods that do not exist. Otherwise callers could add any number of labels to the metrics. */
 const unknownMethod = 'unknown';
+
+/** Whom the memory of connections without a user counts for. No user has this name. */
+const strangers = '';
 
 /**
  * Serves gRPC with the HTTP/2 of http2/. A general library makes stream, metadata and filter objects for each call,
@@ -92,11 +110,16 @@ export class CallServer {
   readonly #methods = new Map<string, Method>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
   readonly #memory: CallMemory;
+  readonly #users: Gate['users'];
+  /** Until they lapse. */
+  readonly #usersOf = new Map<Socket, ConnectionUsers>();
+  readonly #lapseTimer = setInterval(() => this.#endLapsed(), limits.lapseLookMs).unref();
   #isClosed = false;
 
   constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits, gate: Gate) {
     this.pacer = gate.node.pacer;
     this.#memory = gate.memory;
+    this.#users = gate.users;
     this.#streamPool = new StreamPool(watchLimits);
     this.#serveHttp = serveHttp;
     this.#refuse = refuse;
@@ -110,6 +133,7 @@ export class CallServer {
     this.#methods.set(path, {
       dialect: codec.dialect,
       callBytes: handler.type === 'unary' ? sizes.unaryCallBytes : fleetCosts.streamBytes,
+      isForAnybody: handler.type === 'unary' && handler.isForAnybody === true,
       accept: this.#acceptorOf(codec, handler),
     });
   }
@@ -128,12 +152,15 @@ export class CallServer {
       socket.destroy();
       return;
     }
-    if (auth.refusal !== undefined) closeSoon(socket);
+    if (auth.refusal !== undefined) closeIn(socket, limits.refusedMs);
+    const users = this.#users && new ConnectionUsers(this.#users, auth);
+    if (users !== undefined) this.#usersOf.set(socket, users);
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     const connection: Connection = {
       peer,
       auth,
-      memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN}`),
+      users,
+      memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN ?? strangers}`),
       lastingCalls: undefined,
       abandonedCalls: 0,
       endless: new Set(),
@@ -143,7 +170,7 @@ export class CallServer {
         ? this.#serveHttp2(socket, connection, settled)
         : new Http1Socket(socket, (exchange) => {
             settled?.();
-            this.#serveHttp(exchange, connection, this);
+            this.#openHttp(exchange, connection);
           });
     onRetired(socket, (reason) => {
       served.close();
@@ -152,6 +179,7 @@ export class CallServer {
     this.#connections.set(served, connection);
     socket.on('close', () => {
       this.#connections.delete(served);
+      this.#usersOf.delete(socket);
       this.#memory.disconnect(connection.memory);
     });
   }
@@ -159,6 +187,7 @@ export class CallServer {
   /** Accepts no new calls. Calls under way may finish, and those without an end of their own are ended. */
   close(): void {
     this.#isClosed = true;
+    clearInterval(this.#lapseTimer);
     for (const [socket, connection] of this.#connections) {
       socket.close(); // first, so that a caller whose call ends makes the next one elsewhere
       endCalls(connection, stopping);
@@ -181,12 +210,40 @@ export class CallServer {
     if (refusal === undefined) this.open(new GrpcStream(stream), fields, connection);
     else if (this.#methods.has(fields.path ?? ''))
       stream.sendEnd(encodeHeaderBlock([[':status', refusal]]));
-    else this.#serveHttp(http2Exchange(stream, fields), connection, this);
+    else this.#openHttp(http2Exchange(stream, fields), connection);
+  }
+
+  #openHttp(exchange: HttpExchange, connection: Connection): void {
+    // The body counts from now on, before the gateway opens the call.
+    if (connection.users?.isStranger) this.#authOf(exchange.head.token, connection);
+    this.#serveHttp(exchange, connection, this);
+  }
+
+  #authOf(token: string | undefined, connection: Connection): AuthContext {
+    const wasStranger = connection.users?.isStranger;
+    const auth = connection.users?.authOf(token) ?? connection.auth;
+    if (wasStranger && auth.token !== undefined) {
+      this.#memory.disconnect(connection.memory);
+      connection.memory = this.#memory.connect(auth.token.user);
+    }
+    return auth;
+  }
+
+  /** They end like those whose certificate expires, so whoever has another token goes on with it and loses nothing. */
+  #endLapsed(): void {
+    for (const [socket, users] of this.#usersOf) {
+      const lapse = users.lapse();
+      if (lapse === undefined) continue;
+      this.#usersOf.delete(socket);
+      retireConnection(socket, lapse);
+      closeIn(socket, limits.lapsedMs);
+    }
   }
 
   /** Begins a call of the method at `fields.path`. */
   open(stream: CallStream, fields: CallHead, connection: Connection): void {
-    const call = new TransportCall(stream, fields, connection);
+    const auth = this.#authOf(fields.token, connection);
+    const call = new TransportCall(stream, fields, connection, auth);
     const path = fields.path ?? '';
     const method = this.#methods.get(path);
     if (method === undefined) {
@@ -199,6 +256,8 @@ export class CallServer {
       if (connection.abandonedCalls >= limits.abandonedCallsMax) throw tooManyAbandoned();
       if (fields.timeout !== undefined) call.expireIn(timeoutMsOf(fields.timeout));
       call.dialect = method.dialect;
+      // The request of a stranger is not read.
+      if (auth.isStranger && !method.isForAnybody) throw auth.refusal;
       call.count(method.callBytes);
     } catch (error) {
       this.#refuse(call, path, errorOf(error));
@@ -256,8 +315,8 @@ export class CallServer {
   }
 }
 
-function closeSoon(socket: Socket): void {
-  const timer = setTimeout(() => socket.destroy(), limits.refusedMs).unref();
+function closeIn(socket: Socket, ms: number): void {
+  const timer = setTimeout(() => socket.destroy(), ms).unref();
   socket.on('close', () => clearTimeout(timer));
 }
 

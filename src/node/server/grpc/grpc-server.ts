@@ -51,21 +51,22 @@ export interface GrpcServer extends PlainGrpcServer {
 }
 
 /**
- * Serves gRPC over mutual TLS on sockets from a listener. Sessions are never resumed, because a resumed session would
+ * Serves gRPC over TLS on sockets from a listener. Sessions are never resumed, because a resumed session would
  * skip the verification of the client's certificate.
  */
 export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   const { log } = options;
   const server = callServerOf(options);
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
-  // It has a limit of its own, so that probes of the port cannot hide a refused certificate.
-  const warnOfCertificate = rateLimitedWarning(log, performance.now.bind(performance));
+  const refuse = certificateRefusal(log);
   const sockets = new Set<TLSSocket>();
   const handshakes = new Map<string, { established(): void; refusal: MokvError | undefined }>();
   const certificates = new ShownCertificates();
   const callers = new WeakMap<TLSSocket, { peer: string | undefined; shown: Shown | undefined }>();
   const listening: TlsOptions = {
     ...tlsOptions(options.credentials),
+    requestCert: true,
+    rejectUnauthorized: !options.gate.users?.takesTokens,
     // Only here does Node hand over a socket before the end of its handshake. Once it has refused a
     // certificate, the socket tells neither whose that was nor where it came from. Once it has
     // accepted one, the CAs that came with it are gone.
@@ -80,24 +81,22 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ reason: messageOf(error) }, 'connection failed'));
+    const shown = callers.get(socket)?.shown ?? certificates.of(socket);
+    // A client may show no certificate if the node takes tokens, but never a bad one.
+    if (shown && !socket.authorized) return refuse(socket, socket.remoteAddress, shown);
     const name = remoteName(socket);
     const handshake = handshakes.get(name);
     handshakes.delete(name);
     handshake?.established();
-    const shown = callers.get(socket)?.shown ?? certificates.of(socket);
-    const auth = socket.authorized && shown ? { sslPeerCertificate: shown.fields } : {};
+
+    const auth = shown ? { sslPeerCertificate: shown.fields } : {};
     const refusal = (shown && options.refusalOf?.(socket, shown)) ?? handshake?.refusal;
     const protocol = socket.alpnProtocol === 'h2' ? 'h2' : 'http/1.1';
     server.accept(socket, protocol, { ...auth, refusal });
   });
   tls.on('tlsClientError', (error, socket) => {
     const { peer = socket.remoteAddress, shown } = callers.get(socket) ?? {};
-    const code = socket.authorizationError;
-    if (code)
-      warnOfCertificate(
-        { peer, reason: defectOf(shown?.fields ?? {}, `${code}`, Date.now()) },
-        refused,
-      );
+    if (socket.authorizationError) refuse(socket, peer, shown);
     // A command that has its answer from another node hangs up in the middle of this handshake.
     else if (errnoCodeOf(error) === 'ECONNRESET')
       log.debug({ peer, reason: messageOf(error) }, 'connection failed');
@@ -118,6 +117,20 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
 
 const refused = 'TLS handshake refused';
 
+/** Its warning has a limit of its own, so that probes of the port cannot hide a refused certificate. */
+function certificateRefusal(
+  log: Logger,
+): (socket: TLSSocket, peer?: string, shown?: Shown) => void {
+  const warn = rateLimitedWarning(log, performance.now.bind(performance));
+  return (socket, peer, shown) => {
+    warn(
+      { peer, reason: defectOf(shown?.fields ?? {}, `${socket.authorizationError}`, Date.now()) },
+      refused,
+    );
+    socket.destroy();
+  };
+}
+
 /**
  * TLS begins by reading what the socket holds. If one read fills its first buffer, as the hello of most clients does,
  * it adds 16 KiB for the life of the connection, which is a quarter of what that takes.
@@ -137,8 +150,6 @@ function readPiece(
 function tlsOptions(credentials: TlsCredentials): TlsOptions {
   return {
     ...credentials,
-    requestCert: true,
-    rejectUnauthorized: true,
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
   };
 }

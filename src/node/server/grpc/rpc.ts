@@ -67,7 +67,12 @@ interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
 export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc {
   return declared(rpc, (gate, audit) => {
     const served = servedUnary(gate, rpc, audit);
-    return { type: 'unary', handle: (call, message) => serveUnary(served, call, message) };
+    const isForAnybody = rpc.requires.type === 'anybody';
+    return {
+      type: 'unary',
+      isForAnybody,
+      handle: (call, message) => serveUnary(served, call, message),
+    };
   });
 }
 

@@ -3,7 +3,8 @@ import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
 import { fleetCosts } from '../../memory/budget.ts';
-import type { AuthenticatedCall } from '../access/authentication.ts';
+import type { AuthContext } from '../access/authentication.ts';
+import type { ConnectionUsers } from '../access/users/connection-users.ts';
 import type { Transfer } from '../memory/account.ts';
 import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
 import type { LastingKind } from '../memory/fleet-memory.ts';
@@ -15,8 +16,12 @@ import { RequestReader } from './request-reader.ts';
 /** The properties of a connection that its calls share. */
 export interface Connection {
   readonly peer: string;
-  readonly memory: ConnectionMemory;
-  readonly auth: ReturnType<AuthenticatedCall['getAuthContext']>;
+  /** Without a certificate it counts for all strangers together, and then for the user of its first token. */
+  memory: ConnectionMemory;
+  /** What the handshake has shown. */
+  readonly auth: AuthContext;
+  /** Undefined on a node without TLS. */
+  readonly users: ConnectionUsers | undefined;
   /** Undefined for HTTP/1.1, which has one call at a time. */
   lastingCalls: LastingCalls | undefined;
   /** Brief calls that are still served although their caller has left or their deadline has passed. */
@@ -46,6 +51,8 @@ export class TransportCall implements Transfer {
   /** The caller wants no answer from a node that knows no leader. */
   readonly requiresLeader: boolean;
   dialect: Dialect | undefined;
+  readonly memory: ConnectionMemory;
+  readonly #auth: AuthContext;
   readonly #stream: CallStream;
   readonly #connection: Connection;
   readonly #request: RequestReader;
@@ -71,7 +78,10 @@ export class TransportCall implements Transfer {
       requiresLeader,
     }: Pick<RequestFields, 'encoding' | 'clusterId' | 'asksToForward' | 'requiresLeader'>,
     connection: Connection,
+    auth: AuthContext,
   ) {
+    this.#auth = auth;
+    this.memory = connection.memory;
     this.clusterId = clusterId;
     this.asksToForward = asksToForward;
     this.requiresLeader = requiresLeader;
@@ -91,10 +101,6 @@ export class TransportCall implements Transfer {
     return this.#deadlineMs;
   }
 
-  get memory(): ConnectionMemory {
-    return this.#connection.memory;
-  }
-
   get movedBytes(): number {
     return this.#stream.sentBytes;
   }
@@ -108,8 +114,8 @@ export class TransportCall implements Transfer {
     return this.#connection.peer;
   }
 
-  getAuthContext(): Connection['auth'] {
-    return this.#connection.auth;
+  getAuthContext(): AuthContext {
+    return this.#auth;
   }
 
   /** Adds the id of the cluster to the headers of the response. It must be called before anything is sent. */

@@ -1,9 +1,9 @@
 import { type ByteString, textOf } from '../../../shared/byte-string.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import type { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { isEmpty, type KeyRange } from '../../kv/key-range.ts';
-import { type Authorization, permissionDenied } from '../access/authorization.ts';
+import { type Authorization, denial, permissionDenied } from '../access/authorization.ts';
 import type { Policy } from '../access/policy.ts';
 import type { KeyAction } from '../access/policy-file.ts';
 import { type KeyUse, type NamedRange, nameOfRange } from './key-uses.ts';
@@ -31,8 +31,8 @@ function checkRight(
 ): void {
   if (typeof keys === 'string') {
     const key = textOf(keys);
-    if (!policy.mayKey(user, action, key)) throw permissionDenied(user, action, key);
-  } else if (!mayAll(policy, user, action, keys)) throw rangeDenied(user, action, keys);
+    if (!policy.mayKey(user, action, key)) throw permissionDenied(policy, user, action, key);
+  } else if (!mayAll(policy, user, action, keys)) throw rangeDenied(policy, user, action, keys);
 }
 
 /** A range in which no key can be is open to all who have a right to any key. */
@@ -72,7 +72,7 @@ export class ReadRight {
       this.#forbidden === 'refuse'
         ? allowsAll
         : policy.maySomeOf(this.#user, 'consume', this.range);
-    if (!goesOn) throw rangeDenied(this.#user, 'consume', this.range);
+    if (!goesOn) throw rangeDenied(policy, this.#user, 'consume', this.range);
     this.#checked = policy;
     this.#allowsAll = allowsAll;
   }
@@ -87,10 +87,14 @@ export class ReadRight {
   }
 }
 
-function rangeDenied(user: string, action: KeyAction, range: NamedRange): MokvError {
+function rangeDenied(
+  policy: Policy,
+  user: string,
+  action: KeyAction,
+  range: NamedRange,
+): MokvError {
   const { prefix, start, end } = nameOfRange(range);
   const pattern = `${prefix ?? ''}*`;
   const keys = start || end ? 'this range of keys' : `the keys ${quoted(pattern)}`;
-  const { hint } = permissionDenied(user, action, pattern);
-  return new MokvError('PERMISSION_DENIED', `user "${user}" may not ${action} ${keys}`, { hint });
+  return denial(policy, { user, action, object: pattern }, keys);
 }

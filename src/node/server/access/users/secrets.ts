@@ -1,0 +1,64 @@
+import { createHmac, randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
+import { sha256Of } from '../../../../shared/sha256.ts';
+import { onSpareThread } from '../../../../shared/spare-threads.ts';
+import type { Subject, Subjects } from '../../../kv/subjects.ts';
+
+/** Stored hashes depend on these (StoredSubject of log.proto). One takes 16 MiB, and about 40 ms. */
+const scryptCost = { N: 16_384, r: 8, p: 1 } as const;
+const hashBytes = 32;
+
+/** 256 random bits cannot be guessed, so a fast hash is enough. The prefix lets scanners find a leaked token. */
+export function newToken(): {
+  readonly id: string;
+  readonly secret: string;
+  readonly hash: string;
+} {
+  const id = randomBytes(6).toString('hex');
+  const secret = `mokv_${id}_${randomBytes(32).toString('hex')}`;
+  return { id, secret, hash: sha256Of(secret) };
+}
+
+export function isTokenId(text: string): boolean {
+  return /^[0-9a-f]{12}$/.test(text);
+}
+
+/** Takes the salt of `stored`, so that the right password gives that hash again. Without one the salt is new. */
+export async function hashOfPassword(password: string, stored = ''): Promise<string> {
+  const [, salt = randomBytes(16).toString('base64url')] = stored.split('$');
+  const hash = await onSpareThread(
+    () =>
+      new Promise<Buffer>((resolve, reject) => {
+        scrypt(password, Buffer.from(salt, 'base64url'), hashBytes, scryptCost, (error, bytes) =>
+          error ? reject(error) : resolve(bytes),
+        );
+      }),
+  );
+  return `scrypt$${salt}$${hash.toString('base64url')}`;
+}
+
+/** A log-in is stored nowhere. Its signature covers the hash of the password, so it ends when that changes. */
+export function logInOf({ loginKey }: Subjects, user: Subject, timeMs: number): string {
+  const claim = `mokv-login:${user.name}:${timeMs}`;
+  return `${claim}:${signatureOf(loginKey, `${claim}:${user.passwordHash}`)}`;
+}
+
+/** Who has logged in, and when; undefined unless the cluster has signed this for the present password. */
+export function readLogIn(
+  subjects: Subjects,
+  text: string,
+): { readonly user: Subject; readonly timeMs: number } | undefined {
+  const [, name = '', time] = text.split(':', 3);
+  const user = subjects.byName.get(name);
+  if (!user?.passwordHash || !subjects.loginKey) return undefined;
+  const timeMs = Number(time);
+  return isSameSecret(text, logInOf(subjects, user, timeMs)) ? { user, timeMs } : undefined;
+}
+
+export function signatureOf(key: string | Buffer, text: string): string {
+  return createHmac('sha256', key).update(text).digest('base64url');
+}
+
+export function isSameSecret(one: string, other: string): boolean {
+  const [a, b] = [Buffer.from(one), Buffer.from(other)];
+  return a.length === b.length && timingSafeEqual(a, b);
+}

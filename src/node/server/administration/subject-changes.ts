@@ -1,0 +1,164 @@
+import type { mokv } from '../../../api/gen/messages.js';
+import { MokvError } from '../../../shared/errors.ts';
+import { isUserName, userNameRule } from '../../../shared/names.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { limits as sharedLimits } from '../../../shared/size-limits.ts';
+import type { Subject, Subjects } from '../../kv/subjects.ts';
+import { anonymousUser } from '../access/insecure-access.ts';
+import type { Policy } from '../access/policy.ts';
+import { actionOf, defectOfObject, wordOf } from '../access/policy-file.ts';
+import { invalid } from '../refusals.ts';
+
+const limits = {
+  /** The rules and roles of one request. */
+  changesMax: 1000,
+} as const;
+
+type SubjectRule = Subject['rules'][number];
+type Named = Pick<Subject, 'name' | 'isRole'>;
+
+/** What a change is checked against. */
+export interface Present {
+  readonly subjects: Subjects;
+  readonly policy: Pick<Policy, 'isInFile'>;
+  /** Unix milliseconds. */
+  readonly timeMs: number;
+}
+
+/** The subject after the request, without its new password. @throws INVALID_ARGUMENT, NOT_FOUND or CONDITION_FAILED */
+export function changedSubject(present: Present, request: mokv.v1.ChangeSubjectRequest): Subject {
+  const { grant, revoke, grantRoles, revokeRoles, password, certificate } = request;
+  if (grant.length + revoke.length + grantRoles.length + revokeRoles.length > limits.changesMax) {
+    throw invalid(`one call changes at most ${limits.changesMax} rules and roles`);
+  }
+  const before = request.add ? newSubject(present, request) : subjectOf(present, request);
+  if (before.isRole && (grantRoles.length > 0 || password || certificate)) {
+    throw invalid('a role has only rules: no roles, no password and no certificate');
+  }
+  for (const name of grantRoles) {
+    if (!present.policy.isInFile(name)) subjectOf(present, { name, isRole: true });
+  }
+  const certificates = [
+    ...before.certificates,
+    ...(certificate ? [certificateOf(certificate)] : []),
+  ];
+  return {
+    ...before,
+    rules: changedList(before, before.rules, [grant.map(ruleOf), revoke.map(ruleOf)], ruleText),
+    roles: changedList(before, before.roles, [grantRoles, revokeRoles], (role) => `role ${role}`),
+    certificates: certificates.filter(({ expiresMs }) => expiresMs > present.timeMs),
+  };
+}
+
+/** @throws NOT_FOUND */
+export function subjectOf({ subjects, policy }: Present, named: Named): Subject {
+  checkName(named);
+  const subject = subjects.byName.get(named.name);
+  if (subject?.isRole === named.isRole) return subject;
+  const kind = kindOf(named);
+  throw new MokvError('NOT_FOUND', `the cluster has no ${textOf(named)}`, {
+    hint: policy.isInFile(named.name)
+      ? `that name belongs to the policy file, which 'mokv acl policy' changes; 'mokv ${kind} add' makes a ${kind} with another name`
+      : `'mokv ${kind} list' shows them, and 'mokv ${kind} add' makes one`,
+  });
+}
+
+/** Otherwise a later subject of that name would give its rights to the holders. @throws CONDITION_FAILED */
+export function checkUnused({ subjects }: Present, name: string): void {
+  const holder = [...subjects.byName.values()].find(
+    (one) => one.name !== name && one.roles.includes(name),
+  );
+  if (holder === undefined) return;
+  throw new MokvError('CONDITION_FAILED', `${textOf(holder)} has the role "${name}"`, {
+    hint: `take it away first: mokv user revoke ${holder.name} --role ${name}`,
+  });
+}
+
+function newSubject(present: Present, { name, isRole }: Named): Subject {
+  checkName({ name, isRole });
+  if (name === anonymousUser) {
+    throw invalid(`"${name}" stands for every caller of a node without TLS: choose another name`);
+  }
+  const taken = present.subjects.byName.get(name);
+  if (taken !== undefined) {
+    throw new MokvError('CONDITION_FAILED', `the cluster has a ${textOf(taken)} already`, {
+      hint: `choose another name, or add rights with 'mokv ${kindOf(taken)} grant ${name}'`,
+    });
+  }
+  if (present.policy.isInFile(name)) {
+    throw new MokvError('CONDITION_FAILED', `the policy file has the name "${name}"`, {
+      hint: "choose another name, or take its lines out first with 'mokv acl policy set'",
+    });
+  }
+  if (!isRole) checkUnused(present, name);
+  const empty = { rules: [], roles: [], passwordHash: '', tokens: [], certificates: [] };
+  return { name, isRole, ...empty, createdMs: present.timeMs };
+}
+
+/** The error does not repeat the name, which may be a token in the wrong place. */
+function checkName(named: Named): void {
+  if (!isUserName(named.name)) throw invalid(`the name of a ${kindOf(named)} has ${userNameRule}`);
+}
+
+function changedList<Item>(
+  owner: Named,
+  before: readonly Item[],
+  [granted, revoked]: readonly [readonly Item[], readonly Item[]],
+  nameOf: (item: Item) => string,
+): Item[] {
+  const items = new Map(before.map((item) => [nameOf(item), item]));
+  for (const name of new Set(revoked.map(nameOf))) {
+    if (items.delete(name)) continue;
+    throw new MokvError('NOT_FOUND', `${textOf(owner)} was not granted ${quoted(name)}`, {
+      hint: `'mokv ${kindOf(owner)} show ${owner.name}' lists what can be revoked`,
+    });
+  }
+  for (const item of granted) items.set(nameOf(item), item);
+  return [...items.values()];
+}
+
+function ruleOf(rule: mokv.v1.IAccessRule): SubjectRule {
+  const [action, object] = [actionOf(rule.action ?? ''), rule.object ?? ''];
+  if (action === undefined || action === 'peer') {
+    throw invalid(`the right is read, write, admin or observe, not ${quoted(rule.action ?? '')}`);
+  }
+  if (object === '' || Buffer.byteLength(object) > sharedLimits.keyBytesMax) {
+    throw invalid(
+      `a rule names a key or prefix of 1 to ${sharedLimits.keyBytesMax} bytes, or * for all keys`,
+    );
+  }
+  const defect = /\p{Cc}/u.test(object)
+    ? 'a rule has no control characters'
+    : defectOfObject(object, action);
+  if (defect !== undefined) throw invalid(`${defect}: ${quoted(object)}`);
+  return { action: wordOf(action), object };
+}
+
+function certificateOf({
+  serial,
+  expiresMs,
+}: mokv.v1.IIssuedCertificate): Subject['certificates'][number] {
+  if (
+    serial &&
+    /^[0-9a-f]{1,40}$/i.test(serial) &&
+    expiresMs &&
+    !Number.isNaN(new Date(expiresMs).getTime())
+  ) {
+    return { serial, expiresMs };
+  }
+  throw invalid(
+    'a certificate has a serial number of up to 40 hexadecimal digits, and a date of expiry',
+  );
+}
+
+export function ruleText({ action, object }: mokv.v1.IAccessRule): string {
+  return `${action} ${object}`;
+}
+
+export function kindOf({ isRole }: Named): 'role' | 'user' {
+  return isRole ? 'role' : 'user';
+}
+
+function textOf(named: Named): string {
+  return `${kindOf(named)} "${named.name}"`;
+}
