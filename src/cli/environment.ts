@@ -43,7 +43,7 @@ export type Environment = Readonly<Record<VariableKey, string | undefined>> & Co
 /** Reads the environment. The commands get it in their context, so that tests can replace it. */
 export function readEnvironment(): Environment {
   const values = Object.entries(variableNames).map(([key, name]) => [key, readVariable(name)]);
-  return { ...readConnectionEnvironment(), ...Object.fromEntries(values) };
+  return { ...Object.fromEntries(values), ...readConnectionEnvironment() };
 }
 
 /** The environment of `mokv serve`, whose configuration keys can all be given as MOKV_* variables. */

@@ -1,5 +1,6 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { jsonText } from '../shared/quoted.ts';
+import { withoutSecrets } from '../shared/secret-text.ts';
 import { plain } from '../terminal/styled-text.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';
@@ -43,7 +44,7 @@ export function errorReport(
   const lines = json
     ? `${jsonText({ error: { code, exit, message, hint, request_id } })}\n`
     : messageLines(message, hint);
-  return { text: stack + lines, exit };
+  return { text: withoutSecrets(stack + lines), exit };
 }
 
 function asBug(error: unknown): MokvError {

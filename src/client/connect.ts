@@ -12,7 +12,12 @@ import {
 } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
 import { type HostPort, parseEndpoint } from '../shared/host-port.ts';
-import { type ClientSecurity, credentialsOf, readSecurity } from './connection/credentials.ts';
+import {
+  type ClientSecurity,
+  credentialsOf,
+  readSecurity,
+  tokenCredentialsOf,
+} from './connection/credentials.ts';
 import { type ClientOptions, KvClient } from './kv-client.ts';
 
 /** The path of a PEM file, which is read again when it is renewed, or its bytes. */
@@ -28,6 +33,18 @@ export interface TlsOptions {
   /** The name that the servers' certificates have, in place of the host that is dialled. */
   readonly serverName?: string | undefined;
 }
+
+/** For nodes whose `client-auth` takes tokens. No certificate is sent. */
+export type TokenOptions = {
+  readonly tls?: true | undefined;
+  /** The CA that signed the certificates of the servers, or `'system'` for the public ones. */
+  readonly ca?: Pem | undefined;
+  readonly serverName?: string | undefined;
+} & (
+  | { readonly token: string }
+  /** The file is read again when it is replaced. The new token must be one of the same user. */
+  | { readonly tokenFile: string }
+);
 
 /** For nodes that run with --insecure. Nothing is encrypted, and neither side proves who it is. */
 export interface PlainTextOptions {
@@ -52,6 +69,8 @@ interface Identity {
   readonly ca?: Pem | undefined;
   readonly cert?: Pem | undefined;
   readonly key?: Pem | undefined;
+  readonly token?: string | undefined;
+  readonly tokenFile?: string | undefined;
   readonly serverName?: string | undefined;
 }
 
@@ -60,7 +79,11 @@ type AnyOptions = ClientOptions & Identity & { readonly context?: string | undef
 const isPem = (value: unknown): string | undefined =>
   typeof value === 'string' || types.isUint8Array(value) ? undefined : 'a file name or its bytes';
 
-const known: Readonly<Record<keyof (ClientOptions & Identity), Check>> = {
+const tokenChecks = { token: isText, tokenFile: isText } as const;
+
+const known: Readonly<
+  Record<Exclude<keyof (ClientOptions & Identity), keyof typeof tokenChecks>, Check>
+> = {
   tls: isBoolean,
   ca: isPem,
   cert: isPem,
@@ -84,6 +107,8 @@ const known: Readonly<Record<keyof (ClientOptions & Identity), Check>> = {
  * certificate that is missing or wrong.
  */
 export function connect(target: string, options: ConnectOptions): Promise<KvClient>;
+export function connect(target: string, options: ClientOptions & TokenOptions): Promise<KvClient>;
+export function connect(options: Omit<ContextOptions, 'ca'> & TokenOptions): Promise<KvClient>;
 export function connect(target: string, options?: ContextOptions): Promise<KvClient>;
 export function connect(options?: ContextOptions): Promise<KvClient>;
 export async function connect(first?: string | AnyOptions, second?: AnyOptions): Promise<KvClient> {
@@ -95,13 +120,14 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   const { tls, ca, cert, key, serverName, ...rest } = knownFields('the options', options, known);
   const target = isTarget ? first.replace(/^mokv:\/\/\//, '') : undefined;
   const endpoints = target?.split(',').map(endpointOf);
-  const identity = givenSecurity({ tls, ca, cert, key, serverName });
+  const token = givenToken(options);
+  const identity = givenSecurity({ tls, ca, cert, key, serverName, ...token });
   if (endpoints !== undefined && identity !== undefined) {
     return new KvClient(endpoints, identity, rest);
   }
   // A further field may be meant for what is missing. To ignore `servers` or `certFile` would lead to the cluster or to
   // the user that the environment names.
-  checkFields('the options', options, { ...known, context: isText });
+  checkFields('the options', options, { ...known, ...tokenChecks, context: isText });
   const [{ readConnectionEnvironment }, { resolveConnection }] = await Promise.all([
     import('./contexts/connection-environment.ts'),
     import('./contexts/resolve-connection.ts'),
@@ -109,6 +135,7 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   const resolved = await resolveConnection(readConnectionEnvironment(), {
     context: options.context,
     endpoints: target,
+    ...token,
     serverName,
     hasIdentity: identity !== undefined,
   });
@@ -128,6 +155,21 @@ function endpointOf(text: string): HostPort {
   return parseEndpoint(text.trim());
 }
 
+function givenToken(options: Identity): Pick<Identity, 'token' | 'tokenFile'> {
+  const other = options.tls === false ? 'tls: false' : (options.cert ?? options.key) && 'cert';
+  // A program may pass all its settings, among them the token of something else.
+  if (other && !options.tokenFile && !String(options.token).startsWith('mokv_')) return {};
+  const given = knownFields('the options', options, tokenChecks);
+  const [first, second = other] = Object.keys(given);
+  if (first && second) {
+    throw new MokvError('USAGE', `the options "${first}" and "${second}" contradict each other`);
+  }
+  // A token that is undefined by mistake must not lead to the default certificate.
+  const named = Object.keys(tokenChecks).find((name) => name in options);
+  if (named && !first) throw mustBe(named, 'a string', undefined);
+  return given;
+}
+
 /** The identity in the options; undefined when they have none. */
 function givenSecurity(options: Identity): ClientSecurity | undefined {
   const { tls, serverName } = options;
@@ -142,6 +184,11 @@ function givenSecurity(options: Identity): ClientSecurity | undefined {
   }
   if (!isGiven) return undefined;
   const ca = sourceOf('ca', options.ca);
+  const token = options.token === undefined ? options.tokenFile : Buffer.from(options.token);
+  if (token !== undefined) {
+    const names = { cacert: nameOf('ca', options.ca), token: nameOf('token', token) };
+    return tokenCredentialsOf({ ca, token }, names, serverName);
+  }
   const cert = sourceOf('cert', options.cert);
   const key = sourceOf('key', options.key);
   const names = {

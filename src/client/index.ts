@@ -4,7 +4,7 @@ export { type ErrorCode, MokvError } from '../shared/errors.ts';
 export type { HostPort } from '../shared/host-port.ts';
 export { escapePattern } from '../shared/key-pattern.ts';
 export type { PastTime } from '../shared/past-time.ts';
-export type { AccessClient } from './administration/access-client.ts';
+export type { AccessClient, SubjectChange } from './administration/access-client.ts';
 export type { ClusterClient, MembersView } from './administration/cluster-client.ts';
 export type { GossipClient } from './administration/gossip-client.ts';
 export type { MemberRecord } from './administration/member-records.ts';
@@ -16,6 +16,7 @@ export {
   type Pem,
   type PlainTextOptions,
   type TlsOptions,
+  type TokenOptions,
 } from './connect.ts';
 export { campaign, type ElectedLeader, type Leadership, observe } from './keys/election.ts';
 export type { FollowedMap, FollowOptions } from './keys/followed-map.ts';

@@ -1,7 +1,8 @@
 import { MokvError } from '../shared/errors.ts';
 import type { Method } from './check-arguments.ts';
 
-const lacks: Partial<Record<Method, string>> = {
+const lacks: Partial<Record<Method | 'subjects', string>> = {
+  subjects: 'the server runs a version that keeps no users, roles and tokens',
   sessions: 'the leader runs a version that cannot list sessions',
   increment: 'the server runs a version that cannot increment',
   revisionAt: 'the server runs a version that does not know the times of changes',
@@ -15,7 +16,10 @@ const unknownMethod = /has no (such )?method|not implement|unknown (service|meth
 const unknownOperation = /^an operation of no (known )?kind/;
 
 /** Says so if a call has failed because the server is too old for it. Any other error stays as it is. */
-export function ofOlderServer<Failure>(error: Failure, method: Method): Failure | MokvError {
+export function ofOlderServer<Failure>(
+  error: Failure,
+  method: Method | 'subjects',
+): Failure | MokvError {
   if (!(error instanceof MokvError)) return error;
   const isUnknown = error.code === 'UNIMPLEMENTED' && unknownMethod.test(error.message);
   const lack = unknownOperation.test(error.message) ? lacks.increment : isUnknown && lacks[method];

@@ -5,6 +5,7 @@
 export const optionNames = {
   timeout: 'timeoutMs',
   certificates: 'ca, cert and key',
+  authority: 'ca',
   serverName: 'serverName',
   plainText: 'tls: false',
   endpoint: 'the address of one node',

@@ -10,6 +10,7 @@ const leadingFlags = new Set([
   '--cacert',
   '--cert',
   '--key',
+  '--token-file',
   '--server-name',
   '--timeout',
   '-o',

@@ -35,6 +35,7 @@ export function addConnectionFlags(
     .option('--cacert <file>', 'CA of the servers (default: ~/.mokv/ca.pem)')
     .option('--cert <file>', 'your certificate (default: ~/.mokv/root-client.pem)')
     .option('--key <file>', 'its key (default: ~/.mokv/root-client-key.pem)')
+    .option('--token-file <file>', 'your token, in place of a certificate')
     .option('--server-name <name>', 'name in the certificate of the server')
     .option('--insecure', 'no TLS: for nodes that run with --insecure')
     .addOption(
@@ -111,7 +112,16 @@ async function withHintOfContext(error: unknown, { environment, options }: Run):
 
 /** The key of the client in the pool. Commands for the same cluster and the same user share a client. */
 function targetName({ environment, options }: Run): string {
-  const both = ['context', 'endpoints', 'cacert', 'cert', 'key', 'serverName', 'insecure'] as const;
+  const both = [
+    'context',
+    'endpoints',
+    'cacert',
+    'cert',
+    'key',
+    'tokenFile',
+    'serverName',
+    'insecure',
+  ] as const;
   const values = both.map((name) => [environment[name], options[name]]);
   return JSON.stringify([values, options.addr, options.verbose, options.pin]);
 }
@@ -120,6 +130,7 @@ function targetName({ environment, options }: Run): string {
 const flagNames = {
   timeout: '--timeout',
   certificates: '--cacert, --cert and --key',
+  authority: '--cacert',
   serverName: '--server-name',
   plainText: '--insecure',
   endpoint: '-e HOST:PORT',

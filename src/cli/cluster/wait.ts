@@ -3,10 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { memberRecords } from '../../client/administration/member-records.ts';
 import { canVote } from '../../client/administration/quorum.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
-import {
-  type ResolvedSecurity,
-  resolveConnection,
-} from '../../client/contexts/resolve-connection.ts';
+import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import type { ResolvedSecurity } from '../../client/contexts/resolve-security.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
@@ -88,7 +86,7 @@ async function wait(run: Run<WaitOptions>): Promise<void> {
  * missing file that the user has named, so then there is nothing to wait for.
  */
 function checkDefaultFiles(security: ResolvedSecurity): void {
-  if (security.type === 'insecure') return;
+  if (security.type !== 'tls') return;
   const { cacert, cert, key } = security;
   const missing = [cacert, cert, key].filter(({ value }) => isMissing(value));
   const [first] = missing;

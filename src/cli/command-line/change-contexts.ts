@@ -1,6 +1,7 @@
-import { realpath } from 'node:fs/promises';
+import { realpath, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Document, parseDocument } from 'yaml';
+import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
 import { contextFilePath, readContextText } from '../../client/contexts/context-file.ts';
 import {
   isContextName,
@@ -11,6 +12,7 @@ import { contextNamed } from '../../client/contexts/resolve-connection.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { refuseSecret } from '../../shared/secret-text.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { printResult } from '../output/output.ts';
@@ -20,6 +22,7 @@ export interface AddContextOptions {
   readonly cacert?: string;
   readonly cert?: string;
   readonly key?: string;
+  readonly tokenFile?: string;
   readonly serverName?: string;
   readonly insecure?: boolean;
   readonly production?: boolean;
@@ -28,14 +31,16 @@ export interface AddContextOptions {
 
 export async function addContext(run: LocalRun<AddContextOptions>, name: string): Promise<void> {
   checkName(name);
-  const { endpoints, cacert, cert, key, serverName, insecure, production } = run.options;
+  const { endpoints, cacert, cert, key, tokenFile, serverName, insecure, production } = run.options;
+  refuseSecret(tokenFile ?? '', '--token-file');
   if (insecure) refuseIdentity(run.options);
   const file = (path: string | undefined) => (path === undefined ? undefined : resolve(path));
   const fields = {
     endpoints,
-    cacert: file(cacert),
+    cacert: tokenFile && cacert === publicAuthorities ? cacert : file(cacert),
     cert: file(cert),
     key: file(key),
+    tokenFile: file(tokenFile),
     serverName,
     insecure,
     production,
@@ -79,7 +84,7 @@ export async function renameContext(run: LocalRun, from: string, to: string): Pr
   await printResult(run, { text: 'OK', record: { name: to, from } });
 }
 
-function checkName(name: string): void {
+export function checkName(name: string): void {
   const expected = isContextName(name);
   if (expected === undefined) return;
   throw new MokvError('USAGE', `the name ${quoted(name)} of a context must be ${expected}`);
@@ -127,27 +132,45 @@ export async function pinContext(
 
 /**
  * Changes the file of contexts and keeps its comments. `change` gets the YAML document and its parsed contexts.
- * The result is checked before it replaces the whole file, which only its owner can read.
+ * The result is checked before it replaces the whole file, which only its owner can read. Imported files that no
+ * context names any more are removed.
  */
-async function changeContexts(
+export async function changeContexts(
   environment: Environment,
   change: (document: Document, saved: SavedContexts) => void,
 ): Promise<void> {
-  const path = contextFilePath(environment);
-  if (path === undefined) {
-    throw new MokvError('CONFIG', 'there is no home directory to keep contexts in', {
-      hint: 'set HOME or XDG_CONFIG_HOME',
-    });
-  }
+  const path = requiredPath(environment);
   const place = { path, home: environment.home };
   const text = readContextText(path) ?? '';
   const saved = parseContexts(text, place);
   const document = parseDocument(text);
   change(document, saved);
   const changed = document.toString();
-  parseContexts(changed, place);
+  const kept = filesOf(parseContexts(changed, place));
   await makePrivateDirectory(dirname(path));
   // The file may be a link into a collection of dotfiles.
   const target = await realpath(path).catch(() => path);
   await writeNewFile({ path: target, text: changed, access: 'private', ifPresent: 'replace' });
+  for (const file of filesOf(saved)) {
+    const isImported = dirname(file) === importDirectory(environment);
+    if (isImported && !kept.includes(file)) await rm(file, { force: true });
+  }
+}
+
+function filesOf({ contexts }: SavedContexts): string[] {
+  return Object.values(contexts)
+    .flatMap(({ cacert, cert, key, tokenFile }) => [cacert, cert, key, tokenFile])
+    .filter((file) => file !== undefined);
+}
+
+export function importDirectory(environment: Environment): string {
+  return resolve(dirname(requiredPath(environment)), 'imported');
+}
+
+function requiredPath(environment: Environment): string {
+  const path = contextFilePath(environment);
+  if (path !== undefined) return path;
+  throw new MokvError('CONFIG', 'there is no home directory to keep contexts in', {
+    hint: 'set HOME or XDG_CONFIG_HOME',
+  });
 }

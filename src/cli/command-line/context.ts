@@ -4,12 +4,14 @@ import type { GroupDeclaration } from '../command-context.ts';
 import { listFormats } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import { addContext, removeContext, renameContext, useContext } from './change-contexts.ts';
+import { importContext } from './import-context.ts';
 import { listContexts, showContext, testContext } from './show-contexts.ts';
 
 export const command: GroupDeclaration = {
   sentence: 'Keep clusters, and who you are there, under names.',
   examples: [
     'mokv context add prod -e 10.0.0.1:8400,10.0.0.2:8400 --production',
+    'mokv context import bob.mokv',
     'mokv context use prod',
     'mokv -c prod status',
   ],
@@ -27,6 +29,7 @@ export const command: GroupDeclaration = {
         flag('--cacert <file>', 'CA of the servers'),
         flag('--cert <file>', 'your certificate'),
         flag('--key <file>', 'its key'),
+        flag('--token-file <file>', 'your token, in place of a certificate'),
         flag('--server-name <name>', 'name in the certificate of the server'),
         flag('--insecure', 'no TLS: for nodes that run with --insecure'),
         flag(
@@ -38,6 +41,31 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: nameSchema,
       action: addContext,
+    },
+    import: {
+      sentence: 'Save an access file as a context.',
+      examples: [
+        'mokv context import bob.mokv',
+        'mokv context import - --name prod --use < bob.mokv',
+      ],
+      exitCodes: [0, 2, 4],
+      notes:
+        "'mokv user add NAME --out FILE' writes such a file. A CI job needs no import:\nit has the text of the file in MOKV_ACCESS.",
+      arguments: [argument('<file>', 'the access file, or - for stdin')],
+      flags: [
+        flag('--name <new>', 'name of the context (by default that of the user)'),
+        flag('--use', 'make it the current context'),
+        flag('--force', 'replace what is there'),
+      ],
+      connection: 'none',
+      schema: ({ z }) =>
+        z.object({
+          name: z.string(),
+          user: z.string(),
+          endpoints: z.array(z.string()),
+          current: z.boolean(),
+        }),
+      action: importContext,
     },
     use: {
       sentence: 'Make a context the one that is used when nobody names one.',
@@ -95,7 +123,7 @@ export const command: GroupDeclaration = {
       action: testContext,
     },
     remove: {
-      sentence: 'Forget a context; the cluster and the certificates stay.',
+      sentence: 'Forget a context. Certificates and tokens stay, unless they were imported.',
       examples: ['mokv context remove dev'],
       exitCodes: [0, 2, 3],
       arguments: [argument('<context>', 'its name')],
@@ -128,6 +156,7 @@ function contextSchema({ z }: SchemaParts) {
     cacert: text,
     cert: text,
     key: text,
+    token_file: z.string().optional(),
     server_name: text,
     insecure: z.boolean().describe('no TLS'),
     cluster: text.describe('the id of the only cluster that it takes; null: any'),

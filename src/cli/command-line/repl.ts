@@ -39,6 +39,8 @@ quicker. In the shell, help names all that it does.`,
 };
 
 async function repl(run: Run<ReplOptions>): Promise<void> {
+  // Flags become variables below, so a contradiction between the two must be found first.
+  await resolveConnection(run.environment, run.options);
   const isTimeoutGiven = run.options.timeoutSource === 'cli';
   const environment = {
     ...environmentFor(run.environment, run.options),

@@ -20,10 +20,10 @@ export async function listContexts(run: LocalRun): Promise<void> {
   await printListing(run, {
     items: Object.entries(contexts),
     columns: ['NAME', 'ENDPOINTS', 'CERT', ''],
-    cells: ([name, { endpoints, cert, insecure, production }]) => [
+    cells: ([name, { endpoints, cert, tokenFile, insecure, production }]) => [
       name === current ? `${name}*` : name,
       endpoints?.join(',') ?? '-',
-      cert ?? (insecure ? 'insecure' : '-'),
+      cert ?? (tokenFile && 'token') ?? (insecure ? 'insecure' : '-'),
       production ? 'production' : '',
     ],
     name: ([name]) => name,
@@ -79,9 +79,12 @@ function rowsOfSecurity(security: ResolvedConnection['security']) {
     const insecure = { value: true, source: security.source };
     return { cacert: none, cert: none, key: none, server_name: none, insecure };
   }
-  const { cacert, cert, key, serverName } = security;
+  const { cacert, serverName } = security;
   const server_name = { value: serverName.value ?? null, source: serverName.source };
-  return { cacert, cert, key, server_name };
+  if (security.type === 'tls')
+    return { cacert, cert: security.cert, key: security.key, server_name };
+  const none = { value: null, source: security.token.source };
+  return { cacert, cert: none, key: none, server_name, token: security.token };
 }
 
 export async function testContext(given: Run, name?: string): Promise<void> {
@@ -119,6 +122,7 @@ function recordOf(name: string, saved: SavedContext, current: string | undefined
     insecure: insecure ?? false,
     cluster: cluster ?? null,
     production: production ?? false,
+    ...(saved.tokenFile && { token_file: saved.tokenFile }),
   };
 }
 

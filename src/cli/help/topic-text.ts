@@ -30,6 +30,9 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   cacert: 'same as --cacert',
   cert: 'same as --cert',
   key: 'same as --key',
+  token: 'a token, in place of a certificate',
+  tokenFile: 'same as --token-file',
+  access: 'text of an access file, in place of the current context',
   serverName: 'same as --server-name',
   insecure: 'true is the same as --insecure',
   timeout: 'same as --timeout',
@@ -61,7 +64,8 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
 };
 
 const variables = `${block(keysOf(variableMeanings).map((key) => [variableNames[key], variableMeanings[key]]))}
-An empty variable counts as unset. A flag wins over a variable, a variable over the current context, the
+An empty variable counts as unset, except MOKV_TOKEN and MOKV_ACCESS. Variables that name two credentials
+are refused. A flag wins over a variable, a variable over the current context, the
 context over the defaults. A context that is named by --context is a flag: it wins over the variables.
 'mokv context show --resolved' tells what is used and who says so.
 

@@ -117,11 +117,13 @@ async function help(shell: Shell, words: readonly string[]): Promise<number> {
 
 function show({ session }: Shell): Promise<void> {
   const { context, endpoints, security, production } = session.connection;
-  const certificate = security.type === 'insecure' ? 'none, no TLS' : security.cert.value;
+  const certificate = security.type === 'tls' ? security.cert.value : 'none, no TLS';
   const facts = twoColumns([
     ['context', context.value ?? '-'],
     ['endpoints', endpoints.value.join(',')],
-    ['certificate', escapeLine(certificate)],
+    security.type === 'token'
+      ? ['token', escapeLine(security.token.value)]
+      : ['certificate', escapeLine(certificate)],
     ['production', production ? 'yes' : 'no'],
     ['output', escapeLine(session.output.path ?? 'terminal')],
     ...settingNames.map((name): Row => [name, session.settings[name]]),

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
+import { hasSecret } from '../../shared/secret-text.ts';
 import { readSmallText } from '../../shared/small-file.ts';
 import { joinCommands, splitText, splitTyped } from '../../terminal/shell-words.ts';
 import type { Environment } from '../environment.ts';
@@ -101,7 +102,7 @@ function onOneLine(text: string): string {
  * A line that starts with a blank is not saved, as in other shells; nor is a line with a secret.
  */
 function mayBeSaved(entry: string): boolean {
-  if (/^\s/.test(entry) || entry.length > limits.savedEntryChars) return false;
+  if (/^\s/.test(entry) || entry.length > limits.savedEntryChars || hasSecret(entry)) return false;
   return splitText(entry).commands.every((command) => {
     const words = command.map(({ value }) => value.toLowerCase());
     const isPolicy = words.join(' ').includes('acl policy set');
@@ -109,10 +110,13 @@ function mayBeSaved(entry: string): boolean {
   });
 }
 
-/** mokv has no passwords, but people type those of other tools. */
+/** No command of mokv takes a password on its line, but people type it there, as in other tools. */
 function hasPassword(words: readonly string[]): boolean {
-  const flag = /^(--secret|-a|--user|--pass(word)?|--?token)(=|$)/;
-  return words[0] === 'auth' || words.some((word) => flag.test(word));
+  const flag = /^(--secret|-a|--user|--(new-user-)?pass(word)?|--?token)(=|$)/;
+  const ofUser = /(^| )user (passwd \S+ [^-]|add [^-]\S*(:| [^-]))/;
+  return (
+    words[0] === 'auth' || ofUser.test(words.join(' ')) || words.some((word) => flag.test(word))
+  );
 }
 
 /** Also recognizes the command when flags stand between the words or the first word is misspelt. */

@@ -140,6 +140,7 @@ export class Session {
   }
 
   async useContext(name: string): Promise<void> {
+    await resolveConnection(this.options.context.environment, { context: name });
     const environment = environmentFor(this.options.context.environment, { context: name });
     this.#connection = await resolveConnection(environment, {});
     this.#environment = environment;

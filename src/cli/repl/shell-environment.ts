@@ -9,14 +9,19 @@ import type { Environment } from '../environment.ts';
  * context from a flag takes precedence over the variables.
  */
 export function environmentFor(environment: Environment, options: AddressOptions): Environment {
-  const { context, endpoints = options.addr, cacert, cert, key, serverName } = options;
+  const { context, endpoints = options.addr, cacert, cert, key, tokenFile, serverName } = options;
   const insecure = options.insecure ? 'true' : undefined;
-  const identity = { cacert, cert, key, serverName };
+  const identity = { cacert, cert, key, tokenFile, serverName };
   const isIdentityGiven = Object.values(identity).some((value) => value !== undefined);
+  const replacesAll = context !== undefined || insecure !== undefined;
   return {
     ...environment,
+    // As variables, the credential of a flag and another one would contradict each other.
+    ...((replacesAll || cert || key || tokenFile) && { token: undefined, tokenFile: undefined }),
+    ...(tokenFile && { cert: undefined, key: undefined }),
+    ...(replacesAll && { access: undefined }),
     ...chosen({ context, endpoints }, context !== undefined),
-    ...chosen(identity, context !== undefined || insecure !== undefined),
+    ...chosen(identity, replacesAll),
     // The certificates of flags replace an insecure setting of a variable, and the other way round.
     ...chosen({ insecure }, context !== undefined || isIdentityGiven),
   };

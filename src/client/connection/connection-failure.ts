@@ -3,8 +3,9 @@ import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'nod
 import { defectOf, isOfWrongTime, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
+import { publicAuthorities } from '../contexts/connection-environment.ts';
 import { optionNames } from '../option-names.ts';
-import { type ClientSecurity, type Credentials, tlsOptions } from './credentials.ts';
+import { type ClientSecurity, type TlsSecurity, tlsOptions } from './credentials.ts';
 
 const limits = {
   /** How long a server may take to show which protocol it speaks. */
@@ -69,7 +70,7 @@ type TlsOutcome =
   | { readonly type: 'silent' }
   | { readonly type: 'answered' };
 
-function tryTls(endpoint: HostPort, credentials: Credentials): Promise<TlsOutcome> {
+function tryTls(endpoint: HostPort, credentials: TlsSecurity): Promise<TlsOutcome> {
   return new Promise((resolve) => {
     let secured = false;
     let shown: TlsFailure['shown'] = {};
@@ -101,7 +102,7 @@ function tryTls(endpoint: HostPort, credentials: Credentials): Promise<TlsOutcom
 async function explain(
   outcome: TlsOutcome,
   endpoint: HostPort,
-  credentials: Credentials,
+  credentials: TlsSecurity,
 ): Promise<MokvError | undefined> {
   const where = formatHostPort(endpoint);
   if (mayLackTls(outcome) && (await tryPlainText(endpoint)).type === 'http2') {
@@ -133,7 +134,7 @@ function mayLackTls(outcome: TlsOutcome): boolean {
 function explainError(
   { error, shown }: TlsFailure,
   where: string,
-  credentials: Credentials,
+  credentials: TlsSecurity,
 ): MokvError {
   const code = error.code ?? '';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
@@ -155,11 +156,17 @@ function explainError(
   if (isVerificationError(code)) {
     const hint = isOfWrongTime(code)
       ? "renew it with 'mokv cert renew' or at its CA, or set the clock that is wrong"
-      : `${credentials.files.cacert} must hold the CA that signed the server's certificate`;
+      : authorityHint(credentials.files.cacert);
     const defect = credentials.authorityDefect() ?? defectOf(shown, code, Date.now());
     return incompatibleError(where, defect, hint, error);
   }
   return networkError(error, where);
+}
+
+function authorityHint(cacert: string): string {
+  return cacert === publicAuthorities
+    ? `no public CA has signed it: name the CA of the cluster with ${optionNames.authority}`
+    : `${cacert} must hold the CA that signed the server's certificate`;
 }
 
 function networkError(error: NodeJS.ErrnoException, where: string): MokvError {
@@ -219,10 +226,21 @@ function incompatibleError(
 /** A server does not say why it refuses a certificate, but the certificate itself often does. */
 function refusedIdentity(
   where: string,
-  { files, defect }: Credentials,
+  credentials: TlsSecurity,
   reason: string,
   cause?: unknown,
 ): MokvError {
+  if (credentials.token) {
+    // Another node may take tokens already, so the call goes on.
+    const hint = "set 'client-auth: [certificate, token]' on the node, or use a certificate";
+    return incompatibleError(
+      where,
+      'it wants a certificate, because its client-auth takes no tokens',
+      hint,
+      cause,
+    );
+  }
+  const { files, defect } = credentials;
   const known = defect();
   return new MokvError('UNAUTHENTICATED', `${where} refused ${files.cert}: ${known ?? reason}`, {
     hint:

@@ -191,6 +191,8 @@ export class Connection {
     const headers = callHeaders(this.#target, method.path, callLimits.deadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
+    const token = this.#security === 'insecure' ? undefined : this.#security.token?.();
+    if (token !== undefined) headers.authorization = `Bearer ${token}`;
     const kind = method.path === keysService.watch.path ? 'watch' : 'lasting';
     const stream = mayLast
       ? this.#subchannel.openLasting(headers, kind)

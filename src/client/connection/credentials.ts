@@ -20,9 +20,12 @@ import {
   tlsPemsOf,
 } from '../../shared/pem.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { refuseSecret } from '../../shared/secret-text.ts';
 import { readSmallFileSync } from '../../shared/small-file.ts';
+import { decodeText } from '../../shared/text.ts';
 import { trustedPemOf } from '../../shared/trusted-authorities.ts';
-import type { ResolvedSecurity } from '../contexts/resolve-connection.ts';
+import { publicAuthorities } from '../contexts/connection-environment.ts';
+import type { ResolvedSecurity, Sourced } from '../contexts/resolve-security.ts';
 import { optionNames } from '../option-names.ts';
 
 /** The PEM files of one identity. */
@@ -32,28 +35,52 @@ export interface CredentialFiles {
   readonly key: string;
 }
 
-/** The certificate of the client and the CA that it trusts, ready for TLS. */
-export interface Credentials {
-  readonly files: CredentialFiles;
+/** The CA that the client trusts, ready for TLS. */
+interface Trust {
   /** Reads the files again. It returns the same object until they are renewed. */
   secureContext(): SecureContext;
-  /** Why a server may refuse the certificate in use: its dates, its purpose, or a CA other than the trusted ones. */
-  defect(): string | undefined;
   /** Why the CA file can vouch for no server: it has no CA, or none that is valid now. */
   authorityDefect(): string | undefined;
   /** The name that the server's certificate must have, in place of the host that is dialled. */
   readonly serverName: string | undefined;
 }
 
+/** A client with a certificate. */
+export interface Credentials extends Trust {
+  readonly files: CredentialFiles;
+  /** Why a server may refuse the certificate in use: its dates, its purpose, or a CA other than the trusted ones. */
+  defect(): string | undefined;
+  readonly token?: undefined;
+}
+
+/** A client with a token, which shows no certificate. */
+interface TokenCredentials extends Trust {
+  readonly files: { readonly cacert: string; readonly token: string };
+  /** As `secureContext` last read it. */
+  readonly token: () => string;
+}
+
+export type TlsSecurity = Credentials | TokenCredentials;
+
 /** With `insecure` there is no TLS: nothing is encrypted, and neither side proves who it is. */
-export type ClientSecurity = Credentials | 'insecure';
+export type ClientSecurity = TlsSecurity | 'insecure';
 
 /** Reads the files that flags, the environment or a context name. */
 export async function readSecurity(security: ResolvedSecurity): Promise<ClientSecurity> {
   if (security.type === 'insecure') return 'insecure';
-  const { cacert, cert, key, serverName } = security;
+  const of = ({ content, value }: Sourced<string>) => content?.() ?? value;
+  const { cacert, serverName } = security;
+  if (security.type === 'token') {
+    const files = { cacert: cacert.value, token: security.token.value };
+    return tokenCredentialsOf(
+      { ca: of(cacert), token: of(security.token) },
+      files,
+      serverName.value,
+    );
+  }
+  const { cert, key } = security;
   const files = { cacert: cacert.value, cert: cert.value, key: key.value };
-  return readCredentials(files, serverName.value);
+  return credentialsOf({ ca: of(cacert), cert: of(cert), key: of(key) }, files, serverName.value);
 }
 
 /** Rejects with CONFIG or FILE_PERMISSION, and names the file that is missing or wrong. */
@@ -96,8 +123,62 @@ export function credentialsOf(
     secureContext,
     serverName,
     defect: () => defectOf(identity, files),
-    authorityDefect: () => authorityDefectOf(identity, files),
+    authorityDefect: () => authorityDefectOf(identity.authorities, files.cacert),
   };
+}
+
+/** The same for a token. A new token gets a new TLS context, so that calls leave the connections of the old one. */
+export function tokenCredentialsOf(
+  sources: Readonly<Record<'ca' | 'token', string | Buffer>>,
+  files: TokenCredentials['files'],
+  serverName?: string,
+): TokenCredentials {
+  const readToken = readerOf(sources.token, tokenHint);
+  const readCa =
+    sources.ca === publicAuthorities
+      ? undefined
+      : readerOf(sources.ca, 'name the CA of the servers');
+  const read = () => {
+    const trusted = readCa && certificatesIn({ name: files.cacert, content: readCa() });
+    return {
+      token: tokenIn(readToken(), files.token),
+      ca: trusted && trustedPemOf(trusted, Date.now()).toString(),
+      authorities: trusted?.map(({ certificate }) => certificate),
+    };
+  };
+  const contextOf = (ca: string | undefined) =>
+    secureContextOf({ ca, minVersion: 'TLSv1.2' }, files.cacert);
+  let current = read();
+  let context = contextOf(current.ca);
+  const secureContext = (): SecureContext => {
+    try {
+      const next = read();
+      if (next.token !== current.token || next.ca !== current.ca) context = contextOf(next.ca);
+      current = next;
+    } catch (error) {
+      // A file is empty or missing while it is replaced.
+      if (!(error instanceof MokvError)) throw error;
+    }
+    return context;
+  };
+  return {
+    files,
+    secureContext,
+    serverName,
+    token: () => current.token,
+    authorityDefect: () =>
+      current.authorities && authorityDefectOf(current.authorities, files.cacert),
+  };
+}
+
+const tokenHint = "'mokv token create NAME' prints a token: one word that begins with mokv_";
+
+/** Anything else may be the secret of something else, and is neither shown nor sent. */
+function tokenIn(bytes: Buffer, name: string): string {
+  const text = decodeText(bytes, name).trim();
+  if (/^mokv_[\w.-]{1,500}$/.test(text)) return text;
+  const what = text === '' ? 'is empty' : 'holds no token';
+  throw new MokvError('CONFIG', `${name} ${what}`, { hint: tokenHint });
 }
 
 interface Identity {
@@ -165,8 +246,8 @@ function defectOf(
 }
 
 function authorityDefectOf(
-  { authorities }: Identity,
-  { cacert }: CredentialFiles,
+  authorities: readonly X509Certificate[],
+  cacert: string,
 ): string | undefined {
   const cas = authorities.filter(({ ca }) => ca);
   if (cas.length === 0) return `${cacert} holds no certificate of a CA`;
@@ -175,7 +256,7 @@ function authorityDefectOf(
 }
 
 /** Only a regular file is read again: a pipe would block. */
-function readerOf(source: string | Buffer): () => Buffer {
+function readerOf(source: string | Buffer, hint = makeOrNameHint()): () => Buffer {
   if (typeof source !== 'string') return () => source;
   if (source.includes('-----BEGIN ')) {
     // The message for a missing file would put the key into a log.
@@ -183,21 +264,22 @@ function readerOf(source: string | Buffer): () => Buffer {
       hint: 'name its file; the library also takes its bytes, as in Buffer.from(text)',
     });
   }
-  const first = readPem(source);
+  refuseSecret(source, 'the path of a file');
+  const first = readBytes(source, hint);
   const path = resolve(source);
-  return statSync(path).isFile() ? () => readPem(path) : () => first;
+  return statSync(path).isFile() ? () => readBytes(path, hint) : () => first;
 }
 
-function readPem(file: string): Buffer {
+function readBytes(file: string, hint: string): Buffer {
   try {
     return readSmallFileSync(file).bytes;
   } catch (error) {
-    throw error instanceof MokvError && error.code === 'CONFIG' ? withHint(error) : error;
+    throw error instanceof MokvError && error.code === 'CONFIG' ? withHint(error, hint) : error;
   }
 }
 
-function withHint({ code, message, cause }: MokvError): MokvError {
-  return new MokvError(code, message, { hint: makeOrNameHint(), cause });
+function withHint({ code, message, cause }: MokvError, hint: string): MokvError {
+  return new MokvError(code, message, { hint, cause });
 }
 
 function makeOrNameHint(): string {
@@ -210,19 +292,22 @@ function makeOrNameHint(): string {
  */
 export function tlsOptions(
   { host, port }: HostPort,
-  { secureContext, serverName }: Credentials,
+  { secureContext, serverName, token, files }: TlsSecurity,
 ): ConnectionOptions & { readonly noDelay: true } {
   const name = serverName ?? host;
+  const takesAnyServer = serverName === undefined && !(token && files.cacert === publicAuthorities);
   return {
     host,
     port,
     noDelay: true,
     secureContext: secureContext(),
     ALPNProtocols: ['h2'],
+    // NODE_TLS_REJECT_UNAUTHORIZED=0 would hand the token to any server.
+    ...(token && { rejectUnauthorized: true }),
     // An address is no server name (RFC 6066 §3).
     servername: isIP(name) === 0 ? name : '',
     checkServerIdentity: (_host, certificate) => {
-      if (serverName === undefined && isOfAnyServer(certificate)) return undefined;
+      if (takesAnyServer && isOfAnyServer(certificate)) return undefined;
       return checkServerIdentity(name, certificate);
     },
   };

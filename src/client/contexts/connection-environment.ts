@@ -7,10 +7,16 @@ export const variableNames = {
   cacert: 'MOKV_CACERT',
   cert: 'MOKV_CERT',
   key: 'MOKV_KEY',
+  token: 'MOKV_TOKEN',
+  tokenFile: 'MOKV_TOKEN_FILE',
+  access: 'MOKV_ACCESS',
   serverName: 'MOKV_SERVER_NAME',
   insecure: 'MOKV_INSECURE',
   configHome: 'XDG_CONFIG_HOME',
 } as const;
+
+/** With a token, this word in place of a CA file means the public CAs that Node trusts. */
+export const publicAuthorities = 'system';
 
 export type ConnectionEnvironment = Readonly<
   Record<keyof typeof variableNames, string | undefined>
@@ -27,6 +33,10 @@ export function readConnectionEnvironment(): ConnectionEnvironment {
     cacert: readVariable(variableNames.cacert),
     cert: readVariable(variableNames.cert),
     key: readVariable(variableNames.key),
+    // A CI job that is not given its secret gets an empty variable, and must not go on as somebody else.
+    token: process.env[variableNames.token],
+    access: process.env[variableNames.access],
+    tokenFile: readVariable(variableNames.tokenFile),
     serverName: readVariable(variableNames.serverName),
     insecure: readVariable(variableNames.insecure),
     configHome: readVariable(variableNames.configHome),

@@ -10,7 +10,9 @@ import { isClusterId } from '../../shared/cluster-identity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { hasSecret } from '../../shared/secret-text.ts';
 import { parseYamlDocument } from '../../shared/yaml.ts';
+import { publicAuthorities } from './connection-environment.ts';
 
 /**
  * The addresses of one cluster and the identity of the caller. What is absent comes from the defaults. Paths are
@@ -21,6 +23,7 @@ export interface SavedContext {
   readonly cacert?: string | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
+  readonly tokenFile?: string | undefined;
   readonly serverName?: string | undefined;
   /** Turns TLS off. Then there are no certificates and no server name. */
   readonly insecure?: boolean | undefined;
@@ -42,8 +45,16 @@ export const isContextName: Check = (name) =>
     ? undefined
     : '1 to 63 letters, digits, dots, - or _';
 
-const isFilled: Check = (value) =>
-  typeof value === 'string' && value !== '' ? undefined : 'a string that is not empty';
+const isFilled: Check = (value) => {
+  if (typeof value !== 'string' || value === '') return 'a string that is not empty';
+  return hasSecret(value) ? 'a name, not the secret itself' : undefined;
+};
+
+/**
+ * Released clients refuse the whole file for a field that they do not know. So an import names its token as `cert`, with
+ * this ending. They then fail in that context alone, and do not fall back to the default certificate.
+ */
+export const tokenEnding = '.token';
 
 // Every command reads the file, and zod would add a tenth to its time.
 const contextChecks: Record<keyof SavedContext, Check> = {
@@ -54,6 +65,7 @@ const contextChecks: Record<keyof SavedContext, Check> = {
   cacert: isFilled,
   cert: isFilled,
   key: isFilled,
+  tokenFile: isFilled,
   serverName: isFilled,
   insecure: isBoolean,
   cluster: (value) =>
@@ -110,6 +122,8 @@ function mistakeInContext(name: string, context: SavedContext): string | undefin
   const { endpoints, insecure, cacert, cert, key, serverName } = context;
   const odd = endpoints?.find((text) => parseHostPort(text) === undefined);
   if (odd !== undefined) return `${quoted(odd)} is not an address of the form host:port`;
+  if (context.tokenFile && (insecure || cert || key))
+    return 'tokenFile contradicts insecure, cert and key';
   const hasIdentity = [cacert, cert, key, serverName].some((given) => given !== undefined);
   return insecure && hasIdentity
     ? 'insecure contradicts cacert, cert, key and serverName'
@@ -132,5 +146,10 @@ function withPaths(context: SavedContext, place: Place): SavedContext {
     return resolve(dirname(place.path), file);
   };
   const { cacert, cert, key } = context;
+  const tokenFile = absolute(!key && cert?.endsWith(tokenEnding) ? cert : context.tokenFile);
+  if (tokenFile !== undefined) {
+    const ca = cacert === publicAuthorities ? cacert : absolute(cacert);
+    return { ...context, cacert: ca, cert: undefined, tokenFile };
+  }
   return { ...context, cacert: absolute(cacert), cert: absolute(cert), key: absolute(key) };
 }

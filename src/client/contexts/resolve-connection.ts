@@ -2,10 +2,27 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { type ConnectionEnvironment, variableNames } from './connection-environment.ts';
+import { refuseSecret } from '../../shared/secret-text.ts';
+import type { Access } from './access-file.ts';
+import {
+  type ConnectionEnvironment,
+  publicAuthorities,
+  variableNames,
+} from './connection-environment.ts';
 import { readContexts } from './context-file.ts';
 import { readDevCluster } from './dev-cluster-file.ts';
 import type { SavedContext, SavedContexts } from './parse-contexts.ts';
+import {
+  credentialOf,
+  firstGiven,
+  type Given,
+  type Layer,
+  type ResolvedSecurity,
+  refuseTwoUsers,
+  resolveSecurity,
+  type Setting,
+  type Sourced,
+} from './resolve-security.ts';
 
 /** The flags for the addresses of the cluster and the identity of the caller. */
 export interface AddressOptions {
@@ -16,6 +33,9 @@ export interface AddressOptions {
   readonly cacert?: string | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
+  readonly tokenFile?: string | undefined;
+  /** Only from a program: others can see the flags of a process. */
+  readonly token?: string | undefined;
   readonly serverName?: string | undefined;
   readonly insecure?: boolean | undefined;
   /** The context gets the id of the cluster that answers, whatever it had before. */
@@ -23,16 +43,6 @@ export interface AddressOptions {
   /** A program has its own certificates, or wants none. They fit no cluster of `mokv dev`. */
   readonly hasIdentity?: boolean;
 }
-
-export type ResolvedSecurity =
-  | {
-      readonly type: 'tls';
-      readonly cacert: Sourced<string>;
-      readonly cert: Sourced<string>;
-      readonly key: Sourced<string>;
-      readonly serverName: Sourced<string | undefined>;
-    }
-  | { readonly type: 'insecure'; readonly source: string };
 
 /** How to reach the cluster, with the source of each setting. */
 export interface ResolvedConnection {
@@ -47,72 +57,94 @@ export interface ResolvedConnection {
 
 export const defaultEndpoints = '127.0.0.1:8400';
 
-type Setting = 'endpoints' | 'cacert' | 'cert' | 'key' | 'serverName';
 const flagNames: Readonly<Record<Setting, string>> = {
   endpoints: 'endpoints',
   cacert: 'cacert',
   cert: 'cert',
   key: 'key',
+  tokenFile: 'token-file',
   serverName: 'server-name',
 };
-
-type Given = Partial<Record<Setting, Sourced<string>>>;
-
-interface Layer extends SecurityLayer {
-  readonly given: Given;
-}
 
 /**
  * Flags take precedence over the environment, that over the context, and that over the defaults. But a context that a
  * flag names takes precedence over the environment: `-c test` must not reach the cluster that a variable names.
+ * The access file in MOKV_ACCESS takes the place of the current context.
  */
 export async function resolveConnection(
   environment: ConnectionEnvironment,
   options: AddressOptions,
 ): Promise<ResolvedConnection> {
   const saved = await readContexts(environment);
-  const context = chosenContext(environment, options, saved);
-  const fields = context.value === undefined ? {} : contextNamed(saved, context.value);
+  const isNamed = options.context !== undefined;
   const flags = layerOfFlags(options);
   const variables = layerOfVariables(environment);
-  const ofContext = layerOfContext(context.value, fields);
-  const named =
-    options.context !== undefined ? [flags, ofContext, variables] : [flags, variables, ofContext];
-  const hasOwn = options.hasIdentity || Object.keys(saved.contexts).length > 0;
-  const layers = hasOwn ? named : [...named, layerOfDevCluster(environment, flags, variables)];
-  const find = (setting: Setting): Sourced<string> | undefined =>
-    layers.map(({ given }) => given[setting]).find((given) => given !== undefined);
-  const { value: endpoints, source } = find('endpoints') ?? {
+  const access = isNamed ? undefined : await accessOf(environment, variables);
+  const context = access
+    ? { value: undefined, source: accessSource }
+    : chosenContext(environment, options, saved);
+  const fields = context.value === undefined ? {} : contextNamed(saved, context.value);
+  const ofContext = access ? layerOfAccess(access) : layerOfContext(context.value, fields);
+  const named = isNamed ? [flags, ofContext, variables] : [flags, variables, ofContext];
+  if (isNamed) refuseTokenBeside([flags, ofContext], variables, environment);
+  const hasOwn = options.hasIdentity || access || Object.keys(saved.contexts).length > 0;
+  const all = hasOwn ? named : [...named, layerOfDevCluster(environment, flags, variables)];
+  const layers = options.hasIdentity ? all : boundToToken(all, ofContext);
+  const { value, source } = firstGiven(layers, 'endpoints') ?? {
     value: defaultEndpoints,
     source: 'default',
   };
-  const security = resolveSecurity(environment, layers, find);
-  const isElsewhere = source !== 'default' && source !== `context ${context.value}`;
+  const security = resolveSecurity(environment, layers);
+  const isElsewhere = source !== 'default' && source !== ofContext.given.endpoints?.source;
   return {
     context,
     production: fields.production === true && !isReplaced(source, security, context),
-    endpoints: { value: endpoints.split(',').map((text) => text.trim()), source },
-    clusterId: options.pin || isElsewhere ? undefined : fields.cluster,
+    endpoints: { value: endpointsIn(value), source },
+    clusterId: options.pin || isElsewhere ? undefined : (access ?? fields).cluster,
     security,
   };
 }
 
-function resolveSecurity(
-  environment: ConnectionEnvironment,
-  layers: readonly Layer[],
-  find: (setting: Setting) => Sourced<string> | undefined,
-): ResolvedSecurity {
-  const source = insecureBy(layers);
-  if (source !== undefined) return { type: 'insecure', source };
-  const file = (setting: 'cacert' | 'cert' | 'key', name: string): Sourced<string> =>
-    find(setting) ?? { value: inHome(environment, name, setting), source: 'default' };
-  return {
-    type: 'tls',
-    cacert: file('cacert', 'ca.pem'),
-    cert: file('cert', 'root-client.pem'),
-    key: file('key', 'root-client-key.pem'),
-    serverName: find('serverName') ?? { value: undefined, source: 'default' },
-  };
+/** A named context without a credential means the default certificate, and a variable may mean somebody else. */
+function refuseTokenBeside(
+  named: readonly Layer[],
+  variables: Layer,
+  { access }: ConnectionEnvironment,
+): void {
+  if (named.some(decidesUser)) return;
+  refuseTwoUsers('flag --context', access ? accessSource : variables.given.tokenFile?.source);
+}
+
+function decidesUser(layer: Layer): boolean {
+  return credentialOf(layer) !== undefined || layer.insecure?.value === true;
+}
+
+function endpointsIn(list: string): string[] {
+  return list.split(',').map((text) => text.trim());
+}
+
+/**
+ * A server can use a token that it is sent, which it cannot do with a certificate. So the token of a context goes only
+ * where that context leads: earlier layers may only choose among its endpoints, and later ones do not count.
+ */
+function boundToToken(layers: readonly Layer[], context: Layer): readonly Layer[] {
+  const { tokenFile, endpoints } = context.given;
+
+  if (tokenFile === undefined || layers.find(decidesUser) !== context) return layers;
+  const used = layers.slice(0, layers.indexOf(context) + 1);
+  const own = endpointsIn(endpoints?.value ?? defaultEndpoints);
+  for (const setting of ['endpoints', 'cacert', 'serverName'] as const) {
+    const given = firstGiven(used, setting);
+    if (given === undefined || given.value === context.given[setting]?.value) continue;
+    if (setting === 'endpoints' && endpointsIn(given.value).every((one) => own.includes(one)))
+      continue;
+    const message = `${given.source} may lead to another cluster than the token of ${tokenFile.source} is for`;
+    const way = tokenFile.content
+      ? 'get an access file for that address'
+      : `give --token-file ${tokenFile.value}`;
+    throw new MokvError('USAGE', message, { hint: `leave it out, or ${way}` });
+  }
+  return used;
 }
 
 /** Whether the context has no effect, because the endpoints and the identity come from elsewhere. */
@@ -123,15 +155,62 @@ function isReplaced(
 ): boolean {
   const identity =
     security.type === 'insecure'
-      ? [security.source]
-      : [security.cacert, security.cert, security.key].map(({ source }) => source);
+      ? [security]
+      : [
+          security.cacert,
+          ...(security.type === 'token' ? [security.token] : [security.cert, security.key]),
+        ];
   const own = ['default', `context ${name}`];
-  return [endpointsSource, ...identity].every((source) => !own.includes(source));
+  return [{ source: endpointsSource }, ...identity].every(({ source }) => !own.includes(source));
 }
 
 function layerOfFlags(options: AddressOptions): Layer {
   const insecure = options.insecure ? { value: true, source: 'flag --insecure' } : undefined;
-  return { insecure, given: givenBy(options, (setting) => `flag --${flagNames[setting]}`) };
+  const given = givenBy(options, (setting) => `flag --${flagNames[setting]}`);
+  const name = 'the option "token"';
+  return { insecure, given: withToken(given, inline(options.token, name, name)) };
+}
+
+function withToken(given: Given, token: Sourced<string> | undefined): Given {
+  refuseTwoUsers(token?.source, given.tokenFile?.source);
+  return token === undefined ? given : { ...given, tokenFile: token };
+}
+
+function inline(
+  text: string | undefined,
+  name: string,
+  source: string,
+): Sourced<string> | undefined {
+  return text === undefined ? undefined : { value: name, source, content: () => Buffer.from(text) };
+}
+
+const accessSource = `env ${variableNames.access}`;
+
+async function accessOf(
+  { access, context }: ConnectionEnvironment,
+  variables: Layer,
+): Promise<Access | undefined> {
+  if (access === undefined) return undefined;
+  refuseTwoUsers(accessSource, context && `env ${variableNames.context}`);
+  const { parseAccess } = await import('./access-file.ts');
+  refuseTwoUsers(accessSource, credentialOf(variables)?.source);
+  if (variables.insecure?.value) refuseTwoUsers(accessSource, variables.insecure.source);
+  return parseAccess(access, variableNames.access);
+}
+
+function layerOfAccess({ endpoints, serverName, ca, cert, key, token }: Access): Layer {
+  const part = (text: string | undefined, what: string) =>
+    inline(text, `the ${what} in ${variableNames.access}`, accessSource);
+  return {
+    insecure: { value: false, source: accessSource },
+    given: {
+      ...givenBy({ endpoints: endpoints.join(','), serverName }, () => accessSource),
+      cacert: part(ca, 'CA') ?? { value: publicAuthorities, source: accessSource },
+      cert: part(cert, 'certificate'),
+      key: part(key, 'key'),
+      tokenFile: part(token, 'token'),
+    },
+  };
 }
 
 function layerOfVariables(environment: ConnectionEnvironment): Layer {
@@ -139,16 +218,18 @@ function layerOfVariables(environment: ConnectionEnvironment): Layer {
   const name = variableNames.insecure;
   const insecure =
     text === undefined ? undefined : { value: parseInsecure(text, name), source: `env ${name}` };
-  return { insecure, given: givenBy(texts, (setting) => `env ${variableNames[setting]}`) };
+  const given = givenBy(texts, (setting) => `env ${variableNames[setting]}`);
+  const token = inline(texts.token, variableNames.token, `env ${variableNames.token}`);
+  return { insecure, given: withToken(given, token) };
 }
 
 /** A context without `insecure` requires TLS, and no variable may turn that off. */
 function layerOfContext(
   name: string | undefined,
-  { insecure = false, endpoints, cacert, cert, key, serverName }: SavedContext,
+  { insecure = false, endpoints, ...files }: SavedContext,
 ): Layer {
   const source = `context ${name}`;
-  const texts = { endpoints: endpoints?.join(','), cacert, cert, key, serverName };
+  const texts = { ...files, endpoints: endpoints?.join(',') };
   return {
     insecure: name === undefined ? undefined : { value: insecure, source },
     given: givenBy(texts, () => source),
@@ -159,7 +240,7 @@ export const devSource = 'mokv dev';
 
 /**
  * The cluster of `mokv dev` stands in for the defaults of a user who has no context, no variables and no node. Flags may
- * choose some of its nodes, or another user.
+ * choose some of its nodes, and flags or a token another user.
  */
 function layerOfDevCluster(
   environment: ConnectionEnvironment,
@@ -169,7 +250,7 @@ function layerOfDevCluster(
   const { home } = environment;
   const hasOwn =
     variables.insecure !== undefined ||
-    Object.keys(variables.given).length > 0 ||
+    Object.keys(variables.given).some((setting) => setting !== 'tokenFile') ||
     (flags.insecure ?? flags.given.cacert) !== undefined ||
     ['ca.pem', 'data'].some((name) => home !== undefined && existsSync(join(home, '.mokv', name)));
   const cluster = hasOwn ? undefined : readDevCluster(environment);
@@ -212,55 +293,16 @@ function givenBy(
   const given: Given = {};
   for (const setting of Object.keys(flagNames) as Setting[]) {
     const value = values[setting] ?? (setting === 'endpoints' ? values.addr : undefined);
-    if (value !== undefined) given[setting] = { value, source: sourceOf(setting) };
+    if (value === undefined) continue;
+    const source = sourceOf(setting);
+    refuseSecret(value, source);
+    given[setting] = { value, source };
   }
   return given;
-}
-
-function inHome({ home }: ConnectionEnvironment, name: string, flag: string): string {
-  if (home !== undefined) return join(home, '.mokv', name);
-  throw new MokvError('CONFIG', `there is no home directory to look for ${name} in`, {
-    hint: `name the file with --${flag}`,
-  });
-}
-
-/** Where a setting came from, e.g. `flag --cert`, `env MOKV_CERT`, `context prod` or `default`. */
-export interface Sourced<Value> {
-  readonly value: Value;
-  readonly source: string;
-}
-
-const identitySettings = ['cacert', 'cert', 'key', 'serverName'] as const;
-
-/** What one source, such as the flags or a context, says about TLS. */
-interface SecurityLayer {
-  readonly insecure: Sourced<boolean> | undefined;
-  readonly given: Partial<Record<(typeof identitySettings)[number], Sourced<string>>>;
-}
-
-/**
- * The source that turns TLS off; undefined when TLS is on. The first layer that says anything about it decides: a flag
- * with a certificate overrides an `insecure` of the environment, and the other way round. USAGE when one layer has
- * both.
- */
-function insecureBy(layers: readonly SecurityLayer[]): string | undefined {
-  for (const { insecure, given } of layers) {
-    const identity = identitySettings.map((name) => given[name]).find((one) => one !== undefined);
-    if (insecure?.value && identity !== undefined) throw contradiction(insecure, identity);
-    if (insecure !== undefined) return insecure.value ? insecure.source : undefined;
-    if (identity !== undefined) return undefined;
-  }
-  return undefined;
 }
 
 /** Reads `true` or `false`; USAGE for any other value of the variable. */
 function parseInsecure(text: string, name: string): boolean {
   if (text === 'true' || text === 'false') return text === 'true';
   throw new MokvError('USAGE', `${name}: expected true or false, got ${quoted(text)}`);
-}
-
-function contradiction(insecure: Sourced<boolean>, identity: Sourced<string>): MokvError {
-  return new MokvError('USAGE', `${insecure.source} and ${identity.source} contradict each other`, {
-    hint: 'without TLS there are no certificates: give the one or the other',
-  });
 }

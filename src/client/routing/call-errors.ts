@@ -69,6 +69,14 @@ export function changeErrorOf(error: FailedCall): MokvError {
   });
 }
 
+/** As writeErrorOf, for a change of a user, a role or a token. */
+export function subjectErrorOf(error: FailedCall): MokvError {
+  return provenOrUnknown(error, {
+    what: 'change',
+    hint: "'mokv user show NAME' or 'mokv role show NAME' tells what came of it",
+  });
+}
+
 export function lateHint(): string {
   return `give it longer with ${optionNames.timeout}, or look at 'mokv status'`;
 }

@@ -1,7 +1,7 @@
 import type { MokvError } from '../../shared/errors.ts';
 import type { FailedCall } from '../connection/call-status.ts';
 import type { Consistency } from '../kv-api.ts';
-import { changeErrorOf, readErrorOf, writeErrorOf } from './call-errors.ts';
+import { changeErrorOf, readErrorOf, subjectErrorOf, writeErrorOf } from './call-errors.ts';
 
 /** Which server a call tries first. */
 export type PreferredServer =
@@ -36,6 +36,7 @@ export const callKinds = {
   /** Changes of a node or of the cluster. */
   change: { prefers: 'any', repeat: 'never', errorOf: changeErrorOf },
   leaderChange: { prefers: 'leader', repeat: 'never', errorOf: changeErrorOf },
+  subjectChange: { prefers: 'leader', repeat: 'never', errorOf: subjectErrorOf },
 } as const satisfies Record<string, CallKind>;
 
 export function readKind({

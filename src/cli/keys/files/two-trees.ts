@@ -50,6 +50,7 @@ const noAddress = {
   cacert: undefined,
   cert: undefined,
   key: undefined,
+  tokenFile: undefined,
   serverName: undefined,
   insecure: undefined,
 };

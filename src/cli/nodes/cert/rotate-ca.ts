@@ -192,7 +192,7 @@ async function defaultIdentity(run: Run<CertOptions>, directory: string) {
     { ...environment, home: environment.home ?? directory },
     options,
   );
-  if (security.type === 'insecure') return {};
+  if (security.type !== 'tls') return {};
   const root = certificatePaths({ directory, base: 'root-client' });
   const files = {
     cacert: authorityPaths(directory).certificate,

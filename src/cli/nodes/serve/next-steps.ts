@@ -80,6 +80,7 @@ async function settingsInUse(
   const { security } = found;
   const endpoints = found.endpoints.value.join();
   if (security.type === 'insecure') return { endpoints, insecure: 'true' };
+  if (security.type === 'token') return { endpoints };
   const { cacert, cert, key } = security;
   return { endpoints, cacert: cacert.value, cert: cert.value, key: key.value };
 }

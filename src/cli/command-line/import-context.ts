@@ -1,0 +1,117 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { credentialsOf, tokenCredentialsOf } from '../../client/connection/credentials.ts';
+import { type Access, parseAccess } from '../../client/contexts/access-file.ts';
+import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
+import { readContexts } from '../../client/contexts/context-file.ts';
+import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
+import { tokenEnding } from '../../client/contexts/parse-contexts.ts';
+import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { refuseSecret } from '../../shared/secret-text.ts';
+import { readDocument } from '../arguments/read-input.ts';
+import type { LocalRun } from '../command-context.ts';
+import type { Environment } from '../environment.ts';
+import { printNote, printResult } from '../output/output.ts';
+import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
+
+interface ImportOptions {
+  readonly name?: string;
+  readonly use?: boolean;
+  readonly force?: boolean;
+}
+
+export async function importContext(run: LocalRun<ImportOptions>, file: string): Promise<void> {
+  const { environment, options } = run;
+  refuseSecret(file, 'the argument');
+  const from = file === '-' ? 'stdin' : file;
+  const access = parseAccess(await readDocument(run, file), from);
+  checkCredential(access, from);
+  const { user, endpoints } = access;
+  const name =
+    options.name ??
+    (user
+      .replaceAll('@', '-')
+      .replace(/^[._-]+/, '')
+      .slice(0, 63) ||
+      'imported');
+  checkName(name);
+  const saved = await readContexts(environment);
+  if (Object.hasOwn(saved.contexts, name) && !options.force) {
+    throw new MokvError('ALREADY_EXISTS', `there is a context ${quoted(name)} already`, {
+      hint: 'give another name with --name, or replace it with --force',
+    });
+  }
+  // Somebody else's file must not redirect the commands of a user who has a cluster.
+  const isFirst = saved.current === undefined && !hasDefaultCluster(environment);
+  const current = options.use || isFirst || saved.current === name;
+  const production = access.production || saved.contexts[name]?.production || undefined;
+  await saveContext(environment, { ...access, production }, { name, current });
+  await run.clients?.close();
+  await printResult(run, {
+    lines: [`OK context ${name} is ${user} at ${endpoints.join(',')}`],
+    record: { name, user, endpoints, current },
+  });
+  if (!current) await printNote(run, `use it with -c ${name}, or after 'mokv context use ${name}'`);
+  else if (
+    environment.cert ??
+    environment.token ??
+    environment.tokenFile ??
+    environment.access ??
+    environment.context
+  ) {
+    await printNote(run, `variables of this shell name another user, unless you give -c ${name}`);
+  }
+}
+
+function hasDefaultCluster(environment: Environment): boolean {
+  const { home } = environment;
+  const hasRoot = home !== undefined && existsSync(join(home, '.mokv', 'root-client.pem'));
+  return hasRoot || readDevCluster(environment) !== undefined;
+}
+
+/** Throws what each command with this context would. */
+function checkCredential({ ca: pem, cert = '', key = '', token }: Access, from: string): void {
+  const names = { cacert: from, cert: from, key: from, token: from };
+  const ca = pem === undefined ? publicAuthorities : Buffer.from(pem);
+  if (token !== undefined) tokenCredentialsOf({ ca, token: Buffer.from(token) }, names);
+  else credentialsOf({ ca, cert: Buffer.from(cert), key: Buffer.from(key) }, names);
+}
+
+/** Secrets go into files of their own, because people share the file of contexts with their dotfiles. */
+async function saveContext(
+  environment: Environment,
+  { endpoints, serverName, cluster, production, ca, cert, key, token }: Access,
+  { name, current }: { readonly name: string; readonly current: boolean },
+): Promise<void> {
+  const directory = importDirectory(environment);
+  await makePrivateDirectory(directory);
+  // A context that was renamed, or is being replaced, still has files with this name.
+  const base = join(directory, `${name}-${randomBytes(4).toString('hex')}`);
+  const written: string[] = [];
+  const save = async (ending: string, text: string | undefined): Promise<string | undefined> => {
+    if (text === undefined) return undefined;
+    const path = base + ending;
+    await writeNewFile({ path, text, access: 'private', ifPresent: 'refuse' });
+    written.push(path);
+    return path;
+  };
+  try {
+    const files = {
+      cacert: (await save('-ca.pem', ca)) ?? publicAuthorities,
+      cert: (await save('.pem', cert)) ?? (await save(tokenEnding, token)),
+      key: await save('-key.pem', key),
+    };
+    await changeContexts(environment, (document) => {
+      const fields = { endpoints, ...files, serverName, cluster, production };
+      document.setIn(['contexts', name], document.createNode(fields));
+      if (current) document.setIn(['current'], name);
+    });
+  } catch (error) {
+    for (const path of written) await rm(path, { force: true });
+    throw error;
+  }
+}
