@@ -30,6 +30,8 @@ export interface SnapshotContents {
   readonly expiringKeys: number;
   /** The size of the rules of retention and the kept versions. */
   readonly keptBytes: number;
+  readonly users: number;
+  readonly roles: number;
   /** The SHA-256 of all data, as RestoreSnapshot takes it. */
   readonly digest: Uint8Array;
 }
@@ -205,6 +207,7 @@ class RecordCounter {
   #valueBytes = 0;
   #expiringKeys = 0;
   #keptBytes = 0;
+  #subjects: readonly mokv.v1.IStoredSubject[] = [];
 
   constructor(path: string) {
     this.#path = path;
@@ -231,6 +234,8 @@ class RecordCounter {
       valueBytes: this.#valueBytes,
       expiringKeys: this.#expiringKeys,
       keptBytes: this.#keptBytes,
+      users: this.#subjects.filter(({ isRole }) => !isRole).length,
+      roles: this.#subjects.filter(({ isRole }) => isRole).length,
     };
   }
 
@@ -239,6 +244,7 @@ class RecordCounter {
     if (this.#announcedKeys === undefined) {
       if (!record.header) throw damaged(this.#path, 'it does not begin with a header');
       this.#announcedKeys = record.header.keys ?? 0;
+      this.#subjects = record.header.subjects?.subjects ?? [];
       return;
     }
     this.#keptBytes += record.kept?.length ?? 0;
@@ -285,6 +291,13 @@ function parseOrigin(path: string, line: string): SnapshotOrigin {
     nodeId: typeof node === 'string' ? node : '',
     version: typeof version === 'string' ? version : '',
   };
+}
+
+/** To take such a backup at its word would remove every user, and it may just be of an older release. */
+export function noUsersToRestore(): MokvError {
+  return new MokvError('INVALID_ARGUMENT', 'the backup has no users or roles', {
+    hint: 'nothing was changed; restore it without --with-users',
+  });
 }
 
 function ofNode(path: string): MokvError {

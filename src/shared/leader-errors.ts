@@ -62,3 +62,10 @@ export function afterWrites(error: unknown, written: number): unknown {
     cause: error,
   });
 }
+
+/** The cluster version is too low. */
+export function notYet(unknown: string): MokvError {
+  return new MokvError('UNIMPLEMENTED', `not every member of the cluster can take ${unknown}`, {
+    hint: "nothing was written; run this version of mokv on all members, 'mokv status' shows theirs",
+  });
+}

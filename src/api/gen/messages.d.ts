@@ -6539,6 +6539,9 @@ export namespace mokv {
 
             /** RestoreSnapshotRequest digest */
             digest?: (Uint8Array|null);
+
+            /** RestoreSnapshotRequest startWithUsers */
+            startWithUsers?: (mokv.v1.IRestoreStart|null);
         }
 
         /** Represents a RestoreSnapshotRequest. */
@@ -6559,8 +6562,11 @@ export namespace mokv {
             /** RestoreSnapshotRequest digest. */
             public digest?: (Uint8Array|null);
 
+            /** RestoreSnapshotRequest startWithUsers. */
+            public startWithUsers?: (mokv.v1.IRestoreStart|null);
+
             /** RestoreSnapshotRequest kind. */
-            public kind?: ("start"|"data"|"digest");
+            public kind?: ("start"|"data"|"digest"|"startWithUsers");
 
             /**
              * Creates a new RestoreSnapshotRequest instance using the specified properties.

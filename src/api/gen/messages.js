@@ -17375,6 +17375,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IRestoreStart|null} [start] RestoreSnapshotRequest start
              * @property {Uint8Array|null} [data] RestoreSnapshotRequest data
              * @property {Uint8Array|null} [digest] RestoreSnapshotRequest digest
+             * @property {mokv.v1.IRestoreStart|null} [startWithUsers] RestoreSnapshotRequest startWithUsers
              */
 
             /**
@@ -17416,17 +17417,25 @@ export const mokv = $root.mokv = (() => {
              */
             RestoreSnapshotRequest.prototype.digest = null;
 
+            /**
+             * RestoreSnapshotRequest startWithUsers.
+             * @member {mokv.v1.IRestoreStart|null|undefined} startWithUsers
+             * @memberof mokv.v1.RestoreSnapshotRequest
+             * @instance
+             */
+            RestoreSnapshotRequest.prototype.startWithUsers = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * RestoreSnapshotRequest kind.
-             * @member {"start"|"data"|"digest"|undefined} kind
+             * @member {"start"|"data"|"digest"|"startWithUsers"|undefined} kind
              * @memberof mokv.v1.RestoreSnapshotRequest
              * @instance
              */
             Object.defineProperty(RestoreSnapshotRequest.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["start", "data", "digest"]),
+                get: $util.oneOfGetter($oneOfFields = ["start", "data", "digest", "startWithUsers"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -17464,6 +17473,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.data);
                 if (message.digest != null && Object.hasOwnProperty.call(message, "digest"))
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.digest);
+                if (message.startWithUsers != null && Object.hasOwnProperty.call(message, "startWithUsers"))
+                    $root.mokv.v1.RestoreStart.encode(message.startWithUsers, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -17511,6 +17522,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.digest = reader.bytes();
+                            break;
+                        }
+                    case 4: {
+                            message.startWithUsers = $root.mokv.v1.RestoreStart.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:

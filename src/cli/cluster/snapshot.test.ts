@@ -142,6 +142,38 @@ it('restore --dry-run has the server check it', async () => {
   ]);
 });
 
+it('says what becomes of the users of a backup', async () => {
+  const file = join(dir, 'x');
+  await mokv(`snapshot save ${file}`);
+  expect(await mokv(`snapshot restore ${file} -y --with-users`)).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('has no users or roles'),
+  });
+  server.snapshot = snapshotParts(
+    {},
+    { subjects: [{ name: 'ann' }, { name: 'bob' }, { name: 'ops', isRole: true }] },
+  );
+  await mokv(`snapshot save ${file} --force`);
+  expect((await mokv(`snapshot inspect ${file}`)).stdout).toContain('2 users and 1 role');
+  expect((await mokv(`snapshot restore ${file} -y`)).stderr).toContain('only --with-users');
+  for (const flags of ['--with-users', '--with-users --dry-run']) {
+    const { stderr } = await mokv(`snapshot restore ${file} ${flags}`, { typed: 'n\n' });
+    expect(stderr).toContain('removed users, revoked tokens and old passwords come back');
+  }
+});
+
+it.each([
+  ['-q', undefined],
+  ['--with-users', 1],
+])('data restore %s leaves users: %s', async (flag, users) => {
+  const [file, place] = [join(dir, 'x'), `--data-dir ${join(dir, 'data')} --node-name n1`];
+  server.snapshot = snapshotParts({}, { subjects: [{ name: 'ann' }] });
+  await mokv(`snapshot save ${file}`);
+  await mokv(`data restore ${file} ${place} ${flag}`);
+  await mokv(`data save ${file}2 ${place}`);
+  expect(JSON.parse((await mokv(`snapshot inspect ${file}2 -j`)).stdout).users).toBe(users);
+});
+
 it('leaves nothing behind when the server breaks off', async () => {
   server.snapshot = server.snapshot.slice(0, -1);
   const { exit, stderr } = await mokv(`snapshot save ${join(dir, 'x')}`);

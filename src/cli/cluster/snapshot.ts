@@ -1,5 +1,6 @@
 import {
   checkMagic,
+  noUsersToRestore,
   readSnapshotFile,
   type SnapshotContents,
   snapshotData,
@@ -13,7 +14,7 @@ import { argument, flag } from '../arguments/flags.ts';
 import { withSpooledStdin } from '../arguments/read-input.ts';
 import type { CommandContext, GroupDeclaration, LocalRun, Run } from '../command-context.ts';
 import { hasCode, reworded } from '../errors.ts';
-import { fieldLines, printResult, printWarning } from '../output/output.ts';
+import { fieldLines, printNote, printResult, printWarning } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import {
@@ -63,15 +64,17 @@ export const command: GroupDeclaration = {
       action: inspectSnapshot,
     },
     restore: {
-      sentence: 'Replace everything in the store, on all nodes and at one revision.',
+      sentence: 'Replace all keys, on all nodes and at one revision.',
       examples: [
         'mokv snapshot restore backup.snap --dry-run',
         'mokv snapshot restore backup.snap',
+        'mokv snapshot restore backup.snap --with-users',
         'zcat backup.snap.gz | mokv snapshot restore - -y',
       ],
       exitCodes: [0, 2, 4, 5, 6, 7, 8, 9],
       arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
       flags: [
+        flag('--with-users', 'also replace users, roles, passwords and tokens'),
         flag('--dry-run', 'have the server check everything, and change nothing'),
         ...confirmFlags,
       ],
@@ -82,13 +85,20 @@ export const command: GroupDeclaration = {
           keys: z.number().describe('that the store has now, or would have'),
           keys_before: z.number(),
           dry_run: z.boolean(),
+          ...usersSchema(z, 'with --with-users'),
         }),
       action: restoreSnapshot,
     },
   },
 };
 
-interface RestoreOptions extends ConfirmOptions {
+export interface UsersOptions {
+  readonly withUsers?: boolean;
+}
+
+const whatComesBack = 'removed users, revoked tokens and old passwords come back';
+
+interface RestoreOptions extends ConfirmOptions, UsersOptions {
   readonly dryRun?: boolean;
 }
 
@@ -119,6 +129,7 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
     ...(contents.keptBytes > 0 && {
       kept: `${formatBytes(contents.keptBytes)} of rules and earlier versions`,
     }),
+    ...(hasUsers(contents) && { access: usersOf(contents) }),
     size: `keys ${formatBytes(keyBytes)}, values ${formatBytes(valueBytes)}`,
     file: formatBytes(fileBytes),
   });
@@ -130,6 +141,7 @@ async function restoreSnapshot(run: Run<RestoreOptions>, file: string): Promise<
   if (!run.options.dryRun) requireAnswer(run, 'replacing all keys');
   await withFile(run, file, async (path) => {
     const contents = await examined(run, path);
+    if (run.options.withUsers && !hasUsers(contents)) throw noUsersToRestore();
     if (!run.options.dryRun && !run.options.yes) await confirmRestore(run, contents);
     await restore(run, path, contents);
   });
@@ -140,7 +152,10 @@ async function confirmRestore(run: Run<RestoreOptions>, contents: SnapshotConten
     cluster.leaderStatus(call),
   );
   const now = `all ${count(keys, 'key')} of revision ${revision}`;
-  await confirm(run, `Replace ${now} by ${summaryOf(contents)}?`);
+  const users = run.options.withUsers
+    ? `, and all users and roles by ${usersOf(contents)}, so that ${whatComesBack}`
+    : '';
+  await confirm(run, `Replace ${now} by ${summaryOf(contents)}${users}?`);
 }
 
 async function restore(
@@ -148,7 +163,7 @@ async function restore(
   path: string,
   contents: SnapshotContents,
 ): Promise<void> {
-  const dryRun = run.options.dryRun ?? false;
+  const { dryRun = false, withUsers = false } = run.options;
   const label = dryRun ? 'checking' : 'restoring';
   const task = { label, unit: 'bytes', total: contents.fileBytes } as const;
   const progress = createProgress(run, task);
@@ -160,20 +175,60 @@ async function restore(
   }
   const snapshot = { read, digest: contents.digest };
   const answer = await withTransferClient(run, ({ cluster }, call) =>
-    cluster.restoreSnapshot(snapshot, { ...call, dryRun }),
+    cluster.restoreSnapshot(snapshot, { ...call, dryRun, withUsers }),
   ).finally(() => progress.end());
   const { revision, keys, keysBefore } = answer;
   const text = dryRun
     ? `would replace ${count(keysBefore, 'key')} by ${count(keys, 'key')} of revision ${contents.origin.revision}`
     : `OK rev ${revision}: ${count(keys, 'key')} in place of ${keysBefore}`;
   const record = { rev: revision, keys, keys_before: keysBefore, dry_run: dryRun };
-  await printResult(run, { text, record });
+  await printRestored(run, contents, { lines: [text], record });
   if (!answer.keepsVersions) {
     await printWarning(
       run,
       'versions and the order of creation are restored only once all members have run this release',
     );
   }
+}
+
+/** Prints the result of a restore, and what became of the users of the backup. */
+export async function printRestored(
+  run: LocalRun<Pick<RestoreOptions, 'dryRun' | 'withUsers'>>,
+  contents: SnapshotContents,
+  result: { readonly lines: readonly string[]; readonly record: object },
+): Promise<void> {
+  const { dryRun, withUsers } = run.options;
+  const users = usersOf(contents);
+  if (!withUsers) {
+    await printResult(run, result);
+    if (hasUsers(contents))
+      await printNote(run, `the backup has ${users}, which only --with-users restores`);
+    return;
+  }
+  const [first = '', ...others] = result.lines;
+  const line = dryRun ? `would replace all users and roles by ${users}` : `restored ${users}`;
+  await printResult(run, {
+    lines: [first, line, ...others],
+    record: { ...result.record, ...usersRecord(contents) },
+  });
+  await printWarning(run, whatComesBack);
+}
+
+function hasUsers({ users, roles }: SnapshotContents): boolean {
+  return users + roles > 0;
+}
+
+function usersOf({ users, roles }: SnapshotContents): string {
+  return `${count(users, 'user')} and ${count(roles, 'role')}`;
+}
+
+function usersRecord(contents: SnapshotContents): object {
+  return hasUsers(contents) ? { users: contents.users, roles: contents.roles } : {};
+}
+
+export function usersSchema(z: SchemaParts['z'], when: string) {
+  const number = () => z.number().optional().describe(when);
+  return { users: number(), roles: number() };
 }
 
 /** Reports a CORRUPT file as UNHEALTHY, because these commands check whether the file is whole. */
@@ -213,6 +268,7 @@ function contentsRecord(contents: SnapshotContents): object {
     value_bytes: valueBytes,
     expiring_keys: expiringKeys,
     kept_bytes: contents.keptBytes || undefined,
+    ...usersRecord(contents),
   };
 }
 
@@ -223,5 +279,6 @@ function contentsSchema(parts: SchemaParts) {
     value_bytes: z.number(),
     kept_bytes: z.number().optional().describe('rules of retention and kept versions, if any'),
     expiring_keys: z.number(),
+    ...usersSchema(z, 'if it has users or roles'),
   });
 }

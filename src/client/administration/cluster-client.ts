@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { grpc, type mokv } from '../../api/gen/messages.js';
 import { clusterService, healthService } from '../../api/services.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/host-port.ts';
-import { absentMember } from '../../shared/leader-errors.ts';
+import { absentMember, notYet } from '../../shared/leader-errors.ts';
 import { withOneDeadline } from '../connection/call-limits.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
@@ -222,15 +222,23 @@ export class ClusterClient {
     return this.#calls.stream(clusterService.saveSnapshot, { kept: true }, options);
   }
 
-  /** Replaces everything in the store. Nothing changes when the data do not have the digest of the snapshot. */
+  /**
+   * Replaces all keys. Nothing changes when the data do not have the digest of the snapshot. `withUsers` also replaces
+   * the users and roles, so those that were removed since come back, and so do revoked tokens and old passwords.
+   */
   restoreSnapshot(
     snapshot: Snapshot,
-    options: CallOptions & { readonly dryRun?: boolean } = {},
+    options: CallOptions & { readonly dryRun?: boolean; readonly withUsers?: boolean } = {},
   ): Promise<mokv.v1.RestoreSnapshotResponse> {
-    const { dryRun = false, ...call } = options;
-    const requests = (): ReturnType<typeof restoreRequests> => restoreRequests(snapshot, dryRun);
+    const { dryRun = false, withUsers, ...call } = options;
+    const start = withUsers ? { startWithUsers: { dryRun } } : { start: { dryRun } };
+    const requests = (): ReturnType<typeof restoreRequests> => restoreRequests(snapshot, start);
     const method = clusterService.restoreSnapshot;
-    return this.#calls.upload(method, requests, call, limits.restoreMs);
+    return this.#calls.upload(method, requests, call, limits.restoreMs).catch((error: unknown) => {
+      // These are the words of the releases that do not know the first message.
+      const isOld = withUsers && messageOf(error).includes('it does not begin with its start');
+      throw isOld ? notYet('users and roles') : error;
+    });
   }
 
   /**
@@ -279,9 +287,9 @@ export class ClusterClient {
 
 async function* restoreRequests(
   { read, digest }: Snapshot,
-  dryRun: boolean,
+  start: mokv.v1.IRestoreSnapshotRequest,
 ): AsyncGenerator<mokv.v1.IRestoreSnapshotRequest, void, void> {
-  yield { start: { dryRun } };
+  yield start;
   const hash = createHash('sha256');
   for await (const data of read()) {
     hash.update(data);

@@ -8,7 +8,9 @@ import {
   removeDataDirectories,
   Writer,
 } from '../../../test/support/data-directory.ts';
+import { setUser, someUser } from '../../../test/support/kv/subjects.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
+import { clusterVersions, encodeClusterIdentity } from '../../shared/cluster-identity.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { type Entry, entryTypes, noBytes } from '../raft/entry.ts';
@@ -33,7 +35,7 @@ describe('a recovered data directory', () => {
     expect(after.servers).toEqual(servers.slice(0, 1));
     expect(after.cluster).toMatchObject({
       id: expect.stringMatching(/^[0-9a-f]{16}$/),
-      version: 7,
+      version: clusterVersions.current,
     });
     expect(after.durable.hardState).toEqual({
       term: 8,
@@ -44,6 +46,17 @@ describe('a recovered data directory', () => {
     expect(after.last).toEqual({ index: 4, term: 8 });
     expect(valuesOf(after)).toEqual({ a: '1', b: '2' });
     expect(factsOf(await lookAt(aside))).toEqual(factsOf(before));
+  });
+
+  it('keeps the users', async () => {
+    const cluster = encodeClusterIdentity({ id: 'f'.repeat(16), version: clusterVersions.users });
+    const dir = await dataOf([
+      configuration(1, { servers }),
+      { ...set(2, '', ''), type: entryTypes.cluster, data: cluster },
+      { ...set(3, '', ''), data: encodeBatch(1, [setUser(0, 'ann')]) },
+    ]);
+    await recovered(dir);
+    expect((await lookAt(dir)).store.subjects.byName.get('ann')).toEqual(someUser('ann'));
   });
 
   it('can be recovered again, and keeps what it held each time', async () => {

@@ -7,7 +7,9 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { raiseRevisions } from '../kv/snapshot/raise-revisions.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
+import { noSubjects, subjectsAt } from '../kv/subjects.ts';
 import { markRestored } from '../membership/restored-node.ts';
+import { subjectsToRestore } from '../server/administration/backup-reader.ts';
 import { saveSnapshot } from '../start/replica-disk.ts';
 import { exists, prepareDirectoryLikeParent } from '../storage/directory.ts';
 import { diskError } from '../storage/disk-error.ts';
@@ -40,9 +42,14 @@ export async function refuseUsedDirectory({ dataDir, nodeName }: RestoredNode): 
 export async function planRestore(
   { nodeName, advertised }: RestoredNode,
   data: AsyncIterable<Uint8Array>,
+  withUsers = false,
 ): Promise<Recovery> {
   const reader = new SnapshotReader(start.index);
   for await (const piece of data) reader.push(piece);
+  const backup = reader.finish().state();
+  const subjects = withUsers
+    ? subjectsAt(1, subjectsToRestore([...backup.subjects.byName.values()]))
+    : noSubjects;
   const self = {
     id: nodeName,
     address: formatHostPort(advertised.rpc),
@@ -54,7 +61,7 @@ export async function planRestore(
     cluster,
     snapshot: { ...start, configuration, configurationIndex: start.index, cluster },
     // The lost cluster went on after its backup, and its clients may remember later revisions.
-    state: { ...raiseRevisions(reader.finish().state(), Date.now()), cluster },
+    state: { ...raiseRevisions(backup, Date.now()), cluster, subjects },
   };
 }
 
@@ -81,7 +88,11 @@ export async function restoreData(
       cluster: plan.cluster.id,
       revision: plan.state.revision,
       method: 'data/Restore',
-      object: { file, keys: plan.state.items.size },
+      object: {
+        file,
+        keys: plan.state.items.size,
+        ...(plan.state.subjects !== noSubjects && { with_users: true }),
+      },
     });
   });
 }

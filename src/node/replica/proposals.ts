@@ -1,7 +1,7 @@
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { leaderChange, notLeader, overloaded } from '../../shared/leader-errors.ts';
+import { leaderChange, notLeader, notYet, overloaded } from '../../shared/leader-errors.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
 import { unknownIn } from '../kv/commands/command-versions.ts';
@@ -265,12 +265,6 @@ function notForEverybody(): MokvError {
   return new MokvError('UNIMPLEMENTED', message, {
     hint: 'nothing was written; conditions, expiry, transactions and request ids need mokv on every node',
     metadata: { reason: 'mixed-cluster' },
-  });
-}
-
-function notYet(unknown: string): MokvError {
-  return new MokvError('UNIMPLEMENTED', `not every member of the cluster can take ${unknown}`, {
-    hint: "nothing was written; run this version of mokv on all members, 'mokv status' shows theirs",
   });
 }
 

@@ -2,10 +2,12 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-batches.ts';
 import { applyBatches, raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
+import { setUser, someUser } from '../../../test/support/kv/subjects.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { Store } from '../kv/store.ts';
 import type { StateView } from '../kv/store-state.ts';
+import { subjectsAfter } from '../kv/subjects.ts';
 import { type Item, pack } from '../kv/tree/packed-item.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import { reportOf, reportOn, tagOf } from './contents-report.ts';
@@ -65,6 +67,20 @@ it('sees another lease and another revision', async () => {
     hashes.push(await report(state));
   }
   expect(new Set(hashes.map(({ metadata }) => metadata)).size).toBe(4);
+});
+
+it('sees a user with another password, and another login key', async () => {
+  const state = storeWithKey().state();
+  const ann = setUser(0, 'ann');
+  const changes = [
+    ann,
+    { ...ann, loginKey: 'x' },
+    { ...ann, subject: { ...someUser('ann'), passwordHash: 'x' } },
+  ];
+  const reports = await Promise.all(
+    changes.map((change) => report({ ...state, subjects: subjectsAfter(state.subjects, change) })),
+  );
+  expect(new Set(reports.map(({ metadata }) => metadata)).size).toBe(3);
 });
 
 it('has a tag that later releases must either keep or give another format', async () => {

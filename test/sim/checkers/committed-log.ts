@@ -26,7 +26,7 @@ const backupEntries = 200;
 /** The state of a store as numbers that two stores with the same content share. */
 interface Digest {
   readonly appliedHash: number;
-  /** A number for all keys with their items, and their retention. It does not depend on their order. */
+  /** A number for all keys with their items, their retention, and the users. It does not depend on their order. */
   readonly content: number;
 }
 
@@ -231,8 +231,12 @@ function checkPast(work: () => void): void {
   }
 }
 
-function keptOf({ retention: { rules, kept } }: Pick<StoreView, 'retention'>): number {
-  return rules.reduce((sum, rule) => sum + rule.versions + rule.sinceRevision, kept.bytes);
+function keptOf({
+  retention: { rules, kept },
+  subjects,
+}: Pick<StoreView, 'retention' | 'subjects'>): number {
+  const sizes = kept.bytes + subjects.version + subjects.byName.size;
+  return rules.reduce((sum, rule) => sum + rule.versions + rule.sinceRevision, sizes);
 }
 
 function contentOf(view: StoreView): number {

@@ -1,6 +1,7 @@
 import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/commands/command.ts';
 import { byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { stringOf } from '../../../src/shared/stored-bytes.ts';
+import { setUser } from '../../support/kv/subjects.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Answer, Operation } from '../history.ts';
 import type { Event } from '../scheduler.ts';
@@ -70,6 +71,8 @@ export class RetryingClient {
     const { history, number, dice, world } = this.#options;
     if (world.profile.sessions.expiring && dice.chance(0.05)) this.#grantLease();
     if (dice.chance(0.05)) this.#sendOnce(retentionCommand(dice));
+    // Several clients try each version, and one of them wins.
+    if (this.#sequence % 16 === 15) this.#sendOnce(setUser(this.#sequence >> 5, this.#name));
     this.#sequence += 1;
     const sequence = this.#sequence;
     const { command, call } = this.#writes.next(`${this.#name}:${sequence}:`);

@@ -6,11 +6,18 @@ const { SnapshotPart, SnapshotRecord } = mokv.v1;
 /** The messages in which a node sends a snapshot of these keys. `announced` is the number of keys in its header. */
 export function snapshotParts(
   items: Readonly<Record<string, string>>,
-  { announced = Object.keys(items).length } = {},
+  { announced = Object.keys(items).length, subjects = [] as mokv.v1.IStoredSubject[] } = {},
 ): mokv.v1.SnapshotPart[] {
   const keys = Object.keys(items).length;
   const records = [
-    SnapshotRecord.encode({ header: { format: 1, revision: 7, keys: announced } }).finish(),
+    SnapshotRecord.encode({
+      header: {
+        format: 1,
+        revision: 7,
+        keys: announced,
+        subjects: subjects.length > 0 ? { subjects } : null,
+      },
+    }).finish(),
     ...Object.entries(items).map(([key, value]) =>
       SnapshotRecord.encode({ key: Buffer.from(key), value: Buffer.from(value) }).finish(),
     ),

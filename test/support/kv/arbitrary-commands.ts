@@ -7,6 +7,7 @@ import type {
 } from '../../../src/node/kv/commands/command.ts';
 import type { Compare, Condition } from '../../../src/node/kv/commands/condition.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { setUser } from './subjects.ts';
 
 /** Keys that meet often enough to be overwritten and deleted, and those that break careless code. */
 const awkwardKeys = [
@@ -173,7 +174,19 @@ const request = fc.record({
   firstOpen: fc.integer({ min: 0, max: 4 }),
 });
 
-/** Every kind of command, of few keys, leases and clients, so that they meet. */
-export const arbitraryAnyCommand: fc.Arbitrary<Command> = fc
+const requested = fc
   .tuple(change, fc.option(request, { nil: undefined, freq: 2 }))
   .map(([command, asked]) => (asked === undefined ? command : { ...command, request: asked }));
+
+export const arbitrarySetSubject = fc
+  .tuple(fc.nat(2), fc.constantFrom('ann', 'bob'), fc.boolean())
+  .map(([version, name, removes]) => ({
+    ...setUser(version, name),
+    ...(removes && { subject: undefined }),
+  }));
+
+/** Every kind of command, of few keys, leases and clients, so that they meet. */
+export const arbitraryAnyCommand: fc.Arbitrary<Command> = fc.oneof(
+  { weight: 12, arbitrary: requested },
+  arbitrarySetSubject,
+);

@@ -159,6 +159,8 @@ export class StoreModel {
       case 'purge':
         throw new Error('the model of retention is in test/support/kv/past-model.ts');
       case 'setSubject':
+        // The model follows the first cluster version.
+        return { type: 'rejected', reason: 'users and roles' };
       case 'setLimits':
         return { type: 'done', revision: this.revision };
       case 'expire':

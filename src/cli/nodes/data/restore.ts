@@ -5,10 +5,16 @@ import {
   refuseUsedDirectory,
   restoreData,
 } from '../../../node/offline/restore-data.ts';
-import { argument } from '../../arguments/flags.ts';
-import { examined, summaryOf, withFile } from '../../cluster/snapshot.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import {
+  examined,
+  printRestored,
+  summaryOf,
+  type UsersOptions,
+  usersSchema,
+  withFile,
+} from '../../cluster/snapshot.ts';
 import type { Declaration, LocalRun } from '../../command-context.ts';
-import { printResult } from '../../output/output.ts';
 import {
   clusterRecord,
   clusterSchema,
@@ -27,7 +33,10 @@ export const restoreCommand: Declaration = {
   notes: `Restore on one node only, and start it first. When it is ready, start the others with empty data directories:
 they join it. Revisions go on far above those of the backup.`,
   arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
-  flags: placeFlags('name of the node that will run on it (by default the host name)'),
+  flags: [
+    flag('--with-users', 'also restore users, roles, passwords and tokens'),
+    ...placeFlags('name of the node that will run on it (by default the host name)'),
+  ],
   connection: 'none',
   schema: (parts) => {
     const { z, revisionSchema } = parts;
@@ -38,18 +47,19 @@ they join it. Revisions go on far above those of the backup.`,
       rev: revisionSchema,
       rev_before: revisionSchema.describe('of the backup'),
       data_dir: z.string(),
+      ...usersSchema(z, 'with --with-users'),
     });
   },
   action: restore,
 };
 
-async function restore(run: LocalRun<DataOptions>, file: string): Promise<void> {
+async function restore(run: LocalRun<DataOptions & UsersOptions>, file: string): Promise<void> {
   const { config } = await placeOf(run);
   const { nodeName, dataDir } = config;
   await refuseUsedDirectory(config);
   const { contents, plan } = await withFile(run, file, async (path) => ({
     contents: await examined(run, path),
-    plan: await planRestore(config, snapshotData(path)),
+    plan: await planRestore(config, snapshotData(path), run.options.withUsers),
   }));
   await restoreData(config, plan, file);
   const lines = [
@@ -65,7 +75,7 @@ async function restore(run: LocalRun<DataOptions>, file: string): Promise<void> 
     rev_before: contents.origin.revision,
     data_dir: dataDir,
   };
-  await printResult(run, { lines, record });
+  await printRestored(run, contents, { lines, record });
 }
 
 function nextStep({ nodeName, founders }: NodeConfig): string {

@@ -1,6 +1,7 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
 import { RecordSplitter } from '../../../api/record-splitter.ts';
+import { noUsersToRestore } from '../../../api/snapshot-file.ts';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { byteStringOf } from '../../../shared/byte-string.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
@@ -10,6 +11,14 @@ import { readStagedLease } from '../../kv/commands/command-message.ts';
 import { decodeKept } from '../../kv/retention/kept-record.ts';
 import { faultOfFormat } from '../../kv/snapshot/snapshot-writer.ts';
 import { readStamp } from '../../kv/stamp.ts';
+import {
+  bytesOfSubjects,
+  type RestoredSubjects,
+  readSubjects,
+  type Subject,
+  subjectsAt,
+  subjectsBytesMax,
+} from '../../kv/subjects.ts';
 import { pacing } from '../../pacer/pacer.ts';
 
 interface Batch {
@@ -27,6 +36,7 @@ export interface BackupSummary {
   readonly leases: number;
   /** Rules of retention and kept versions. */
   readonly kept: number;
+  readonly subjects: Subject[];
 }
 
 /**
@@ -84,7 +94,8 @@ export class BackupReader {
     }
     if (this.#awaited.size > 0) throw malformed('it lacks the lease of a key');
     if (kept !== this.#kept) throw malformed('it lacks kept versions');
-    return { clusterId, revision, keys, leases: this.#leases, kept };
+    const { subjects } = readSubjects(this.#header.subjects ?? {});
+    return { clusterId, revision, keys, leases: this.#leases, kept, subjects };
   }
 
   #accept(record: mokv.v1.SnapshotRecord): void {
@@ -148,6 +159,18 @@ function keyOf(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
     createRevision,
     version,
   };
+}
+
+/** Throws INVALID_ARGUMENT. */
+export function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
+  if (subjects.length === 0) throw noUsersToRestore();
+  const restored = { subjects, loginKey: randomBytes(32).toString('base64url') };
+  const { byName } = subjectsAt(0, restored);
+  if (byName.size < subjects.length || byName.has(''))
+    throw malformed('a user or role has no name of its own');
+  if (bytesOfSubjects({ byName }) > subjectsBytesMax)
+    throw malformed('its users and roles are too large');
+  return restored;
 }
 
 export function malformed(reason: string): MokvError {

@@ -43,7 +43,9 @@ export function restoreStepRpc(node: LocalNode): Rpc {
     audit: {
       type: 'admin',
       objectOf: ({ finishRestore }) =>
-        finishRestore ? { keys: finishRestore.keys ?? 0 } : undefined,
+        finishRestore
+          ? { keys: finishRestore.keys ?? 0, ...(finishRestore.subjects && { with_users: true }) }
+          : undefined,
     },
     handle: async (message) => ({ revision: await apply(node, commandOf(message)) }),
   });

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { setUser, someUser } from '../../../../test/support/kv/subjects.ts';
 import { sendAll } from '../../../../test/support/server/grpc-streams.ts';
 import { readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { mokv } from '../../../api/gen/messages.js';
@@ -21,12 +22,12 @@ describe('a snapshot over the API', () => {
     return response ?? [];
   }
 
-  async function restored(parts: readonly Part[], dryRun = false) {
+  async function restored(parts: readonly Part[], dryRun = false, start = 'start') {
     const client = await server.connectAs('root');
     const requests = parts.map(({ data, digest }) =>
       data ? { data } : { digest: digest ?? null },
     );
-    return sendAll(client, clusterService.restoreSnapshot, [{ start: { dryRun } }, ...requests]);
+    return sendAll(client, clusterService.restoreSnapshot, [{ [start]: { dryRun } }, ...requests]);
   }
 
   const contents = () => [...server.node.view().entries()].map(([key, { value }]) => [key, value]);
@@ -104,6 +105,37 @@ describe('a snapshot over the API', () => {
       one.type === 'stageRestore' ? one.keys.length : 0,
     );
     expect(Math.max(...staged)).toBeLessThan(300);
+  });
+
+  it('has the users without the login key, and restores them only on request', async () => {
+    const { node } = server;
+    node.apply(setUser(0, 'ann'));
+    const [, ...parts] = await saved();
+    expect(parts.map(({ data }) => data).join()).toContain('hash of ann');
+    expect(parts.map(({ data }) => data).join()).not.toContain(node.subjects.loginKey);
+    node.apply(setUser(1, 'bob'));
+    const before = node.subjects;
+    expect((await restored(parts)).code).toBe('OK');
+    expect((await restored(parts, true, 'startWithUsers')).code).toBe('OK');
+    expect(node.subjects).toBe(before);
+    await restored(parts, false, 'startWithUsers');
+    expect(node.subjects).toEqual({
+      version: 3,
+      loginKey: expect.stringMatching(/^[\w-]{43}$/),
+      byName: new Map([['ann', someUser('ann')]]),
+    });
+    expect(server.audit.acts.at(-1)?.object).toEqual({ keys: 0, with_users: true });
+  });
+
+  it.each([
+    ['has no users', []],
+    ['no name of its own', [someUser('ann'), someUser('ann')]],
+    ['too large', [someUser('a'.repeat(600_000))]],
+  ])('refuses a restore with users: %s', async (words, subjects) => {
+    server.node.put('a', '1');
+    const parts = withDigest(recordOf({ header: { format: 1, subjects: { subjects } } }));
+    expect(JSON.stringify(await restored(parts, false, 'startWithUsers'))).toContain(words);
+    expect([contents().length, server.node.subjects.version]).toEqual([1, 0]);
   });
 
   it('changes nothing on a dry run', async () => {

@@ -4,16 +4,18 @@ import { clusterService } from '../../../api/services.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { notYet } from '../../../shared/leader-errors.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
 import { itemFootprint, together, withLeases } from '../../kv/footprint.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
+import type { RestoredSubjects } from '../../kv/subjects.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Slices } from '../../pacer/pacer.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { BackupReader, type BackupSummary, malformed } from './backup-reader.ts';
+import { BackupReader, type BackupSummary, malformed, subjectsToRestore } from './backup-reader.ts';
 import { type RestoreStep, restoreStepOf } from './restore-steps.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
@@ -42,15 +44,16 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
       requires,
       audit: { type: 'admin' },
       handle: async (requests, call) => {
-        const restore = new Restore(node, restoreStepOf(node, call), () => {
-          call.auditDetail = { dry_run: true };
+        const restore = new Restore(node, restoreStepOf(node, call), (detail) => {
+          call.auditDetail = detail;
         });
         const restored = await restoreSnapshot(restore, requests);
         const { keys, revision } = restored;
-        const isDryRun = call.auditDetail !== undefined;
+
         call.auditDetail = { ...call.auditDetail, keys: keys ?? 0 };
-        if (!isDryRun) {
-          const text = `${keys} keys of a snapshot took the place of the store at revision ${revision}`;
+        if (!restore.isDryRun) {
+          const users = restore.withUsers ? ' and the users' : '';
+          const text = `${keys} keys${users} of a snapshot took the place of the store at revision ${revision}`;
           journal.record({ type: 'restore', text, cause: `${call.user} asked for it` });
         }
         return restored;
@@ -79,28 +82,40 @@ async function restoreSnapshot(
 class Restore {
   readonly #node: LocalNode;
   readonly #step: RestoreStep;
-  readonly #beginDryRun: () => void;
+  readonly #audit: (detail: Record<string, boolean>) => void;
   readonly #id = byteStringOfText(randomUUID());
   readonly #backup = new BackupReader();
   readonly #slices: Slices;
-  #isDryRun: boolean | undefined;
+  /** Undefined before the start. */
+  isDryRun: boolean | undefined;
+  withUsers = false;
   #expectedDigest: Buffer | undefined;
   /** The rules that the commands of this restore may follow. */
   #version: number = clusterVersions.first;
   #hasStaged = false;
   readonly #taken = { bytes: 0, leases: 0, items: { bytes: 0, heapBytes: 0 } };
 
-  /** `beginDryRun` is called if the caller only wants to see what would happen. */
-  constructor(node: LocalNode, step: RestoreStep, beginDryRun: () => void) {
+  /** `audit` hears at the start what the caller asks for, so that the record of a failure has it too. */
+  constructor(
+    node: LocalNode,
+    step: RestoreStep,
+    audit: (detail: Record<string, boolean>) => void,
+  ) {
     this.#node = node;
     this.#slices = node.pacer.slices('bulk');
     this.#step = step;
-    this.#beginDryRun = beginDryRun;
+    this.#audit = audit;
   }
 
-  async take({ start, data, digest }: mokv.v1.RestoreSnapshotRequest): Promise<void> {
-    if (start) return this.#begin(start);
-    if (this.#isDryRun === undefined) throw malformed('it does not begin with its start');
+  async take({
+    start,
+    startWithUsers,
+    data,
+    digest,
+  }: mokv.v1.RestoreSnapshotRequest): Promise<void> {
+    if (start) return this.#begin(start, false);
+    if (startWithUsers) return this.#begin(startWithUsers, true);
+    if (this.isDryRun === undefined) throw malformed('it does not begin with its start');
     if (this.#expectedDigest !== undefined) throw malformed('it goes on after its digest');
     if (digest) this.#expectedDigest = Buffer.from(digest);
     else if (data) await this.#takeData(data);
@@ -110,23 +125,26 @@ class Restore {
   async finish(): Promise<mokv.v1.IRestoreSnapshotResponse> {
     if (this.#expectedDigest === undefined) throw malformed('it ends before its digest');
     const backup = this.#backup.finish(this.#expectedDigest);
+    const subjects = this.withUsers ? subjectsToRestore(backup.subjects) : undefined;
     const { keys: keysBefore, revision } = this.#node.status();
     const response = { keys: backup.keys, keysBefore, keepsVersions: this.#keepsVersions };
     await this.#stage();
-    if (this.#isDryRun) return { ...response, revision };
-    return { ...response, revision: await this.#finishRestore(backup) };
+    if (this.isDryRun) return { ...response, revision };
+    return { ...response, revision: await this.#finishRestore(backup, subjects) };
   }
 
-  async #begin({ dryRun }: mokv.v1.IRestoreStart): Promise<void> {
-    if (this.#isDryRun !== undefined) throw malformed('it begins twice');
+  async #begin({ dryRun }: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
+    if (this.isDryRun !== undefined) throw malformed('it begins twice');
     const node = this.#node;
-    this.#isDryRun = dryRun ?? false;
-    if (this.#isDryRun) this.#beginDryRun();
+    this.isDryRun = dryRun ?? false;
+    this.withUsers = withUsers;
+    this.#audit({ ...(dryRun && { dry_run: true }), ...(withUsers && { with_users: true }) });
     // A follower may not know yet the id, the version and the revision of its cluster.
-    else await node.readBarrier();
+    if (!dryRun || withUsers) await node.readBarrier();
     // A leader that is alone raises the version for a command that needs it.
     const isAlone = node.status().raft.configuration.servers.length === 1;
     this.#version = isAlone ? clusterVersions.current : node.clusterVersion;
+    if (withUsers && this.#version < clusterVersions.users) throw notYet('users and roles');
   }
 
   get #keepsVersions(): boolean {
@@ -141,11 +159,19 @@ class Restore {
   }
 
   /** The state machine refuses this if the staged keys are gone, for example because another restore began. */
-  #finishRestore(backup: BackupSummary): Promise<number> {
+  #finishRestore(backup: BackupSummary, subjects: RestoredSubjects | undefined): Promise<number> {
     const { keys, leases, kept } = backup;
     const revision = this.#jumpFor(backup) ?? 0;
     const lastLeaseId = this.#keepsVersions ? revision : 0;
-    const finish = { restoreId: this.#id, keys, leases, kept, revision, lastLeaseId };
+    const finish = {
+      restoreId: this.#id,
+      keys,
+      leases,
+      kept,
+      revision,
+      lastLeaseId,
+      ...(subjects && { subjects }),
+    };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
       throw error instanceof MokvError && error.code === 'INVALID_ARGUMENT'
         ? overtaken(error)
@@ -189,7 +215,7 @@ class Restore {
   async #stage(): Promise<void> {
     const batch = this.#backup.takeBatch();
     this.#checkQuota(batch);
-    if (this.#isDryRun) return;
+    if (this.isDryRun) return;
     const keys = batch.keys.map((key) => knownIn(this.#version, key));
     this.#hasStaged = true;
     await this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys });
