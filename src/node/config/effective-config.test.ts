@@ -36,6 +36,7 @@ it('shows every key with its value and its source', async () => {
     'peer-tls-key-file         /h/.mokv/peer-key.pem    default',
     'peer-tls-ca-file          /h/.mokv/ca.pem          default',
     'tls-crl-file              -                        default',
+    'client-auth               certificate              default',
     'tls-min-version           1.2                      default',
     'tls-ciphers               -                        default',
     'gossip-key-file           /h/.mokv/gossip.key      default',

@@ -51,6 +51,7 @@ describe('loadConfig without a file', () => {
           keyFile: '/home/anna/.mokv/peer-key.pem',
           caFile: '/home/anna/.mokv/ca.pem',
         },
+        takesTokens: false,
         tlsProtocol: { minVersion: 'TLSv1.2' },
       },
       metricsAddress: { host: '127.0.0.1', port: 4000 },

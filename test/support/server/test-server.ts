@@ -52,6 +52,7 @@ import {
   FakeMembership,
 } from './fake-ports.ts';
 import { type ClientIdentity, TestAuthority } from './tls-identities.ts';
+import { tokenClient } from './token-client.ts';
 
 export interface TestServerOptions {
   readonly policy: string;
@@ -249,6 +250,14 @@ export class TestServer {
 
   async connectAs(user: string): Promise<Client> {
     return this.connect(await this.authority.client(user));
+  }
+
+  /** Without an identity, the client shows no certificate. */
+  async connectWith(token?: string, identity?: ClientIdentity): Promise<Client> {
+    const tls = identity ?? { ca: (await this.authority.client('nobody')).ca };
+    const client = tokenClient(`127.0.0.1:${this.port}`, tls, token);
+    this.#clients.push(client);
+    return client;
   }
 
   async replacePolicy(policy: string): Promise<void> {

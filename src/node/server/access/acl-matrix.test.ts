@@ -1,9 +1,9 @@
-import { type Client, type ServiceError, status } from '@grpc/grpc-js';
+import type { Client } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { until } from '../../../../test/support/poll.ts';
-import { sendAll } from '../../../../test/support/server/grpc-streams.ts';
-import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
+import { codeOf } from '../../../../test/support/server/code-of-call.ts';
+import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import type { ClientIdentity } from '../../../../test/support/server/tls-identities.ts';
 import { api } from '../../../api/gen/messages.js';
 import {
@@ -13,7 +13,6 @@ import {
   healthService,
   keysService,
   kvService,
-  type Method,
 } from '../../../api/services.ts';
 import { authMethods } from '../etcd/auth-service.ts';
 import { clusterMethods } from '../etcd/cluster-service.ts';
@@ -128,12 +127,6 @@ const [ok, denied, unknown, absent] = [
 ] as const;
 /** The result for callers that may open a watch. It never ends by itself, so it reaches its deadline. */
 const open = 'DEADLINE_EXCEEDED';
-const endless = new Set([
-  healthService.watch.path,
-  gossipService.events.path,
-  keysService.watch.path,
-  lockMethods.observe.path,
-]);
 
 const ofAnyUser = (code: string) => [unknown, ...callers.slice(1).map(() => code)];
 const ofAnyGrant = [unknown, denied, ok, ok, ok, ok, ok, ok];
@@ -313,13 +306,14 @@ describe('access control', () => {
   let server: TestServer;
   const identities = new Map<Caller, ClientIdentity>();
   /** One connection for each caller: a handshake takes much longer than a call. */
-  const clients = new Map<Caller, Client>();
+  const clients: Client[] = [];
 
   beforeAll(async () => {
     server = await TestServer.start({ policy, moreRpcs: await reflectionRpcs([]) });
     for (const caller of callers) {
       const user = caller === 'no user' ? 'not a user name!' : caller;
       identities.set(caller, await server.authority.client(user));
+      clients.push(server.connect(identityOf(caller)));
     }
     server.node.put('app/a', '1');
     await until('the node to have caught up', () => server.readiness.hasCaughtUp || undefined);
@@ -328,7 +322,7 @@ describe('access control', () => {
   afterAll(() => server.stop());
 
   it.each(matrix)('%s', async (_, [method, request], expected) => {
-    const codes = await Promise.all(callers.map((caller) => codeOf(caller, method, request)));
+    const codes = await Promise.all(clients.map((client) => codeOf(client, method, request)));
     expect(Object.fromEntries(callers.map((caller, index) => [caller, codes[index]]))).toEqual(
       Object.fromEntries(callers.map((caller, index) => [caller, expected[index]])),
     );
@@ -362,23 +356,6 @@ describe('access control', () => {
     expect((await call(client, kvService.get, { key: 'app/a' })).code).toBe(denied);
   });
 
-  async function codeOf(
-    caller: Caller,
-    method: Method<object, unknown, unknown, unknown>,
-    request: object,
-  ): Promise<string> {
-    const client = clients.get(caller) ?? server.connect(identityOf(caller));
-    clients.set(caller, client);
-    if (method.path.includes('reflection')) return openBidi(client, method.path);
-    if (method.path === keysService.pipeline.path) return openBidi(client, method.path);
-    if (method.requestStream && !method.responseStream)
-      return (await sendAll(client, method, [request])).code;
-    const answer = method.responseStream
-      ? await readAll(client, method, request, endless.has(method.path) ? 500 : 5000)
-      : await call(client, method, request);
-    return answer.code;
-  }
-
   function identityOf(caller: Caller): ClientIdentity {
     const identity = identities.get(caller);
     if (identity === undefined) throw new Error(`no identity for ${caller}`);
@@ -386,22 +363,60 @@ describe('access control', () => {
   }
 });
 
+describe('access control by tokens and the rules of the cluster', () => {
+  let server: TestServer;
+  const users = callers.slice(1, -1);
+  const clients: Client[] = [];
+  const strangers: Client[] = [];
+  const isOfEtcd = (path: string) => /^\/(etcd|v3)/.test(path);
+
+  beforeAll(async () => {
+    server = await TestServer.start({
+      policy: 'p, boss, cluster, admin',
+      takesTokens: true,
+      moreRpcs: await reflectionRpcs([]),
+    });
+    const boss = await server.connectAs('boss');
+    const tokenOf = async (user: string, ttlMs = 0) =>
+      (await call(boss, accessService.createToken, { user, ttlMs })).response;
+    const lines = policy.split('\n').map((line) => line.split(', '));
+    for (const name of users) {
+      const grant = lines
+        .filter(([, user]) => user === name)
+        .map(([, , object = '', action = '']) => ({ object, action }));
+      await call(boss, accessService.changeSubject, { name, add: true, grant });
+      clients.push(await server.connectWith((await tokenOf(name))?.secret));
+    }
+    const [revoked, expired] = [await tokenOf('root'), await tokenOf('root', 1)];
+    await call(boss, accessService.revokeToken, { id: revoked?.token?.id ?? '' });
+    for (const token of ['wrong', expired?.secret, revoked?.secret, undefined])
+      strangers.push(await server.connectWith(token));
+    server.node.put('app/a', '1');
+    await server.untilCaughtUp();
+  });
+
+  afterAll(() => server.stop());
+
+  /** The methods that are open to strangers. */
+  const forAll = new Map([
+    [authMethods.status.path, ok],
+    [authMethods.authenticate.path, 'INVALID_ARGUMENT'],
+  ]);
+  const refused = new Set(authMethods.withoutEffect.map(({ path }) => path));
+
+  it.each(matrix)('%s', async (_, [method, request], ofCallers) => {
+    const { path } = method;
+    const ofUsers = ofCallers
+      .slice(1, -1)
+      .map((code) => (refused.has(path) ? 'UNIMPLEMENTED' : code));
+    const ofStrangers = [unknown, unknown, unknown, isOfEtcd(path) ? 'INVALID_ARGUMENT' : unknown];
+    const codes = await Promise.all(
+      [...clients, ...strangers].map((client) => codeOf(client, method, request)),
+    );
+    expect(codes).toEqual([...ofUsers, ...ofStrangers].map((code) => forAll.get(path) ?? code));
+  });
+});
+
 function reflectionPath(version: string): string {
   return `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`;
-}
-
-/** Opens a bidirectional stream and ends it without a message. */
-async function openBidi(client: Client, path: string): Promise<string> {
-  const error = await new Promise<ServiceError | undefined>((resolve) => {
-    const stream = client.makeBidiStreamRequest(
-      path,
-      (request: Buffer) => request,
-      (response) => response,
-    );
-    stream.on('error', resolve);
-    stream.on('end', () => resolve(undefined));
-    stream.resume();
-    stream.end();
-  });
-  return status[error?.code ?? status.OK] ?? '';
 }

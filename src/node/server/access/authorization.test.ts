@@ -50,7 +50,7 @@ describe('openAuthorization', () => {
   });
 
   it.each([
-    ['an unknown action', 'p, alice, a, write', 'CONFIG'],
+    ['an unknown action', 'p, alice, a, change', 'CONFIG'],
     ['nothing', '', 'CONFIG'],
     ['only a comment', '# p, alice, a, consume\n', 'CONFIG'],
     ['an invalid character', Buffer.from([0x70, 0xff]), 'CONFIG'],

@@ -42,6 +42,16 @@ describe('parsePolicy', () => {
     expect([...roles]).toEqual([['alice', ['staff']]]);
   });
 
+  it('takes read and write, and warns of a prefix without a star', () => {
+    const { rules, warnings } = parsePolicy(
+      'p, a, x/, read, allow\np, a, x/*, write, allow',
+      'f',
+      full,
+    );
+    expect(rules.map(({ action }) => action)).toEqual(['consume', 'produce']);
+    expect(warnings).toEqual(['f:1: "x/" is one key; the keys below it are "x/*"']);
+  });
+
   it('warns of a rule that stands there twice, and keeps one', () => {
     const { rules, warnings } = parsePolicy('p, a, k, consume\n\np,a,k,consume', 'p.csv', plain);
     expect(rules).toHaveLength(1);
@@ -55,7 +65,7 @@ describe('parsePolicy', () => {
     ['p, root, , produce', 'field 3 is empty'],
     ['p, root, "", produce', 'field 3 is empty'],
     ['p, root, *, produce,', 'field 5 is empty'],
-    ['p, root, *, write', 'unknown action "write"'],
+    ['p, root, *, change', 'unknown action "change"'],
     ['p, root, *, *', 'unknown action "*"'],
     ['p2, root, *, produce', 'unknown section "p2"'],
     ['p;root;*;produce', 'no commas separate the fields'],
@@ -135,7 +145,7 @@ describe('the parser of the policy', () => {
         const lines = rules.map(({ subject, object, action, effect }) =>
           ['p', quote(subject), quote(object), action, effect].join(', '),
         );
-        expect(parsePolicy(lines.join('\n'), 'f', model)).toMatchObject({ rules, warnings: [] });
+        expect(parsePolicy(lines.join('\n'), 'f', model).rules).toEqual(rules);
       }),
       { seed: 1 },
     );

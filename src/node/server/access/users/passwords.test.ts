@@ -1,0 +1,74 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { Passwords } from './passwords.ts';
+import { hashOfPassword } from './secrets.ts';
+
+let hashed: string[];
+let passwords: Passwords;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  hashed = [];
+  passwords = new Passwords((password) => {
+    hashed.push(password);
+    return new Promise((resolve) => setTimeout(resolve, 40, password));
+  });
+});
+afterEach(() => void vi.useRealTimers());
+
+/** Resolves with the answer, and how long it took. */
+async function attempt(
+  password: string,
+  { peer = '10.0.0.1:1', name = 'bob', cancelled = false } = {},
+) {
+  const sinceMs = Date.now();
+  const answer = await passwords
+    .isRight({ name, password }, 'right', { peer, cancelled })
+    .catch(({ code }) => code);
+  return [answer, Date.now() - sinceMs];
+}
+
+async function answers(attempts: ReturnType<typeof attempt>[]) {
+  await vi.runAllTimersAsync();
+  return Promise.all(attempts);
+}
+
+it('hashes one password at a time, and answers each further wrong one later', async () => {
+  expect(await answers(['a', 'b', 'c'].map((guess) => attempt(guess)))).toEqual([
+    [false, 40],
+    [false, 80 + 250],
+    [false, 120 + 500],
+  ]);
+});
+
+it('hashes once for a fleet, and not for a caller that has left', async () => {
+  const fleet = Array.from({ length: 100 }, () => attempt('right'));
+  void attempt('gone', { cancelled: true });
+  expect(await answers(fleet)).toEqual(Array(100).fill([true, 40]));
+  expect(hashed).toEqual(['right']);
+});
+
+it('does not answer a known password ahead of the guesses before it', async () => {
+  await answers([attempt('right')]);
+  expect((await answers([attempt('a'), attempt('b'), attempt('right')]))[2]).toEqual([true, 80]);
+});
+
+it.each([
+  ['address', { peer: '10.0.0.2:1' }],
+  ['name', { name: 'carol' }],
+  ['connection', { peer: '10.0.0.1:2' }],
+])('lets a caller with another %s pass a full queue of guesses', async (_, owner) => {
+  await answers([attempt('wrong')]);
+  const guesses = Array.from({ length: 300 }, (_, at) => attempt(`guess ${at}`));
+  expect(await answers([attempt('right', owner)])).toEqual([[true, 80]]);
+  const refused = (await answers(guesses)).filter(([answer]) => answer === 'UNAVAILABLE');
+  expect(refused).toHaveLength(300 - 256);
+});
+
+it('stores passwords as scrypt does in RFC 7914, each with a salt of its own', async () => {
+  const salt = Buffer.from('SodiumChloride').toString('base64url');
+  const [, , hash = ''] = (await hashOfPassword('pleaseletmein', `scrypt$${salt}$`)).split('$');
+  expect(Buffer.from(hash, 'base64url').toString('hex')).toMatch(
+    /^7023bdcb3afd7348461c06cd81fd38eb/,
+  );
+  expect(await hashOfPassword('a')).not.toBe(await hashOfPassword('a'));
+});

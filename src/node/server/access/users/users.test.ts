@@ -1,0 +1,302 @@
+import { inspect } from 'node:util';
+import type { Client } from '@grpc/grpc-js';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { until } from '../../../../../test/support/poll.ts';
+import { HttpClient, httpVersions } from '../../../../../test/support/server/http-client.ts';
+import { call, readAll, TestServer } from '../../../../../test/support/server/test-server.ts';
+import { TestAuthority } from '../../../../../test/support/server/tls-identities.ts';
+import { api, type mokv } from '../../../../api/gen/messages.js';
+import { accessService, keysService, kvService } from '../../../../api/services.ts';
+import { modelText, policyText } from '../../../../pki/default-acl.ts';
+import { authMethods } from '../../etcd/auth-service.ts';
+import { compilePolicy } from '../policy.ts';
+import { ConnectionUsers } from './connection-users.ts';
+
+const password = 'correct horse battery';
+const read = (object: string) => [{ action: 'read', object }];
+let server: TestServer;
+let root: Client;
+
+beforeEach(async () => {
+  server = await TestServer.start({ policy: policyText, takesTokens: true });
+  root = await server.connectAs('root');
+  for (const key of ['app/a', 'jobs/a']) server.node.put(key, '1');
+  await server.untilCaughtUp();
+  await change({ add: true, grant: read('app/*') });
+});
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await server.stop();
+});
+
+function change(request: mokv.v1.IChangeSubjectRequest, client = root) {
+  return call(client, accessService.changeSubject, { name: 'bob', ...request });
+}
+
+async function token(ttlMs = 0, user = 'bob') {
+  const { response } = await call(root, accessService.createToken, { user, ttlMs });
+  return { secret: response?.secret ?? '', id: response?.token?.id ?? '' };
+}
+
+async function logIn() {
+  await change({ password });
+  const { response } = await call(await server.connectWith(), authMethods.authenticate, {
+    name: 'bob',
+    password,
+  });
+  return response?.token ?? '';
+}
+
+async function get(client: Client, key = 'app/a') {
+  return (
+    await call(client, kvService.get, { key, consistency: api.Consistency.CONSISTENCY_STALE })
+  ).code;
+}
+
+function passTime(ms: number) {
+  const { now } = Date;
+  vi.spyOn(Date, 'now').mockImplementation(() => now() + ms);
+}
+
+describe('rules of the cluster', () => {
+  it('add to those of the file, also through roles, and say where they are from', async () => {
+    await change({
+      name: 'ops',
+      isRole: true,
+      add: true,
+      grant: [{ action: 'consume', object: 'jobs/*' }],
+    });
+    const bob = await server.connectAs('bob');
+    const denial = await call(bob, kvService.get, { key: 'jobs/a' });
+    expect(denial.details).toBe('user "bob" may not read key "jobs/a"');
+    await change({ grantRoles: ['ops'] });
+    expect([await get(bob), await get(bob, 'jobs/a')]).toEqual(['OK', 'OK']);
+    await server.replacePolicy(`${policyText}p, bob, jobs/a, read`);
+    const question = { user: 'bob', action: 'read', object: 'jobs/a' };
+    expect((await call(root, accessService.explain, question)).response).toMatchObject({
+      rules: ['p, bob, jobs/a, consume', 'p, ops, jobs/*, consume'],
+      origins: ['file', 'cluster'],
+      grantCommand: 'mokv user grant bob --read jobs/a',
+    });
+    expect((await call(root, accessService.whoCan, question)).response).toMatchObject({
+      users: ['bob', 'root'],
+      origins: ['both', 'file'],
+    });
+    expect(
+      (await call(root, accessService.removeSubject, { name: 'ops', isRole: true })).code,
+    ).toBe('FAILED_PRECONDITION');
+    const { response } = await call(root, accessService.removeSubject, { name: 'bob' });
+    expect(response?.subject?.fileRules).toEqual(['p, bob, jobs/a, consume']);
+  });
+
+  it('lose against a deny of the file', async () => {
+    const model = modelText
+      .replace(/^p = .*/m, '$&, eft')
+      .replace(/^e = .*/m, '$& && !some(where (p.eft == deny))');
+    const file = await compilePolicy({
+      model,
+      modelFile: '',
+      policy: 'p, bob, app/a, read, deny',
+      policyFile: '',
+    });
+    const policy = file.with(server.node.subjects.byName);
+    expect(['app/a', 'app/b'].map((key) => policy.mayKey('bob', 'consume', key))).toEqual([
+      false,
+      true,
+    ]);
+  });
+
+  it('refuse what is wrong, and stay as they were', async () => {
+    const before = server.node.subjects;
+    const many = Array.from({ length: 1000 }, (_, at) => read(`${at}`.padEnd(1100, 'x'))).flat();
+    const refusals: [mokv.v1.IChangeSubjectRequest, string][] = [
+      [{ add: true }, 'has a user "bob" already'],
+      [{ add: true, name: 'root' }, 'the policy file has the name'],
+      [{ add: true, name: 'anonymous' }, 'every caller'],
+      [{ add: true, name: 'a b' }, 'the name of a user has'],
+      [{ add: true, name: 'ops', isRole: true, password }, 'a role has only rules'],
+      [{ name: 'root', password }, 'no user "root"'],
+      [{ grantRoles: ['bob'] }, 'no role "bob"'],
+      [{ grant: [{ action: 'peer', object: 'cluster' }] }, 'not "peer"'],
+      [{ grant: read('a*b') }, 'may only stand once'],
+      [{ grant: read('a\n') }, 'control characters'],
+      [{ grant: read('b'), revoke: read('app/a') }, 'was not granted "read app/a"'],
+      [{ grant: many }, 'may take 1048576 bytes'],
+    ];
+    for (const [request, text] of refusals) expect((await change(request)).details).toContain(text);
+    expect(server.node.subjects).toBe(before);
+  });
+
+  it('get a warning if they can hardly be meant', async () => {
+    expect((await change({ grant: read('jobs/') })).response?.warnings).toEqual([
+      '"jobs/" is one key; the keys below it are "jobs/*"',
+    ]);
+  });
+
+  it('lose none of the changes that come at once', async () => {
+    await Promise.all([...'abcdefgh'].map((key) => change({ grant: read(key) })));
+    expect(server.node.subjects.byName.get('bob')?.rules).toHaveLength(9);
+  });
+
+  it('let no administrator lock out itself, or leave the file without one', async () => {
+    const admin = [{ action: 'admin', object: 'cluster' }];
+    await change({ grant: admin });
+    const bob = await server.connectAs('bob');
+    const setPolicy = (policy: string) => call(bob, accessService.setPolicy, { policy });
+    expect((await change({ revoke: admin }, bob)).details).toContain('could not make another');
+    expect((await setPolicy('p, root, *, read')).details).toContain('an administrator of its own');
+    expect((await setPolicy('p, root, cluster, admin')).code).toBe('OK');
+  });
+});
+
+describe('a node that is out of touch', () => {
+  it('honours only its file, and all again when it is back', async () => {
+    const clients = [
+      root,
+      await server.connectAs('bob'),
+      await server.connectWith((await token()).secret),
+    ];
+    server.node.lagMs = 5000;
+    expect(await Promise.all(clients.map((client) => get(client)))).toEqual([
+      'OK',
+      'UNAVAILABLE',
+      'UNAVAILABLE',
+    ]);
+    expect((await call(root, authMethods.authenticate, { name: 'bob', password })).code).toBe(
+      'UNAVAILABLE',
+    );
+    await server.replacePolicy(`${policyText}p, bob, jobs/*, read`);
+    const bob = await server.connectAs('bob');
+    expect([await get(bob), await get(bob, 'jobs/a')]).toEqual(['PERMISSION_DENIED', 'OK']);
+    server.node.lagMs = 0;
+    expect(await get(bob)).toBe('OK');
+  });
+});
+
+describe('a token', () => {
+  it('names the user beside a good certificate, and never makes up for a bad one', async () => {
+    const { secret, id } = await token();
+    const good = await server.authority.client('root');
+    const foreign = { ...(await (await TestAuthority.create()).client('root')), ca: good.ca };
+    const { response } = await call(
+      await server.connectWith(secret, good),
+      accessService.whoAmI,
+      {},
+    );
+    expect(response).toMatchObject({ user: 'bob', tokenId: id });
+    expect(await get(await server.connectWith('wrong', good))).toBe('UNAUTHENTICATED');
+    expect(await get(await server.connectWith(secret, foreign))).toBe('UNAVAILABLE');
+    expect(
+      await get(await server.connectWith(secret, await server.authority.client('no name!'))),
+    ).toBe('UNAUTHENTICATED');
+  });
+
+  it('means nothing to a node that takes none', async () => {
+    const { secret } = await token();
+    await using strict = await TestServer.start({ policy: policyText, node: server.node });
+    expect(await get(await strict.connectWith(secret))).toBe('UNAVAILABLE');
+    expect(strict.calls).toEqual([]);
+    expect(await get(await strict.connectWith(secret, await strict.authority.client('eve')))).toBe(
+      'PERMISSION_DENIED',
+    );
+  });
+
+  it.each(httpVersions)('holds for its own call only, as a proxy needs it: %s', async (version) => {
+    await change({ name: 'eve', add: true });
+    const { ca } = await server.authority.client('root');
+    using proxy = new HttpClient(version, `https://127.0.0.1:${server.port}`, { ca });
+    const [bob, eve] = [await token(), await token(0, 'eve')];
+    const statuses = [];
+    for (const authorization of [bob.secret, '', eve.secret, 'wrong', `bearer ${bob.secret}`]) {
+      statuses.push(
+        (
+          await proxy.ask(
+            '/v3/kv/range',
+            { key: btoa('app/a') },
+            authorization ? { authorization } : {},
+          )
+        ).status,
+      );
+    }
+    expect(statuses).toEqual([200, 400, 403, 401, 200]);
+  });
+
+  it('and a password are in no record and no error, and their hashes open nothing', async () => {
+    const [{ secret }, login] = [await token(), await logIn()];
+    const answers = [
+      await call(root, accessService.revokeToken, { id: secret }),
+      await call(root, accessService.createToken, { user: secret }),
+      await call(root, accessService.listSubjects, {}),
+    ];
+    const seen = inspect([answers, server.audit, server.log.lines, server.node.subjects], {
+      depth: 10,
+    });
+    expect([secret.slice(18, 40), login, password].filter((one) => seen.includes(one))).toEqual([]);
+    const bob = server.node.subjects.byName.get('bob');
+    for (const forged of [bob?.passwordHash, bob?.tokens[0]?.hash, login.replace(':1', ':2')]) {
+      expect(await get(await server.connectWith(forged))).toBe('UNAUTHENTICATED');
+    }
+  });
+});
+
+describe('an open watch', () => {
+  async function endAfter(client: Client, act: () => unknown) {
+    const ended = readAll(client, keysService.watch, { range: { prefix: 'app/' } });
+    await until('the watch', () => server.node.listeners.size > 0 || undefined);
+    await act();
+    return [(await ended).details, await get(client)];
+  }
+  const refusal = (text: string) => [expect.stringContaining(text), 'UNAUTHENTICATED'];
+
+  it('ends when its token is revoked', async () => {
+    const { secret, id } = await token();
+    const revoke = () => call(root, accessService.revokeToken, { id });
+    expect(await endAfter(await server.connectWith(secret), revoke)).toEqual(
+      refusal('was revoked'),
+    );
+  });
+
+  it('ends when its token expires', async () => {
+    const client = await server.connectWith((await token(60_000)).secret);
+    expect(await endAfter(client, () => passTime(60_000))).toEqual(refusal('expired on'));
+  });
+
+  it('ends when the password changes', async () => {
+    const client = await server.connectWith(await logIn());
+    expect(await endAfter(client, () => change({ password }))).toEqual(refusal('has changed'));
+  });
+
+  it('ends with its connection when the user of its certificate is removed', async () => {
+    const ended = readAll(await server.connectAs('bob'), keysService.watch, {
+      range: { prefix: 'app/' },
+    });
+    await until('the watch', () => server.node.listeners.size > 0 || undefined);
+    await call(root, accessService.removeSubject, { name: 'bob' });
+    expect((await ended).details).toMatch(/^user "bob" (was removed|may not)/);
+    await until('only root to be connected', () => server.connections === 1 || undefined);
+  });
+});
+
+describe('a connection', () => {
+  it('keeps a log-in that is too old to open another', async () => {
+    const login = await logIn();
+    const open = new ConnectionUsers(server.users, {});
+    open.authOf(login);
+    passTime(25 * 3600_000);
+    expect([open.authOf(login).token?.user, open.lapse()]).toEqual(['bob', undefined]);
+    expect(new ConnectionUsers(server.users, {}).authOf(login).refusal?.message).toBe(
+      'the log-in is too old',
+    );
+    server.node.lagMs = 5000;
+    expect(open.lapse()).toContain('cannot tell who may come in');
+  });
+
+  it('ends if it shows nothing valid for 10 s', () => {
+    const open = new ConnectionUsers(server.users, {});
+    open.authOf('wrong');
+    expect(open.lapse()).toBeUndefined();
+    const laterMs = performance.now() + 10_001;
+    vi.spyOn(performance, 'now').mockReturnValueOnce(laterMs);
+    expect(open.lapse()).toBe('no token has come in time');
+  });
+});
