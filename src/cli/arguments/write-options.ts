@@ -3,6 +3,7 @@ import type { Compare, Condition, RequestId } from '../../client/kv-api.ts';
 import { counterOf } from '../../shared/counter.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { requestIdOf } from '../../shared/request-id.ts';
 import { limits } from '../../shared/size-limits.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
@@ -46,14 +47,9 @@ export function doneText(revision: number): string {
 /** A server refuses a longer name of a client. */
 const clientBytesMax = 64;
 
-/** Parses CLIENT/SEQUENCE, or a single name, whose sequence is 1. */
 export function parseRequestId(text: string): RequestId {
-  const { client = text, sequence = '1' } =
-    /^(?<client>.+)\/(?<sequence>[1-9]\d{0,14})$/s.exec(text)?.groups ?? {};
-  const sizeBytes = Buffer.byteLength(client);
-  if (sizeBytes > 0 && sizeBytes <= clientBytesMax) {
-    return { client, sequence: Number(sequence) };
-  }
+  const id = requestIdOf(text);
+  if (text !== '' && Buffer.byteLength(id.client) <= clientBytesMax) return id;
   throw new InvalidArgumentError(
     `It must be CLIENT/NUMBER or a name, with at most ${clientBytesMax} bytes.`,
   );

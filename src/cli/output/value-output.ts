@@ -1,5 +1,5 @@
-import { isUtf8 } from 'node:buffer';
-import type { Author, Item } from '../../client/kv-api.ts';
+import type { Item } from '../../client/kv-api.ts';
+import { bufferOf } from '../../shared/byte-string.ts';
 import { formatContact } from '../../shared/quantity.ts';
 import { escapeBytes } from '../../terminal/escape-control.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
@@ -53,35 +53,7 @@ export function valueLine(head: string, value: string | Uint8Array, end = '\n'):
   return Buffer.concat([Buffer.from(head), Buffer.from(value), Buffer.from(end)]);
 }
 
-/** The JSON field of a value: `value`, or `value_b64` if it is not UTF-8. */
-export function valueFields(value: Uint8Array): { value: string } | { value_b64: string } {
-  return isUtf8(value)
-    ? { value: bufferOf(value).toString('utf8') }
-    : { value_b64: bufferOf(value).toString('base64') };
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-}
-
 export type ItemMeta = Omit<Item, 'key' | 'value'>;
-
-/** The JSON fields for the metadata of a key. JSON leaves out those that are undefined. */
-export function metaFields(meta: ItemMeta): object {
-  return {
-    rev: meta.modRevision,
-    create_rev: meta.createRevision,
-    version: meta.version,
-    expires_at_ms: meta.expiresAtMs,
-    lease_id: meta.leaseId === 0 ? undefined : `${meta.leaseId}`,
-    ttl_ms: meta.remainingMs,
-    ...authorFields(meta.author),
-  };
-}
-
-export function authorFields(author: Author | undefined): object {
-  return { user: author?.user, time_ms: author?.timeMs, note: author?.note || undefined };
-}
 
 /** Formats when a key expires: "never", "in 59.2s" or "with lease 12". */
 export function expiryText({ remainingMs, leaseId }: ItemMeta): string {
@@ -93,9 +65,4 @@ export interface StoredKey {
   readonly key: string;
   /** The bytes of a key that is not UTF-8. */
   readonly rawKey?: Uint8Array | undefined;
-}
-
-/** The JSON fields of a key. One that is not UTF-8 has its bytes beside its text. */
-export function keyFields({ key, rawKey }: StoredKey): object {
-  return { key, key_b64: rawKey && bufferOf(rawKey).toString('base64') };
 }

@@ -1,5 +1,6 @@
 import type { AnyOperation, OperationResult } from '../../client/kv-api.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { valueFields } from '../../shared/key-json.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
 import { withClient } from '../arguments/connection-options.ts';
@@ -11,7 +12,7 @@ import { incrementOf } from '../arguments/write-options.ts';
 import { type CommandContext, findCommand, withOptions } from '../command-context.ts';
 import { lineOfResult, recordOfResult } from '../keys/operations/operation-output.ts';
 import { messageLines, printJson, write } from '../output/output.ts';
-import { printValue, valueFields } from '../output/value-output.ts';
+import { printValue } from '../output/value-output.ts';
 
 const limits = {
   timeoutMs: 5000,

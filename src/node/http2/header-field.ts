@@ -12,7 +12,7 @@ export type FieldKind =
   | 'forwardClusterId'
   | 'requiresLeader'
   | 'token'
-  | 'origin'
+  | 'plain'
   | 'other'
   | 'malformed';
 
@@ -27,6 +27,23 @@ export interface HeaderField {
   /** The size by which header lists and the dynamic table are limited (RFC 7541 §4.1). */
   readonly sizeBytes: number;
 }
+
+/** The headers that matter only to requests that are not gRPC. */
+const plainHeaders = [
+  'content-encoding',
+  'content-range',
+  'expect',
+  'idempotency-key',
+  'if-match',
+  'if-none-match',
+  'last-event-id',
+  'origin',
+  'sec-fetch-site',
+] as const;
+
+export type PlainHeaders = {
+  readonly [Name in (typeof plainHeaders)[number]]?: string | undefined;
+};
 
 const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   [':method', 'method'],
@@ -45,7 +62,7 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   // The clients of etcd send these two.
   ['token', 'token'],
   ['grpc-metadata-token', 'token'],
-  ['origin', 'origin'],
+  ...plainHeaders.map((name) => [name, 'plain'] as const),
   // Fields of HTTP/1 connections, which HTTP/2 forbids (RFC 9113 §8.2.2).
   ['connection', 'malformed'],
   ['keep-alive', 'malformed'],

@@ -24,8 +24,9 @@ export class RequestFields {
   token: string | undefined;
   asksToForward = false;
   requiresLeader = false;
-  hasOrigin = false;
-  #authority: string | undefined;
+  /** Undefined if there is none, as in gRPC. */
+  plain: Record<string, string> | undefined;
+  authority: string | undefined;
   #hasPseudo = false;
   #hasRegular = false;
   #isMalformed = false;
@@ -43,8 +44,8 @@ export class RequestFields {
     this.token = undefined;
     this.asksToForward = false;
     this.requiresLeader = false;
-    this.hasOrigin = false;
-    this.#authority = undefined;
+    this.plain = undefined;
+    this.authority = undefined;
     this.#hasPseudo = false;
     this.#hasRegular = false;
     this.#isMalformed = false;
@@ -65,7 +66,7 @@ export class RequestFields {
         this.scheme = this.#pseudo(this.scheme, field);
         return;
       case 'authority':
-        this.#authority = this.#pseudo(this.#authority, field);
+        this.authority = this.#pseudo(this.authority, field);
         return;
       case 'path':
         this.path = this.#pseudo(this.path, field);
@@ -98,8 +99,8 @@ export class RequestFields {
       case 'token':
         this.token ??= field.value;
         break;
-      case 'origin':
-        this.hasOrigin = true;
+      case 'plain':
+        this.#addPlain(field);
         break;
       case 'other':
         break;
@@ -127,6 +128,14 @@ export class RequestFields {
     if (before !== undefined || this.#hasRegular) this.#isMalformed = true;
     this.#hasPseudo = true;
     return value;
+  }
+
+  /** The values of a repeated field form a list (RFC 9110 §5.3). */
+  #addPlain({ name, value }: HeaderField): void {
+    if (this.isTooLarge) return;
+    this.plain ??= {};
+    const before = this.plain[name];
+    this.plain[name] = before === undefined ? value : `${before}, ${value}`;
   }
 
   #length(value: string): void {

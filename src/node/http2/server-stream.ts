@@ -61,7 +61,7 @@ export class ServerStream implements SendingStream {
     this.#closed?.();
   }
 
-  /** Called once. @param block the header block of the response */
+  /** @param block the header block of the response, or of an interim one before it */
   sendHead(block: Uint8Array): void {
     if (!this.isClosed) this.#host.sendHead(this, block);
   }

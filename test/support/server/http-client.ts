@@ -13,7 +13,7 @@ type Headers = Readonly<Record<string, string>>;
 
 interface Response {
   readonly status: number;
-  readonly type: string | undefined;
+  readonly headers: http.IncomingHttpHeaders;
   readonly body: Readable;
 }
 
@@ -32,18 +32,18 @@ export class HttpClient {
 
   /** A POST, or a GET if there is no body. An answer in JSON is parsed, into an array if it is a stream. */
   async ask(path: string, body?: string | object, headers: Headers = {}) {
-    const { request, response } = this.#open(body === undefined ? 'GET' : 'POST', path, headers);
+    const { request, response } = this.open(body === undefined ? 'GET' : 'POST', path, headers);
     request.end(typeof body === 'object' ? JSON.stringify(body) : body);
-    const { status, type, body: answer } = await response;
+    const { status, headers: head, body: answer } = await response;
     const all = await text(answer);
-    if (type !== 'application/json') return { status, body: all };
+    if (head['content-type'] !== 'application/json') return { status, body: all };
     const json = all.endsWith('\n') ? `[${all.trim().split('\n')}]` : all;
     return { status, body: JSON.parse(json) };
   }
 
   /** Begins a POST. `next` gives the next line of the answer, parsed, and undefined at its end. */
   stream(path: string) {
-    const { request, response } = this.#open('POST', path, {});
+    const { request, response } = this.open('POST', path, {});
     const lines = response.then(({ body }) =>
       createInterface(body)
         .on('error', () => {})
@@ -61,21 +61,22 @@ export class HttpClient {
     this.#pool.destroy();
   }
 
-  #open(
+  open(
     method: string,
     path: string,
     headers: Headers,
   ): { request: Writable; response: Promise<Response> } {
     const agent = this.#pool;
     if (agent instanceof http.Agent) {
-      const request = (agent instanceof https.Agent ? https : http).request(this.#url + path, {
+      const request = (agent instanceof https.Agent ? https : http).request(this.#url, {
+        path,
         method,
         headers,
         agent,
       });
       const response = once(request, 'response').then(([body]) => ({
         status: body.statusCode,
-        type: body.headers['content-type'],
+        headers: body.headers,
         body,
       }));
       return { request, response };
@@ -83,7 +84,7 @@ export class HttpClient {
     const request = agent.request({ ':method': method, ':path': path, ...headers });
     const response = once(request, 'response').then(([head]) => ({
       status: head[':status'],
-      type: head['content-type'],
+      headers: head,
       body: request,
     }));
     return { request, response };

@@ -1,11 +1,6 @@
 import type { Author, Item, WatchMessage } from '../../../client/kv-api.ts';
-import {
-  authorFields,
-  keyFields,
-  metaFields,
-  type StoredKey,
-  valueFields,
-} from '../../output/value-output.ts';
+import { authorFields, keyFields, metaFields, valueFields } from '../../../shared/key-json.ts';
+import type { StoredKey } from '../../output/value-output.ts';
 import type { KeyRecord } from '../record-printer.ts';
 /** A change as `watch` and `history` print it. */
 export interface KeyChange extends StoredKey {

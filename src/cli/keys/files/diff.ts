@@ -1,9 +1,9 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { valueFields } from '../../../shared/key-json.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printResult } from '../../output/output.ts';
-import { valueFields } from '../../output/value-output.ts';
 import { makePlan, type PlanOptions, planHelp } from './file-plan.ts';
 import type { Plan, PlannedChange } from './plan.ts';
 import { countsOf, printPlan, summaryOf } from './plan-output.ts';

@@ -1,6 +1,7 @@
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { metaFields, valueFields } from '../../../shared/key-json.ts';
 import { jsonText, quoted } from '../../../shared/quoted.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
@@ -9,7 +10,7 @@ import type { Declaration, Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { BufferedOutput, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
-import { metaFields, renderValue, valueFields } from '../../output/value-output.ts';
+import { renderValue } from '../../output/value-output.ts';
 import {
   keyTest,
   noneSelected,

@@ -2,13 +2,14 @@ import { once } from 'node:events';
 import { hostname } from 'node:os';
 import type { ElectedLeader } from '../../../client/keys/election.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { valueFields } from '../../../shared/key-json.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { isJson, printJson, printNote, write } from '../../output/output.ts';
-import { renderValue, valueFields, valueLine } from '../../output/value-output.ts';
+import { renderValue, valueLine } from '../../output/value-output.ts';
 import { contactNotes } from '../contact-notes.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 

@@ -1,9 +1,10 @@
 import type { AnyOperation, Item, OperationResult } from '../../../client/kv-api.ts';
+import { metaFields, valueFields } from '../../../shared/key-json.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { doneText } from '../../arguments/write-options.ts';
 import type { OutputStream } from '../../command-context.ts';
-import { metaFields, renderValue, valueFields, valueLine } from '../../output/value-output.ts';
+import { renderValue, valueLine } from '../../output/value-output.ts';
 
 /** The JSON record of an operation and its result. */
 export function recordOfResult(operation: AnyOperation, result: OperationResult): object {

@@ -1,15 +1,10 @@
+import { keyFields, metaFields, valueFields } from '../../../shared/key-json.ts';
 import { count } from '../../../shared/quantity.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type Line, plain, textOf } from '../../../terminal/styled-text.ts';
 import type { Run } from '../../command-context.ts';
-import {
-  expiryText,
-  type ItemMeta,
-  keyFields,
-  metaFields,
-  valueFields,
-} from '../../output/value-output.ts';
+import { expiryText, type ItemMeta } from '../../output/value-output.ts';
 import {
   isForPerson,
   type KeyRecord,

@@ -1,6 +1,7 @@
 import { fstatSync } from 'node:fs';
 import type { Condition, SetResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { metaFields, valueFields } from '../../../shared/key-json.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -17,7 +18,7 @@ import {
 } from '../../arguments/write-options.ts';
 import type { CommandContext, Declaration, Run } from '../../command-context.ts';
 import { isJson, printNote, printResult } from '../../output/output.ts';
-import { metaFields, printValue, valueFields } from '../../output/value-output.ts';
+import { printValue } from '../../output/value-output.ts';
 
 interface SetOptions extends RequestIdOptions {
   readonly base64?: boolean;

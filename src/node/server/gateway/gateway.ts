@@ -1,90 +1,113 @@
 import type protobuf from 'protobufjs';
 import { statusCodes } from '../../../api/status.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { CallServer } from '../grpc/call-server.ts';
 import { FileDescriptors } from '../grpc/file-descriptors.ts';
 import type { HttpExchange, RequestHead } from '../grpc/http-exchange.ts';
 import type { Connection } from '../grpc/transport-call.ts';
-import { HttpCall, type HttpForm, jsonReply, type Reply, textReply } from './http-call.ts';
+import {
+  etcdFailureReply,
+  HttpCall,
+  type HttpForm,
+  jsonReply,
+  type Reply,
+  textReply,
+} from './http-call.ts';
 import { jsonOfMessage } from './json-of-message.ts';
+import { keysForm } from './keys/key-forms.ts';
+import { errorReply as keysErrorReply } from './keys/replies.ts';
 import { messageOfJson } from './message-of-json.ts';
 import { probeForm, probeMethodAt } from './probes.ts';
 import type { RequestBody } from './request-body.ts';
 import { routes } from './routes.ts';
 
-interface Route {
-  /** The name under which the server has the method. */
-  readonly method: string;
-  readonly form: HttpForm;
-}
-
-/** etcd's API as JSON over HTTP. It makes a call of each request, which then goes the way of all calls. */
+/** Serves /v1/keys, and etcd's API as JSON. It makes a call of each request, which then goes the way of all calls. */
 export class Gateway {
   readonly #server: Pick<CallServer, 'open' | 'pacer'>;
-  readonly #routes = new Map<string, Route>();
+  #etcdForms: ReadonlyMap<string, HttpForm> | undefined;
 
   constructor(server: Pick<CallServer, 'open' | 'pacer'>) {
     this.#server = server;
-    const { root } = new FileDescriptors();
-    for (const [service, methods] of Object.entries(routes)) {
-      for (const [path, name] of Object.entries(methods)) {
-        const form = jsonForm(root.lookupService(service).methods[name]);
-        this.#routes.set(path, { method: `/${service}/${name}`, form });
-      }
-    }
   }
 
   serve(exchange: HttpExchange, body: RequestBody, connection: Connection): void {
     if (exchange.isClosed) return;
-    const route = this.#routeOf(exchange.head);
-    if ('form' in route) {
+    const form = this.#formOf(exchange.head);
+    if ('method' in form) {
       const head = {
         ...exchange.head,
-        path: route.method,
+        path: form.method,
+        // At its deadline a write may still be applied, and /v1/keys would report a sure failure.
+        timeout: isForKeys(exchange.head) ? undefined : exchange.head.timeout,
         encoding: undefined,
         clusterId: undefined,
         asksToForward: false,
       };
-      this.#server.open(
-        new HttpCall(exchange, body, route.form, this.#server.pacer),
-        head,
-        connection,
-      );
+      this.#server.open(new HttpCall(exchange, body, form, this.#server.pacer), head, connection);
     } else {
       body.drop();
-      refuse(exchange, route);
+      refuse(exchange, form);
     }
   }
 
   /** The reply is a refusal. */
-  #routeOf({ method, path: target = '', hasOrigin }: RequestHead): Route | Reply {
-    // A browser lets any web page post to any address, with the certificate of its user or to a node without TLS.
-    if (hasOrigin) {
-      const message = 'requests of web pages are refused; send none with the header Origin';
-      return errorReply(403, statusCodes.PERMISSION_DENIED, message);
-    }
+  #formOf(head: RequestHead): HttpForm | Reply {
+    const { method, path: target = '' } = head;
+    const refusal = refusalOfPage(head);
+    if (isForKeys(head)) return refusal ? keysErrorReply(refusal) : keysForm(head);
+    if (refusal) return errorReply(403, statusCodes.PERMISSION_DENIED, refusal.message);
     const [, path] = /^\/v3(?:beta)?\/([^?]*)/.exec(target) ?? [];
     if (path !== undefined) {
-      const route = this.#routes.get(path);
-      if (route === undefined) return errorReply(404, statusCodes.NOT_FOUND, 'Not Found');
+      this.#etcdForms ??= etcdForms();
+      const form = this.#etcdForms.get(path);
+      if (form === undefined) return errorReply(404, statusCodes.NOT_FOUND, 'Not Found');
       return method === 'POST'
-        ? route
+        ? form
         : errorReply(501, statusCodes.UNIMPLEMENTED, 'Method Not Allowed');
     }
     const probe = probeMethodAt(target);
     if (probe === undefined) return textReply(404, '404 page not found\n');
     if (method !== 'GET') return textReply(405, 'Method Not Allowed\n');
-    return { method: probe, form: probeForm(target) };
+    return probeForm(probe, target);
   }
 }
 
-function jsonForm(method: protobuf.Method | undefined): HttpForm {
+function isForKeys({ path = '' }: RequestHead): boolean {
+  return path.startsWith('/v1/');
+}
+
+/** A browser lets any web page call any address, with the certificate of its user or at a node without TLS. */
+function refusalOfPage(head: RequestHead): MokvError | undefined {
+  // The GET of an image or a script has no Origin.
+  const { origin, 'sec-fetch-site': site = 'none' } = head.headers;
+  if (origin === undefined && (site === 'none' || !isForKeys(head))) return undefined;
+  const header = origin === undefined ? 'Sec-Fetch-Site' : 'Origin';
+  return new MokvError(
+    'PERMISSION_DENIED',
+    `requests of web pages are refused; send none with the header ${header}`,
+  );
+}
+
+function etcdForms(): Map<string, HttpForm> {
+  const { root } = new FileDescriptors();
+  const forms = new Map<string, HttpForm>();
+  for (const [service, methods] of Object.entries(routes)) {
+    for (const [path, name] of Object.entries(methods))
+      forms.set(path, jsonForm(`/${service}/${name}`, root.lookupService(service).methods[name]));
+  }
+  return forms;
+}
+
+function jsonForm(name: string, method: protobuf.Method | undefined): HttpForm {
   const { resolvedRequestType: request, resolvedResponseType: response } = method ?? {};
   invariant(!!method && !!request && !!response, 'the .proto files describe every route');
   const { requestStream = false, responseStream = false } = method;
   return {
-    requestStream,
+    method: name,
     responseStream,
+    partsOf: (body) => (requestStream ? body.each() : body.only()),
+    replyOfFailure: (failure) => etcdFailureReply(failure, responseStream),
     requestOf: (json) => messageOfJson(request, json),
     replyOf: (message) => {
       const json = jsonOfMessage(response, message);
@@ -103,14 +126,10 @@ function errorReply(status: number, code: number, message: string): Reply {
   return jsonReply(status, [JSON.stringify({ code, message })]);
 }
 
-function refuse(exchange: HttpExchange, { status, contentType, text }: Reply): void {
-  const bytes = Buffer.from([...text].join(''));
+function refuse(exchange: HttpExchange, { status, headers, body }: Reply): void {
+  const bytes = Buffer.from([...body].join(''));
   const allow = status === 405 ? { allow: 'GET' } : {};
-  exchange.sendHead(status, {
-    'content-type': contentType,
-    'content-length': `${bytes.length}`,
-    ...allow,
-  });
+  exchange.sendHead(status, { ...allow, ...headers, 'content-length': `${bytes.length}` });
   if (exchange.head.method !== 'HEAD') void exchange.sendData(bytes);
   exchange.end();
 }

@@ -19,16 +19,24 @@ const limits = {
 /** A response, or one of a stream. */
 export interface Reply {
   readonly status: number;
-  readonly contentType: string;
-  readonly text: Iterable<string>;
+  /** Those of the first reply of a stream count, as does its status. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Iterable<string> | Buffer;
+  /** It ends a stream that the method would go on with. */
+  readonly isLast?: boolean;
 }
 
-/** How the messages of a method look in HTTP. */
+/** How a method looks in HTTP. */
 export interface HttpForm {
-  readonly requestStream: boolean;
+  /** The name under which the server has the method. */
+  readonly method: string;
   readonly responseStream: boolean;
-  requestOf(json: Buffer): Uint8Array;
+  /** What this and `requestOf` throw passes the gate, like a request of gRPC that cannot be read. */
+  partsOf(body: RequestBody): AsyncIterable<Buffer>;
+  requestOf(part: Buffer): Uint8Array;
   replyOf(response: Buffer): Reply;
+  /** Undefined breaks the response off, so that nobody takes its beginning for the whole. */
+  replyOfFailure(failure: CallStatus): Reply | undefined;
 }
 
 /** Carries a call in an HTTP request and its response, so that the server treats it like one of gRPC. */
@@ -39,7 +47,8 @@ export class HttpCall implements CallStream {
   readonly #body: RequestBody;
   readonly #form: HttpForm;
   readonly #pacer: Pacer;
-  readonly #messages = new MessageSplitter((message) => this.#queue(this.#form.replyOf(message)));
+  readonly #messages = new MessageSplitter((message) => this.#answer(message));
+  #reader: RequestReader | undefined;
   #unreadBytes = 0;
   #allRead: (() => void) | undefined;
   /** Resolves when everything so far has been sent. */
@@ -56,6 +65,7 @@ export class HttpCall implements CallStream {
   }
 
   readBy(reader: RequestReader): void {
+    this.#reader = reader;
     this.#body.callerLeft = () => {
       if (this.isOver) return;
       this.#stop();
@@ -83,15 +93,27 @@ export class HttpCall implements CallStream {
 
   sendEnd(failure: CallStatus | undefined): void {
     this.#stop();
-    if (failure !== undefined) this.#queue(replyOfFailure(failure, this.#form));
+    const reply = failure && this.#form.replyOfFailure(failure);
+    if (reply) this.#queue(reply);
     void this.#sending.then(() => {
       if (!this.#hasHead) this.#exchange.sendHead(200, {});
-      this.#exchange.end();
+      if (failure && !reply) this.#exchange.giveUp();
+      else this.#exchange.end();
     });
   }
 
   giveUp(): void {
     this.#exchange.giveUp();
+  }
+
+  #answer(message: Buffer): void {
+    if (this.isOver) return;
+    const reply = this.#form.replyOf(message);
+    this.#queue(reply);
+    if (!reply.isLast) return;
+    this.sendEnd(undefined);
+    // The method is in the middle of its write. It then sees a caller that has left.
+    queueMicrotask(() => this.#reader?.aborted());
   }
 
   #stop(): void {
@@ -101,9 +123,10 @@ export class HttpCall implements CallStream {
   }
 
   async #passRequests(reader: RequestReader): Promise<void> {
+    await undefined; // a call that is refused at its headers does not ask for its body
     const slices = this.#pacer.slices('call');
-    for await (const json of this.#form.requestStream ? this.#body.each() : this.#body.only()) {
-      const frame = frameOf(this.#form.requestOf(json));
+    for await (const part of this.#form.partsOf(this.#body)) {
+      const frame = frameOf(this.#form.requestOf(part));
       this.#unreadBytes = frame.length;
       await new Promise<void>((resolve) => {
         this.#allRead = resolve;
@@ -118,12 +141,13 @@ export class HttpCall implements CallStream {
   }
 
   async #send(reply: Reply): Promise<void> {
+    if (Buffer.isBuffer(reply.body)) return this.#sendRest(reply, reply.body);
     const slices = this.#pacer.slices('call');
     const chunkBytes = this.#form.responseStream ? limits.chunkBytes : limits.singleChunkBytes;
     const parts: Buffer[] = [];
     let heldBytes = 0;
     let text = '';
-    for (const piece of reply.text) {
+    for (const piece of reply.body) {
       if (this.#exchange.isClosed) return;
       if (text.length >= limits.textChars) {
         parts.push(Buffer.from(text));
@@ -131,38 +155,52 @@ export class HttpCall implements CallStream {
         text = '';
       }
       if (heldBytes >= chunkBytes) {
-        await this.#sendChunk(reply, Buffer.concat(parts.splice(0)), {});
+        await this.#sendChunk(reply, Buffer.concat(parts.splice(0)));
         heldBytes = 0;
       }
       text += piece;
       if (slices.isOver()) await slices.next();
     }
     const last = Buffer.concat([...parts, Buffer.from(text)]);
-    const length = this.#form.responseStream ? {} : { 'content-length': `${last.length}` };
-    await this.#sendChunk(reply, last, length);
+    await this.#sendRest(reply, last);
   }
 
-  /** The status and the headers are those of the first chunk. */
-  async #sendChunk({ status, contentType }: Reply, bytes: Buffer, headers: object): Promise<void> {
-    if (!this.#hasHead)
-      this.#exchange.sendHead(status, { 'content-type': contentType, ...headers });
-    this.#hasHead = true;
+  async #sendRest(reply: Reply, bytes: Buffer): Promise<void> {
+    if (this.#form.responseStream) return this.#sendChunk(reply, bytes);
+    const hasLength = reply.status !== 204 && reply.status !== 304;
+    this.#sendHead(reply, hasLength ? { 'content-length': `${bytes.length}` } : {});
+    for (let at = 0; at < bytes.length; at += limits.singleChunkBytes)
+      await this.#sendChunk(reply, bytes.subarray(at, at + limits.singleChunkBytes));
+  }
+
+  async #sendChunk(reply: Reply, bytes: Buffer): Promise<void> {
+    this.#sendHead(reply, {});
+    if (this.#isHeadOnly || this.#exchange.isClosed || bytes.length === 0) return;
     await this.#exchange.sendData(bytes);
     this.sentBytes += bytes.length;
   }
+
+  #sendHead({ status, headers }: Reply, length: Reply['headers']): void {
+    if (!this.#hasHead) this.#exchange.sendHead(status, { ...headers, ...length });
+    this.#hasHead = true;
+  }
+
+  get #isHeadOnly(): boolean {
+    return this.#exchange.head.method === 'HEAD';
+  }
 }
 
-export function jsonReply(status: number, text: Iterable<string>): Reply {
-  return { status, contentType: 'application/json', text };
+export function jsonReply(status: number, body: Iterable<string>): Reply {
+  return { status, headers: { 'content-type': 'application/json' }, body };
 }
 
 export function textReply(status: number, text: string): Reply {
-  return { status, contentType: 'text/plain; charset=utf-8', text: [text] };
+  return { status, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: [text] };
 }
 
-function replyOfFailure(
+export function etcdFailureReply(
   { code, details: message }: CallStatus,
-  { responseStream }: HttpForm,
+  responseStream = false,
 ): Reply {
   const error = JSON.stringify({ code, message });
   return jsonReply(httpStatuses[code] ?? 500, [responseStream ? `{"error":${error}}\n` : error]);

@@ -4,7 +4,7 @@ import type { ServeHttp } from '../grpc/call-server.ts';
 import type { Gateway } from './gateway.ts';
 import { RequestBody } from './request-body.ts';
 
-/** Loads the gateway for its first request: it parses the .proto files, and most nodes never need it. */
+/** Loads the gateway for its first request: most nodes never need it. */
 export function lazyGateway(log: Logger): ServeHttp {
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
   let loaded: Promise<Gateway> | undefined;

@@ -52,11 +52,10 @@ export class ObjectSplitter {
     return undefined;
   }
 
-  /** @throws RESOURCE_EXHAUSTED when more is held than an object may have. */
-  checkSize(): void {
-    if (this.heldBytes <= limits.objectBytesMax) return;
-    const message = `the request is larger than ${limits.objectBytesMax} bytes of JSON`;
-    throw new MokvError('RESOURCE_EXHAUSTED', message);
+  /** All that is held, whatever it is. */
+  takeRaw(): Buffer {
+    this.#scanned = this.#end;
+    return this.#cut();
   }
 
   /** @throws INVALID_ARGUMENT when an object is incomplete. */

@@ -8,7 +8,7 @@ import { corruptMembers, type MaintenanceContext } from '../etcd/maintenance-ser
 import { memberIdOf } from '../etcd/member.ts';
 import { etcdVersion } from '../etcd/method.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
-import { type HttpForm, jsonReply, type Reply, textReply } from './http-call.ts';
+import { etcdFailureReply, type HttpForm, jsonReply, type Reply, textReply } from './http-call.ts';
 
 export interface ProbeOptions extends Pick<MaintenanceContext, 'node' | 'store' | 'alarms'> {
   readonly readiness: Pick<Readiness, 'state'>;
@@ -75,10 +75,12 @@ export function probeMethodAt(target: string): string | undefined {
   return Object.hasOwn(probes, name) ? `GET /${name}` : undefined;
 }
 
-export function probeForm(target: string): HttpForm {
+export function probeForm(method: string, target: string): HttpForm {
   return {
-    requestStream: false,
+    method,
     responseStream: false,
+    partsOf: (body) => body.only(),
+    replyOfFailure: etcdFailureReply,
     requestOf: () => Buffer.from(target),
     replyOf: (response) => JSON.parse(response.toString()),
   };

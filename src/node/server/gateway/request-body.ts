@@ -12,7 +12,7 @@ const limits = {
   aheadBytes: 64 * 1024,
 } as const;
 
-/** The JSON objects in the body of a request. The caller can send no faster than they are taken. */
+/** The body of a request, or the JSON objects in it. The caller can send no faster than they are taken. */
 export class RequestBody implements StreamReader, Transfer {
   movedBytes = 0;
   /** Is called when the caller leaves before the response is complete. */
@@ -25,6 +25,8 @@ export class RequestBody implements StreamReader, Transfer {
   /** The memory of the object that is arriving, and what has arrived before its turn. */
   #claim: Claim | undefined;
   #backlog: Claim | undefined;
+  #bytesMax: number = objectBytesMax;
+  #awaitsContinue: boolean;
   #hasStalled = false;
   #hasEnded = false;
   #wake: (() => void) | undefined;
@@ -32,6 +34,7 @@ export class RequestBody implements StreamReader, Transfer {
   constructor(exchange: HttpExchange, memory: ConnectionMemory) {
     this.#exchange = exchange;
     this.#memory = memory;
+    this.#awaitsContinue = exchange.head.headers.expect?.toLowerCase() === '100-continue';
     exchange.readBy(this);
   }
 
@@ -76,13 +79,19 @@ export class RequestBody implements StreamReader, Transfer {
 
   /** Yields the first object when the whole body is there. As in etcd, the rest is ignored, and nothing is `{}`. */
   async *only(): AsyncGenerator<Buffer, void, void> {
-    const dueMs = performance.now() + limits.arrivalMs;
-    while (this.#objects !== undefined && !this.#hasEnded) await this.#more(this.#objects, dueMs);
-    if (this.#objects === undefined) return;
-    const object = this.#objects.take();
-    if (object === undefined) this.#objects.end();
-    this.#objects = undefined;
+    const objects = await this.#whole();
+    if (objects === undefined) return;
+    const object = objects.take();
+    if (object === undefined) objects.end();
     yield object ?? Buffer.from('{}');
+  }
+
+  /** Yields the whole body as it is. */
+  async *raw(bytesMax: number): AsyncGenerator<Buffer, void, void> {
+    this.#bytesMax = bytesMax;
+    this.#checkSize(Number(this.#exchange.head.contentLength ?? 0));
+    const objects = await this.#whole();
+    if (objects !== undefined) yield objects.takeRaw();
   }
 
   /** Yields each object as soon as it is there. */
@@ -103,8 +112,29 @@ export class RequestBody implements StreamReader, Transfer {
     }
   }
 
+  /** Undefined if the body was dropped. */
+  async #whole(): Promise<ObjectSplitter | undefined> {
+    const dueMs = performance.now() + limits.arrivalMs;
+    while (this.#objects !== undefined && !this.#hasEnded) await this.#more(this.#objects, dueMs);
+    const objects = this.#objects;
+    this.#objects = undefined;
+    this.#checkSize(objects?.heldBytes ?? 0);
+    return objects;
+  }
+
+  #checkSize(bytes: number): void {
+    if (bytes <= this.#bytesMax) return;
+    throw new MokvError(
+      'RESOURCE_EXHAUSTED',
+      `the body of the request is larger than ${this.#bytesMax} bytes`,
+      { metadata: { reason: 'too-large' } },
+    );
+  }
+
   async #more(objects: ObjectSplitter, dueMs: number | undefined): Promise<void> {
-    objects.checkSize();
+    this.#checkSize(objects.heldBytes);
+    if (this.#awaitsContinue) this.#exchange.sendContinue();
+    this.#awaitsContinue = false;
     if (this.#hasStalled) throw stalledRequest();
     if (objects.heldBytes <= sizes.freeBytes) this.#askForMore();
     else this.#askInTurn(objects.heldBytes);
@@ -118,11 +148,11 @@ export class RequestBody implements StreamReader, Transfer {
     clearTimeout(timer);
   }
 
-  /** JSON does not tell its size, so without a content length an object claims the largest. @throws RESOURCE_EXHAUSTED */
+  /** Without a content length, the largest size is claimed. @throws RESOURCE_EXHAUSTED */
   #askInTurn(heldBytes: number): void {
     const bytes = Math.min(
-      Number(this.#exchange.head.contentLength) || objectBytesMax,
-      objectBytesMax,
+      Number(this.#exchange.head.contentLength) || this.#bytesMax,
+      this.#bytesMax,
     );
     if (this.#claim === undefined) {
       this.#claim = this.#memory.forRequest(bytes).claim(bytes);

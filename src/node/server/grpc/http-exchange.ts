@@ -1,3 +1,4 @@
+import type { PlainHeaders } from '../../http2/header-field.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
@@ -10,10 +11,10 @@ export type RequestHead = Readonly<
     | 'timeout'
     | 'token'
     | 'requiresLeader'
-    | 'hasOrigin'
+    | 'authority'
     | 'isTooLarge'
     | 'contentLength'
-  >
+  > & { headers: PlainHeaders }
 >;
 
 /** A request that is not gRPC, and its response, in either version of HTTP. Once it is closed, sending has no effect. */
@@ -26,6 +27,8 @@ export interface HttpExchange {
   read(bytes: number): void;
   /** As in CallStream. Only the streams of HTTP/2 are counted, so only they have it. */
   onClosed?(listener: () => void): void;
+  /** Asks for the body of a request with `Expect: 100-continue`. */
+  sendContinue(): void;
   sendHead(status: number, headers: Readonly<Record<string, string>>): void;
   /** Resolves when the bytes were handed to the socket, or never will be. */
   sendData(bytes: Buffer): Promise<void>;
@@ -36,10 +39,21 @@ export interface HttpExchange {
 const noTrailers = Buffer.alloc(0);
 
 export function http2Exchange(stream: ServerStream, fields: RequestFields): HttpExchange {
-  const { method, path, timeout, token, requiresLeader, hasOrigin, isTooLarge, contentLength } =
+  const { method, path, timeout, token, requiresLeader, authority, isTooLarge, contentLength } =
     fields;
+  const headers = fields.plain ?? {};
   return {
-    head: { method, path, timeout, token, requiresLeader, hasOrigin, isTooLarge, contentLength },
+    head: {
+      method,
+      path,
+      timeout,
+      token,
+      requiresLeader,
+      authority,
+      isTooLarge,
+      contentLength,
+      headers,
+    },
     get isClosed() {
       return stream.isClosed;
     },
@@ -48,6 +62,7 @@ export function http2Exchange(stream: ServerStream, fields: RequestFields): Http
     },
     read: (bytes) => stream.read(bytes),
     onClosed: (listener) => stream.onClosed(listener),
+    sendContinue: () => stream.sendHead(encodeHeaderBlock([[':status', '100']])),
     sendHead: (status, headers) =>
       stream.sendHead(encodeHeaderBlock([[':status', `${status}`], ...Object.entries(headers)])),
     sendData: (bytes) => new Promise((sent) => stream.sendData(bytes, sent)),

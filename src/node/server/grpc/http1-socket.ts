@@ -27,7 +27,8 @@ export class Http1Socket {
     this.#idle = setTimeout(() => this.#endIfIdle(), silentMs).unref();
     socket.once('close', () => clearTimeout(this.#idle));
     const options = { keepAliveTimeout: 0, maxHeaderSize: listBytesMax };
-    createServer(options, (_, response) => this.#take(response)).emit('connection', socket);
+    const take = (_: IncomingMessage, response: ServerResponse): void => this.#take(response);
+    createServer(options, take).on('checkContinue', take).emit('connection', socket);
     socket.resume();
   }
 
@@ -78,7 +79,8 @@ class Http1Exchange implements HttpExchange {
       timeout: headers['grpc-timeout']?.toString(),
       token: (headers.authorization ?? headers['grpc-metadata-token'])?.toString(),
       requiresLeader: headers['grpc-metadata-hasleader'] === 'true',
-      hasOrigin: headers.origin !== undefined,
+      authority: headers.host,
+      headers,
       contentLength: headers['content-length'],
       isTooLarge: false, // Node has refused such a request
     };
@@ -103,6 +105,10 @@ class Http1Exchange implements HttpExchange {
   read(bytes: number): void {
     this.#unreadBytes -= bytes;
     if (this.#unreadBytes <= 0) this.#request.resume();
+  }
+
+  sendContinue(): void {
+    this.#response.writeContinue();
   }
 
   sendHead(status: number, headers: Readonly<Record<string, string>>): void {

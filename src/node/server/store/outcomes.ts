@@ -19,8 +19,10 @@ export function expectOutcome<Type extends CommandOutcome['type']>(
   return outcome as Outcome<Type>;
 }
 
-export function keyNotFound(key: string): MokvError {
-  return withoutStack('NOT_FOUND', `key ${quoted(key)} not found`);
+/** With the revision that was read, a caller can wait for the key without missing it. */
+export function keyNotFound(key: string, revision?: number): MokvError {
+  const metadata = revision === undefined ? undefined : { revision: `${revision}` };
+  return withoutStack('NOT_FOUND', `key ${quoted(key)} not found`, { metadata });
 }
 
 export function leaseNotFound(): MokvError {

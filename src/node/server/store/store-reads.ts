@@ -100,7 +100,7 @@ export class StoreReads {
       item !== undefined && item.expiresAtMs > 0 && item.expiresAtMs <= node.barrierTimeMs;
     if (isOverdue)
       return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#found(key, node, reader));
-    if (item === undefined) throw keyNotFound(textOf(key));
+    if (item === undefined) throw keyNotFound(textOf(key), node.revision);
     const turn = this.#turnFor(item.value.length, reader);
     return turn?.then(() => foundIn(node, key)) ?? { item, revision: node.revision };
   }
@@ -305,7 +305,7 @@ export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
 /** @throws NOT_FOUND */
 function foundIn(view: KeysView, key: ByteString): Found {
   const item = view.get(key);
-  if (item === undefined) throw keyNotFound(textOf(key));
+  if (item === undefined) throw keyNotFound(textOf(key), view.revision);
   return { item, revision: view.revision };
 }
 

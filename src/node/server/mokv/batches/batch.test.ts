@@ -176,7 +176,7 @@ describe('Batch', () => {
     const { response } = await batch([{ set: { key: 'a' } }, { get: { key: 'a' } }]);
     expect(response?.results.map(({ failure }) => failure?.metadata)).toEqual([
       { leader_addr: 'n2:1' },
-      {},
+      { revision: '1' },
     ]);
   });
 

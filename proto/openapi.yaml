@@ -1,0 +1,248 @@
+openapi: 3.1.0
+info:
+  title: mokv
+  version: "1"
+  description: The keys of mokv over HTTP/1.1 and HTTP/2, on the RPC port of any node.
+servers:
+  - url: https://127.0.0.1:8400
+security:
+  - token: []
+  - certificate: []
+paths:
+  /v1/keys/{key}:
+    parameters:
+      - name: key
+        in: path
+        required: true
+        description: The key or the prefix, as percent-encoded UTF-8. A slash may be written as it is.
+        schema: { type: string }
+    get:
+      operationId: read
+      summary: Reads a key, lists a prefix, or follows changes
+      parameters: &readParameters
+        - name: rev
+          in: query
+          description: Reads the key or the list as it was at this revision.
+          schema: { type: integer, minimum: 1 }
+        - name: stale
+          in: query
+          description: Reads what this node has, even without a leader.
+          schema: { type: boolean }
+        - name: prefix
+          in: query
+          description: Lists or watches all keys that begin with the key.
+          schema: { type: boolean }
+        - name: limit
+          in: query
+          description: The most keys on a page of a list. Without it, 1,000.
+          schema: { type: integer, minimum: 1 }
+        - name: page
+          in: query
+          description: The `next` of the page before.
+          schema: { type: string }
+        - name: keys_only
+          in: query
+          description: Leaves the values out of a list or a watch.
+          schema: { type: boolean }
+        - name: watch
+          in: query
+          description: Sends changes as server-sent events.
+          schema: { type: boolean }
+        - name: after
+          in: query
+          description: Begins a watch after this revision, or after the event with this id.
+          schema: { type: string }
+        - name: once
+          in: query
+          description: Ends a watch after the first revision that has changes for it.
+          schema: { type: boolean }
+        - name: Last-Event-ID
+          in: header
+          description: Takes the place of `after`.
+          schema: { type: string }
+        - &ifMatch
+          name: If-Match
+          in: header
+          description: The key must have one of these ETags. With `*` it must exist.
+          schema: { type: string }
+        - &ifNoneMatch
+          name: If-None-Match
+          in: header
+          description: The key must have none of these ETags. With `*` it must not exist.
+          schema: { type: string }
+      responses:
+        "200":
+          description: The value. With `prefix` a page, and with `watch` a stream.
+          headers: &readHeaders
+            ETag: &etag
+              description: The revision of the last change of the key, in quotes.
+              schema: { type: string }
+            Mokv-Revision: &revision
+              description: The revision of the store. A watch after it misses nothing.
+              schema: { type: integer }
+            Mokv-TTL-Ms:
+              description: The milliseconds until the key expires, if it does.
+              schema: { type: integer }
+          content:
+            application/octet-stream: {}
+            application/json:
+              schema: { $ref: "#/components/schemas/Page" }
+            text/event-stream:
+              schema:
+                type: string
+                description: The data of an event is a Change. That of an event named `error` is a Failure.
+        "304": &notModified
+          description: If-None-Match names the present value.
+          headers: *readHeaders
+        "404": &notFound
+          description: The key does not exist.
+          headers: &storeHeaders
+            Mokv-Revision: *revision
+          content: &failure
+            application/json:
+              schema: { $ref: "#/components/schemas/Failure" }
+        "410":
+          description: The node no longer remembers the revision.
+          headers: *storeHeaders
+          content: *failure
+        "412": &conditionFailed
+          description: A condition does not hold. Nothing was written.
+          headers: *storeHeaders
+          content: *failure
+        default: &refused
+          description: >-
+            400: the request is wrong. 401: it has no valid credential. 403: the user may not do this.
+            429: a limit is reached. 503: the node cannot serve it now. Nothing was written in these cases.
+            500: mokv has a bug.
+          content: *failure
+    head:
+      operationId: inspect
+      summary: Answers like GET, without the body
+      parameters: *readParameters
+      responses:
+        "200":
+          description: The key exists.
+          headers: *readHeaders
+        "304": *notModified
+        "404":
+          description: The key does not exist.
+          headers: *storeHeaders
+        default:
+          description: As for GET.
+    put:
+      operationId: write
+      summary: Sets a key
+      parameters:
+        - name: ttl
+          in: query
+          description: The key ends after this time, such as 30s or 7d.
+          schema: { type: string, pattern: '^\d+(\.\d+)?(ms|s|m|h|d)$' }
+        - name: keep_ttl
+          in: query
+          description: The key ends when it would have ended.
+          schema: { type: boolean }
+        - &note
+          name: note
+          in: query
+          description: Why the change is made, for its history. At most 256 bytes.
+          schema: { type: string }
+        - &idempotencyKey
+          name: Idempotency-Key
+          in: header
+          description: A name of up to 64 bytes, or CLIENT/NUMBER. However often the write is sent, it is done once.
+          schema: { type: string }
+        - *ifMatch
+        - *ifNoneMatch
+      requestBody:
+        description: The value. Its Content-Type is ignored.
+        content:
+          application/octet-stream: {}
+      responses:
+        "201":
+          description: The key was created.
+          headers: &writeHeaders
+            ETag: *etag
+            Mokv-Revision: *revision
+        "204":
+          description: The value was replaced.
+          headers: *writeHeaders
+        "412": *conditionFailed
+        "413":
+          description: The value is larger than 1.5 MiB.
+          content: *failure
+        "415":
+          description: The request has a Content-Encoding.
+          content: *failure
+        "422": &reused
+          description: The Idempotency-Key was used for another write.
+          content: *failure
+        "504": &unknown
+          description: The write may have been applied. Repeat it only with the same Idempotency-Key.
+          content: *failure
+        "507":
+          description: The store is full.
+          content: *failure
+        default: *refused
+    delete:
+      operationId: delete
+      summary: Deletes a key
+      parameters: [*note, *idempotencyKey, *ifMatch, *ifNoneMatch]
+      responses:
+        "204":
+          description: The key was deleted.
+          headers: *storeHeaders
+        "404": *notFound
+        "412": *conditionFailed
+        "422": *reused
+        "504": *unknown
+        default: *refused
+components:
+  securitySchemes:
+    token: { type: http, scheme: bearer }
+    certificate: { type: mutualTLS }
+  schemas:
+    Item:
+      type: object
+      required: [key, rev]
+      properties:
+        key: { type: string }
+        key_b64: { type: string, description: The bytes of a key that is not UTF-8. }
+        value: { type: string }
+        value_b64: { type: string, description: In place of a value that is not UTF-8. }
+        rev: { type: integer, format: int64, description: The revision of the last change. }
+        create_rev: { type: integer, format: int64 }
+        version: { type: integer, format: int64 }
+        expires_at_ms: { type: integer, format: int64 }
+        ttl_ms: { type: integer, format: int64 }
+        lease_id: { type: string }
+        user: { type: string, description: Who made the last change. }
+        time_ms: { type: integer, format: int64 }
+        note: { type: string }
+    Page:
+      type: object
+      required: [rev, items, next]
+      properties:
+        rev: { type: integer, format: int64, description: The same on all pages of a list. }
+        items:
+          type: array
+          items: { $ref: "#/components/schemas/Item" }
+        next: { type: [string, "null"], description: Null on the last page. }
+    Change:
+      allOf:
+        - $ref: "#/components/schemas/Item"
+        - type: object
+          required: [type]
+          properties:
+            type: { type: string, enum: [set, delete] }
+            expired: { type: boolean }
+    Failure:
+      type: object
+      required: [error]
+      properties:
+        error:
+          type: object
+          required: [code, message]
+          properties:
+            code: { type: string, examples: [NOT_FOUND] }
+            message: { type: string }
+            hint: { type: string }

@@ -1,0 +1,280 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { buffer, text } from 'node:stream/consumers';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { HttpClient, httpVersions } from '../../../../../test/support/server/http-client.ts';
+import {
+  expectDescribed,
+  expectSchema,
+  operations,
+} from '../../../../../test/support/server/openapi.ts';
+import { TestServer } from '../../../../../test/support/server/test-server.ts';
+import { type ByteString, byteStringOfText } from '../../../../shared/byte-string.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { limits } from '../../../../shared/size-limits.ts';
+import { parameters } from './target.ts';
+
+const policy = 'p, bob, *, produce\np, bob, *, consume\n';
+
+it('has the query parameters of the OpenAPI file, and no others', () => {
+  const { get, list, watch, ...writes } = parameters;
+  const reads = [...get, ...list, ...watch];
+  for (const [method, names] of Object.entries({ get: reads, head: reads, ...writes })) {
+    const described = operations[method]?.parameters.filter((one) => one.in === 'query');
+    expect(new Set(described?.map(({ name }) => name))).toEqual(new Set(names));
+  }
+});
+
+describe.each(httpVersions)('/v1/keys over %s', (version) => {
+  let server: TestServer;
+  let client: HttpClient;
+
+  beforeEach(async () => {
+    server = await TestServer.start({ policy });
+    await server.untilCaughtUp();
+    client = new HttpClient(
+      version,
+      `https://127.0.0.1:${server.port}`,
+      await server.authority.client('bob'),
+    );
+  });
+
+  afterEach(async () => {
+    client[Symbol.dispose]();
+    await server.stop();
+  });
+
+  /** The body goes without a length. Each answer is held against the OpenAPI file. */
+  async function ask(line: string, sent: Record<string, string> = {}, value?: string | Buffer) {
+    const [method = '', target] = line.split(' ');
+    const { request, response } = client.open(method, `/v1/keys/${target}`, sent);
+    if (value) request.write(value);
+    request.end();
+    const { status, headers, body } = await response;
+    const bytes = await buffer(body);
+    expectDescribed(method, status, headers, `${bytes}`);
+    return { status, headers, bytes, text: `${bytes}` };
+  }
+
+  /** In one revision. The keys are bytes. */
+  function setAll(keys: string[], value = Buffer.from('v')): void {
+    const success = keys.map((key) => ({ type: 'set', key: key as ByteString, value }) as const);
+    server.node.apply({ type: 'txn', compares: [], success, failure: [] });
+  }
+
+  function eventsIn(stream: string): { id: string; key: string }[] {
+    return [...stream.matchAll(/^id: (.*)\ndata: (.*)\n\n/gm)].map(([, id, data = '']) => {
+      expectSchema('Change', JSON.parse(data));
+      return { id, ...JSON.parse(data) };
+    });
+  }
+
+  it('gives every status that the OpenAPI file names', async () => {
+    const seen = new Set<string>();
+    const gives = async (status: number, ...request: Parameters<typeof ask>) => {
+      expect((await ask(...request)).status, request[0]).toBe(status);
+      seen.add(`${request[0].split(' ')[0]?.toLowerCase()} ${status}`);
+    };
+    const id = { 'idempotency-key': 'job/7' };
+    for (const method of ['GET', 'HEAD', 'DELETE']) await gives(404, `${method} a`);
+    await gives(201, 'PUT a', id, 'one');
+    await gives(201, 'PUT a', { 'idempotency-key': '"job/7"' }, 'one');
+    for (const method of ['PUT', 'DELETE']) await gives(422, `${method} a`, id);
+    for (const method of ['GET', 'HEAD']) {
+      await gives(200, `${method} a`);
+      await gives(304, `${method} a`, { 'if-none-match': '"9", W/"1"' });
+    }
+    for (const method of ['GET', 'PUT', 'DELETE'])
+      await gives(412, `${method} a`, { 'if-match': '"9"' });
+    await gives(204, 'PUT a');
+    await gives(204, 'DELETE a');
+    await gives(413, 'PUT a', {}, Buffer.alloc(limits.valueBytesMax + 1));
+    await gives(415, 'PUT a', { 'content-encoding': 'gzip' });
+    server.node.apply({ type: 'compact', revision: 3 });
+    await gives(410, 'GET a?watch&after=0');
+    await gives(410, 'GET a?prefix&page=1.0.');
+    const { proposal } = server.node;
+    server.node.proposal = () => Promise.reject(new MokvError('OUTCOME_UNKNOWN', 'lost'));
+    for (const method of ['PUT', 'DELETE']) await gives(504, `${method} a`);
+    server.node.proposal = proposal;
+    server.node.limitStore(1000);
+    server.node.put('full', 'v'.repeat(2000));
+    await gives(507, 'PUT a', {}, 'v'.repeat(100));
+    const named = Object.entries(operations).flatMap(([method, { responses }]) =>
+      Object.keys(responses)
+        .filter(Number)
+        .map((status) => `${method} ${status}`),
+    );
+    expect(seen).toEqual(new Set(named));
+  });
+
+  it('returns the largest value as it came, and never as a page', async () => {
+    const value = randomBytes(limits.valueBytesMax);
+    await ask('PUT a.html?ttl=1.5h&note=a+b', { 'content-type': 'text/html' }, value);
+    expect(server.node.commands).toMatchObject([{ ttlMs: 5_400_000, note: 'a b' }]);
+    expect((await ask('GET a.html')).bytes.equals(value)).toBe(true);
+    expect((await ask('HEAD a.html')).headers).toMatchObject({
+      etag: '"1"',
+      'mokv-ttl-ms': expect.stringMatching(/^5\d{6}$/),
+      'content-length': `${value.length}`,
+      'content-type': 'application/octet-stream',
+      'x-content-type-options': 'nosniff',
+      'content-security-policy': expect.stringContaining('sandbox'),
+      'cross-origin-resource-policy': 'same-origin',
+      'cache-control': 'no-store',
+    });
+  });
+
+  it('leaves keys as they are', async () => {
+    for (const path of [
+      '/a',
+      'a//b/',
+      '.',
+      '..',
+      'a/../b',
+      'a%2Fb',
+      'a%252Fb',
+      'a+b',
+      '%EF%BB%BFa',
+      '%00%3F',
+      'a\\b',
+    ]) {
+      expect((await ask(`PUT ${path}`)).status).toBe(201);
+      expect(server.node.commands.at(-1)).toMatchObject({
+        key: byteStringOfText(decodeURIComponent(path)),
+      });
+    }
+  });
+
+  it('refuses what it cannot be sure to understand, and writes nothing', async () => {
+    for (const line of [
+      'PUT ',
+      'PUT %FF',
+      'PUT 5%',
+      'PUT a?tll=1s',
+      'PUT a?ttl=30',
+      'PUT a?ttl=0s',
+      'PUT a?ttl=1s&ttl=2s',
+      'DELETE a?prefix',
+      'GET a?limit=1',
+      'GET ?prefix=a',
+      'GET ?prefix&page=null',
+      'GET a?watch&after=',
+    ])
+      expect((await ask(line)).text, line).toMatch(/^{"error":{"code":"INVALID_ARGUMENT".*\n$/);
+    for (const headers of [
+      { 'if-match': '' },
+      { 'if-none-match': '"1" x' },
+      { 'idempotency-key': '' },
+      { 'content-range': 'bytes 0-0/2' },
+    ])
+      expect((await ask('PUT a', headers)).status).toBe(400);
+    for (const headers of [{ origin: 'null' }, { 'sec-fetch-site': 'cross-site' }])
+      expect((await ask('GET a', headers)).status).toBe(403);
+    expect((await ask('POST a')).headers.allow?.toLowerCase()).toBe(
+      Object.keys(operations).join(', '),
+    );
+    expect(server.node.commands).toEqual([]);
+  });
+
+  it('checks the conditions of a write', async () => {
+    // N is the revision of the key. The statuses are for that key, and for an absent one.
+    for (const [match, noneMatch, ...statuses] of [
+      ['*', '', 204, 412],
+      ['"N"', '', 204, 412],
+      ['N', '', 204, 412],
+      ['W/"N"', '', 412, 412],
+      ['"0"', '', 412, 412],
+      ['"999", "a,b", "N"', '', 204, 412],
+      ['"998","999"', '', 412, 412],
+      ['', '*', 412, 201],
+      ['', 'W/"N"', 412, 201],
+      ['', '"999"', 204, 201],
+      ['*', '"999"', 204, 412],
+      ['*', '*', 412, 412],
+      ['"N"', '"N"', 412, 412],
+    ] as const) {
+      server.node.put('a', '');
+      const revision = `${server.node.revision}`;
+      const headers = {
+        ...(match && { 'if-match': match.replace('N', revision) }),
+        ...(noneMatch && { 'if-none-match': noneMatch.replace('N', revision) }),
+      };
+      const answers = [await ask('PUT a', headers), await ask(`PUT new${revision}`, headers)];
+      expect(
+        answers.map(({ status }) => status),
+        `${match} ${noneMatch}`,
+      ).toEqual(statuses);
+    }
+  });
+
+  it('asks for a body only if it can take it', async () => {
+    const put = (bytes: number) =>
+      client.open('PUT', '/v1/keys/a', { expect: '100-continue', 'content-length': `${bytes}` });
+    const small = put(1);
+    await once(small.request, 'continue');
+    small.request.end('v');
+    expect((await small.response).status).toBe(201);
+    const large = put(2_000_000);
+    expect(await Promise.race([once(large.request, 'continue'), large.response])).toMatchObject({
+      status: 413,
+    });
+  });
+
+  it('lists all pages at one revision, also past keys that are not UTF-8', async () => {
+    const keys = ['p/a', 'p/a\x80', 'p/a\xfe', 'p/a\xff', 'p/b', 'p/c', 'p/\xff'];
+    setAll([...keys, 'q'], Buffer.alloc(70_000, 0xff));
+    const listed: string[] = [];
+    for (let page = ''; page !== null; server.node.put('p/bb', '')) {
+      const { rev, items, next } = JSON.parse(
+        (await ask(`GET p/?prefix&limit=2&page=${page}`)).text,
+      );
+      expect([rev, atob(items[0].value_b64).length]).toEqual([1, 70_000]);
+      for (const { key, key_b64 } of items) listed.push(key_b64 ? atob(key_b64) : key);
+      page = next;
+    }
+    expect(listed).toEqual(keys);
+  });
+
+  it('waits for a key from the revision at which it was absent, and then ends', async () => {
+    server.node.put('other', '');
+    const { headers } = await ask('GET a');
+    for (const key of ['ab', 'a', 'a']) server.node.put(key, 'x\n\ndata: y');
+    const changes = await ask(`GET a?watch&once&after=${headers['mokv-revision']}`);
+    expect(eventsIn(changes.text)).toMatchObject([
+      { id: '3', type: 'set', key: 'a', value: 'x\n\ndata: y' },
+    ]);
+    await ask('DELETE a');
+    expect(eventsIn((await ask('GET a?watch&once&after=4')).text)).toMatchObject([
+      { type: 'delete', rev: 5 },
+    ]);
+    await ask('HEAD a?watch');
+    await expect.poll(() => server.node.listeners.size).toBe(0);
+  });
+
+  it('resumes inside a revision, also after the rights have changed', async () => {
+    setAll([...'cadb'], Buffer.alloc(200_000, 'v'));
+    const resumed = async (id = '') =>
+      (await ask('GET ?prefix&watch&once&after=0', { 'last-event-id': id })).text;
+    const keysAfter = async (id?: string) =>
+      eventsIn(await resumed(id))
+        .map(({ key }) => key)
+        .join('');
+    const ids = eventsIn(await resumed()).map(({ id }) => id);
+    server.node.put('e', '');
+    expect(await Promise.all(ids.map(keysAfter))).toEqual(['adb', 'db', 'b', 'e']);
+    await server.replacePolicy([...'adb'].map((key) => `p, bob, ${key}, consume\n`).join(''));
+    expect(await keysAfter(ids[1])).toBe('db');
+    expect(await resumed(ids[0])).toContain('id: 0\nevent: error\n');
+  });
+
+  it('begins a watch at once, and says why it ends', async () => {
+    const { request, response } = client.open('GET', '/v1/keys/a?watch', {});
+    request.end();
+    const stream = text((await response).body);
+    await server.server.close(60_000);
+    expect(await stream).toBe(
+      ': keep-alive\nid: 0\n\nevent: error\ndata: {"error":{"code":"UNAVAILABLE","message":"the node is stopping"}}\n\n',
+    );
+  });
+});

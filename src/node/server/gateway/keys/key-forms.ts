@@ -1,0 +1,172 @@
+import { api, type mokv } from '../../../../api/gen/messages.js';
+import { keysService, kvService } from '../../../../api/services.ts';
+import { bufferOf } from '../../../../shared/byte-string.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { millisecondsOf } from '../../../../shared/quantity.ts';
+import { quoted } from '../../../../shared/quoted.ts';
+import { requestIdOf } from '../../../../shared/request-id.ts';
+import type { RequestHead } from '../../grpc/http-exchange.ts';
+import { invalid } from '../../refusals.ts';
+import { keyNotFound } from '../../store/outcomes.ts';
+import type { HttpForm, Reply } from '../http-call.ts';
+import { listForm } from './list-form.ts';
+import { both, conditionOf, holds, ifMatch, ifNoneMatch, transactionOf } from './preconditions.ts';
+import { errorReply, formOf, reply } from './replies.ts';
+import { keysPath, Target } from './target.ts';
+import { watchForm } from './watch-form.ts';
+
+const verbs = new Map([
+  ['GET', { method: kvService.get, translate: readForm }],
+  ['HEAD', { method: kvService.get, translate: readForm }],
+  ['PUT', { method: kvService.set, translate: putForm }],
+  ['DELETE', { method: kvService.delete, translate: deleteForm }],
+]);
+
+/** Translates a request below /v1/ into a call of mokv's own API (proto/openapi.yaml). The reply is a refusal. */
+export function keysForm(head: RequestHead): HttpForm | Reply {
+  const { method = '', path = '' } = head;
+  if (!path.startsWith(keysPath)) {
+    const hint = `a key is at ${keysPath}KEY, and a list at ${keysPath}PREFIX?prefix`;
+    return errorReply(new MokvError('NOT_FOUND', 'the API has no such path', { hint }));
+  }
+  const verb = verbs.get(method);
+  if (verb === undefined) {
+    const details = { hint: 'write with PUT, as by curl -X PUT', metadata: { reason: 'method' } };
+    return errorReply(
+      new MokvError('INVALID_ARGUMENT', `a key has no method ${quoted(method)}`, details),
+    );
+  }
+  try {
+    return verb.translate(new Target(path), head);
+  } catch (error) {
+    // It still becomes a call, so that its caller is authenticated first, and the log has it.
+    const refuse = (): never => {
+      throw error;
+    };
+    return { ...formOf<never, unknown>(verb.method, refuse, refuse), partsOf: refuse };
+  }
+}
+
+function readForm(target: Target, head: RequestHead): HttpForm {
+  const isPrefix = target.flag('prefix');
+  if (target.key === '' && !isPrefix) {
+    throw new MokvError('INVALID_ARGUMENT', 'the key is empty', {
+      hint: `${keysPath}?prefix stands for all keys`,
+    });
+  }
+  if (target.flag('watch')) return watchForm(target, head);
+  const state = {
+    revision: target.number('rev') ?? 0,
+    consistency: target.flag('stale') ? api.Consistency.CONSISTENCY_STALE : null,
+    // The kept versions have no leased keys, so the later pages of a present list must not fall back on them.
+    kept: target.text('rev') !== undefined,
+  };
+  if (isPrefix) return listForm(target, state);
+  target.checkFor('get');
+  const [match, noneMatch] = [ifMatch(head), ifNoneMatch(head)];
+  return formOf(
+    kvService.get,
+    () => ({ key: target.key, ...state }),
+    ({ value, modRevision, revision, remainingMs }) => {
+      if (!holds(match, modRevision)) return failedReply(revision);
+      const headers = {
+        etag: `"${modRevision}"`,
+        'mokv-revision': `${revision}`,
+        ...(typeof remainingMs === 'number' && { 'mokv-ttl-ms': `${remainingMs}` }),
+      };
+      if (!holds(noneMatch, modRevision)) return reply(304, headers);
+      return reply(
+        200,
+        { 'content-type': 'application/octet-stream', ...headers },
+        bufferOf(value),
+      );
+    },
+  );
+}
+
+function putForm(target: Target, head: RequestHead): HttpForm {
+  target.checkFor('put');
+  const { 'content-encoding': encoding = 'identity', 'content-range': range } = head.headers;
+  if (range !== undefined) throw invalid('a value is written whole: send no Content-Range');
+  if (encoding !== 'identity') {
+    throw new MokvError(
+      'INVALID_ARGUMENT',
+      'a value is stored as it is sent: send no Content-Encoding',
+      { metadata: { reason: 'encoding' } },
+    );
+  }
+  const set = {
+    key: target.key,
+    ttlMs: ttlMsOf(target.text('ttl')),
+    keepTtl: target.flag('keep_ttl'),
+  };
+  return writeForm(target, head, (value) => ({ set: { ...set, value } }));
+}
+
+function ttlMsOf(text: string | undefined): number {
+  if (text === undefined) return 0;
+  const ms = millisecondsOf(text);
+  if (ms >= 1 && ms <= Number.MAX_SAFE_INTEGER) return Math.round(ms);
+  throw invalid(`ttl is ${quoted(text)}, and must be a duration such as 30s, 10m, 1h or 30d`);
+}
+
+function deleteForm(target: Target, head: RequestHead): HttpForm {
+  target.checkFor('delete');
+  return writeForm(target, head, () => ({ delete: { key: target.key } }));
+}
+
+function writeForm(
+  target: Target,
+  head: RequestHead,
+  writeOf: (body: Buffer) => mokv.v1.IOperation,
+): HttpForm {
+  const { key } = target;
+  const common = { note: target.text('note') ?? null, requestId: requestIdIn(head) };
+  const precondition = both(ifMatch(head), ifNoneMatch(head));
+  const condition = conditionOf(precondition);
+  const replyOf = (revision: number, result: mokv.v1.IOperationResult | undefined): Reply => {
+    if (result === undefined) return failedReply(revision);
+    const headers = { 'mokv-revision': `${revision}` };
+    if (result.set)
+      return reply(result.set.created ? 201 : 204, { etag: `"${revision}"`, ...headers });
+    return result.delete?.deleted ? reply(204, headers) : errorReply(keyNotFound(key, revision));
+  };
+  if (condition === undefined) {
+    return formOf(
+      keysService.txn,
+      (body) => ({ ...transactionOf(precondition, key, writeOf(body)), ...common }),
+      ({ revision, results }) => replyOf(revision, results[0]),
+    );
+  }
+  if (head.method === 'PUT') {
+    return formOf(
+      kvService.set,
+      (body) => ({ ...writeOf(body).set, condition, ...common }),
+      (set) => replyOf(set.revision, { set }),
+    );
+  }
+  return formOf(
+    kvService.delete,
+    () => ({ key, condition, ...common }),
+    (deletion) => replyOf(deletion.revision, { delete: deletion }),
+  );
+}
+
+/** The draft that defines the header puts its value in quotes, and most clients do not. */
+function requestIdIn({ headers: { 'idempotency-key': id } }: RequestHead): api.IRequestId | null {
+  if (id === undefined) return null;
+  return requestIdOf(
+    Buffer.from(id, 'latin1')
+      .toString()
+      .replace(/^"(.*)"$/, '$1'),
+  );
+}
+
+function failedReply(revision: number): Reply {
+  return errorReply(
+    new MokvError('CONDITION_FAILED', 'the condition does not hold', {
+      hint: 'nothing was written; read the key, decide again',
+      metadata: { revision: `${revision}` },
+    }),
+  );
+}

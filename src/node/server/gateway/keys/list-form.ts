@@ -1,0 +1,81 @@
+import type { api, mokv } from '../../../../api/gen/messages.js';
+import { keysService } from '../../../../api/services.ts';
+import { jsonText, quoted } from '../../../../shared/quoted.ts';
+import { invalid } from '../../refusals.ts';
+import type { HttpForm } from '../http-call.ts';
+import { errorReply, formOf, itemFields, reply } from './replies.ts';
+import type { Target } from './target.ts';
+
+const limits = { pageKeysDefault: 1000 } as const;
+
+/** Where a page begins. A range cannot start at a key that is not UTF-8, so those after `start` are counted. */
+interface Place {
+  readonly revision: number;
+  readonly start: string;
+  readonly skipped: number;
+}
+
+/** A page of the keys with a prefix, as one JSON object. It is written as the messages of Range come. */
+export function listForm(target: Target, state: mokv.v1.IRangeRequest): HttpForm {
+  target.checkFor('list');
+  const keysOnly = target.flag('keys_only');
+  const first = placeOf(target.text('page') || `${state.revision}.0.`);
+  const request = {
+    ...state,
+    range: { prefix: target.key, start: first.start },
+    revision: first.revision,
+    limit: (target.number('limit') ?? limits.pageKeysDefault) + first.skipped,
+    keysOnly,
+    authors: true,
+  };
+  let next = { start: first.start, skipped: 0 };
+  let position = -first.skipped;
+  let hasBegun = false;
+
+  function take(item: api.IItem): string {
+    if (item.rawKey) next.skipped += 1;
+    else next = { start: `${item.key}\0`, skipped: 0 };
+    position += 1;
+    if (position < 1) return '';
+    return `${position > 1 ? ',' : ''}${jsonText(itemFields(item, keysOnly))}`;
+  }
+
+  function* textOf(
+    { items, revision, last, more }: mokv.v1.RangeResponse,
+    isFirst: boolean,
+  ): Iterable<string> {
+    if (isFirst) yield `{"rev":${revision},"items":[`;
+    for (const item of items) yield take(item);
+    if (last) yield `],"next":${jsonText(more ? pageOf({ revision, ...next }) : null)}}\n`;
+  }
+
+  return formOf(
+    keysService.range,
+    () => request,
+    (response) => {
+      const text = textOf(response, !hasBegun);
+      hasBegun = true;
+      return reply(
+        200,
+        { 'content-type': 'application/json', 'mokv-revision': `${response.revision}` },
+        text,
+      );
+    },
+    (error) => (hasBegun ? undefined : errorReply(error)),
+  );
+}
+
+function pageOf({ revision, skipped, start }: Place): string {
+  return `${revision}.${skipped}.${Buffer.from(start).toString('base64url')}`;
+}
+
+function placeOf(page: string): Place {
+  const [, revision, skipped, start] = /^(\d{1,15})\.(\d{1,15})\.([\w-]*)$/.exec(page) ?? [];
+  if (start === undefined)
+    throw invalid(`page is ${quoted(page)}, and must be the "next" of the page before`);
+  return {
+    revision: Number(revision),
+    skipped: Number(skipped),
+    start: Buffer.from(start, 'base64url').toString(),
+  };
+}

@@ -1,0 +1,72 @@
+import { type api, mokv } from '../../../../api/gen/messages.js';
+import { MokvError } from '../../../../shared/errors.ts';
+import { quoted } from '../../../../shared/quoted.ts';
+import type { RequestHead } from '../../grpc/http-exchange.ts';
+
+/** The key must be at one of these revisions, or at none of them. An absent key is at revision 0. */
+export interface Precondition {
+  readonly isAmong: boolean;
+  readonly revisions: readonly number[];
+}
+
+const always: Precondition = { isAmong: false, revisions: [] };
+
+/** RFC 9110 §13.1.1. @throws INVALID_ARGUMENT */
+export function ifMatch({ headers: { 'if-match': tags } }: RequestHead): Precondition {
+  if (tags === undefined) return always;
+  if (tags === '*') return { isAmong: false, revisions: [0] };
+  return { isAmong: true, revisions: revisionsIn(tags, 'If-Match') };
+}
+
+/** RFC 9110 §13.1.2. @throws INVALID_ARGUMENT */
+export function ifNoneMatch({ headers: { 'if-none-match': tags } }: RequestHead): Precondition {
+  if (tags === undefined) return always;
+  if (tags === '*') return { isAmong: true, revisions: [0] };
+  return { isAmong: false, revisions: revisionsIn(tags, 'If-None-Match') };
+}
+
+export function holds({ isAmong, revisions }: Precondition, revision: number): boolean {
+  return revisions.includes(revision) === isAmong;
+}
+
+export function both(one: Precondition, other: Precondition): Precondition {
+  if (one.isAmong) return { ...one, revisions: one.revisions.filter((each) => holds(other, each)) };
+  if (other.isAmong) return both(other, one);
+  return { ...one, revisions: [...one.revisions, ...other.revisions] };
+}
+
+/** The condition of a single write: null if it needs none, and undefined if only a transaction can check it. */
+export function conditionOf({
+  isAmong,
+  revisions,
+}: Precondition): api.ICondition | null | undefined {
+  const [revision] = revisions;
+  if (revisions.length > 1) return undefined;
+  if (revision === undefined) return isAmong ? { revision: Number.MAX_SAFE_INTEGER } : null;
+  if (revision === 0) return isAmong ? { absent: true } : { exists: true };
+  return isAmong ? { revision } : undefined;
+}
+
+/** All comparisons of a transaction must hold, so "one of these" is the failure of "none of these". */
+export function transactionOf(
+  { isAmong, revisions }: Precondition,
+  key: string,
+  write: mokv.v1.IOperation,
+): mokv.v1.ITxnRequest {
+  const relation = mokv.v1.Compare.Relation.NOT_EQUAL;
+  const compares = revisions.map((modRevision) => ({ key, relation, modRevision }));
+  return isAmong ? { compares, failure: [write] } : { compares, success: [write] };
+}
+
+/** A number counts without its quotes, too, which a shell easily takes away. Other tags match no key. */
+function revisionsIn(list: string, header: 'If-Match' | 'If-None-Match'): number[] {
+  const tags = [...list.matchAll(/[ \t,]*(?:(W\/)?"([^"]*)"|(\d+))[ \t]*(?:,[ \t,]*|$)/gy)];
+  if (tags.length === 0 || tags.map(([text]) => text).join('') !== list) {
+    throw new MokvError('INVALID_ARGUMENT', `${header} is ${quoted(list)}, which is no ETag`, {
+      hint: 'give a revision such as "12", a list of them, or *',
+    });
+  }
+  return tags.flatMap(([, weak, inQuotes, tag = inQuotes ?? '']) =>
+    /^[1-9]\d{0,14}$/.test(tag) && !(weak && header === 'If-Match') ? [Number(tag)] : [],
+  );
+}

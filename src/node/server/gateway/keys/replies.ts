@@ -1,0 +1,92 @@
+import type { api } from '../../../../api/gen/messages.js';
+import type { Method } from '../../../../api/services.ts';
+import { errorOfCallStatus } from '../../../../api/status-of-error.ts';
+import type { ErrorCode, MokvError } from '../../../../shared/errors.ts';
+import { keyFields, metaFields, valueFields } from '../../../../shared/key-json.ts';
+import { jsonText } from '../../../../shared/quoted.ts';
+import { limits } from '../../../../shared/size-limits.ts';
+import type { HttpForm, Reply } from '../http-call.ts';
+
+/** Whoever writes a value must not get a browser to run it, another site to load it, or a cache to keep it. */
+const guards = {
+  'cache-control': 'no-store',
+  'content-security-policy': "sandbox; default-src 'none'; frame-ancestors 'none'",
+  'cross-origin-resource-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+} as const;
+
+/** Only 504 and 500 leave open whether a write was applied, as they do when a proxy sends them. */
+const statusOfCode: Partial<Record<ErrorCode, number>> = {
+  INVALID_ARGUMENT: 400,
+  UNAUTHENTICATED: 401,
+  PERMISSION_DENIED: 403,
+  NOT_FOUND: 404,
+  COMPACTED: 410,
+  CONDITION_FAILED: 412,
+  ALREADY_EXISTS: 422,
+  RESOURCE_EXHAUSTED: 429,
+  UNIMPLEMENTED: 501,
+  NO_LEADER: 503,
+  NOT_LEADER: 503,
+  UNAVAILABLE: 503,
+  DEADLINE_EXCEEDED: 503,
+  OUTCOME_UNKNOWN: 504,
+};
+
+const statusOfReason: Readonly<Record<string, number>> = {
+  method: 405,
+  'too-large': 413,
+  encoding: 415,
+  'store-full': 507,
+};
+
+const headersOfStatus: Readonly<Record<number, Reply['headers']>> = {
+  401: { 'www-authenticate': 'Bearer realm="mokv"' },
+  405: { allow: 'GET, HEAD, PUT, DELETE' },
+  429: { 'retry-after': '1' },
+  503: { 'retry-after': '1' },
+};
+
+/** The form of one request for a method of mokv's API. */
+export function formOf<Request, Response>(
+  method: Method<Request, unknown, never, Response>,
+  requestOf: (body: Buffer) => Request,
+  replyOf: (response: Response) => Reply,
+  replyOfError: (error: MokvError) => Reply | undefined = errorReply,
+): HttpForm {
+  return {
+    method: method.path,
+    responseStream: method.responseStream,
+    partsOf: (body) => body.raw(limits.valueBytesMax),
+    requestOf: (body) => method.requestSerialize(requestOf(body)),
+    replyOf: (message) => replyOf(method.responseDeserialize(message)),
+    replyOfFailure: (failure) => replyOfError(errorOfCallStatus(failure)),
+  };
+}
+
+export function reply(status: number, headers: Reply['headers'], body: Reply['body'] = []): Reply {
+  return { status, headers: { ...headers, ...guards }, body };
+}
+
+export function errorReply(error: MokvError): Reply {
+  const { reason = '', revision } = error.metadata;
+  const status = statusOfReason[reason] ?? statusOfCode[error.code] ?? 500;
+  const headers = {
+    'content-type': 'application/json',
+    ...headersOfStatus[status],
+    ...(revision && { 'mokv-revision': revision }),
+  };
+  return reply(status, headers, [`${errorJson(error)}\n`]);
+}
+
+export function errorJson({ code, message, hint }: MokvError): string {
+  return jsonText({ error: { code, message, hint } });
+}
+
+export function itemFields(item: api.IItem, keysOnly: boolean): object {
+  return {
+    ...keyFields(item),
+    ...(!keysOnly && valueFields(item.value ?? Buffer.alloc(0))),
+    ...metaFields(item),
+  };
+}

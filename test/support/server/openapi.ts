@@ -1,0 +1,55 @@
+import { readFileSync } from 'node:fs';
+import type { IncomingHttpHeaders } from 'node:http';
+import { expect } from 'vitest';
+import { parse } from 'yaml';
+import * as z from 'zod';
+
+interface Operation {
+  readonly parameters: { name: string; in: string }[];
+  readonly responses: Record<
+    string,
+    {
+      description: string;
+      headers?: object;
+      content?: Record<string, { schema?: { $ref: string } }>;
+    }
+  >;
+}
+
+const file = readFileSync(new URL('../../../proto/openapi.yaml', import.meta.url), 'utf8');
+const document = parse(file.replaceAll('#/components/schemas/', '#/$defs/'));
+const { parameters: _, ...ofPath } = document.paths['/v1/keys/{key}'];
+export const operations: Record<string, Operation> = ofPath;
+
+// The file leaves room for later fields. Here an answer may have only those that it names.
+const $defs = document.components.schemas;
+const [, change] = $defs.Change.allOf;
+$defs.Change = { ...change, properties: { ...$defs.Item.properties, ...change.properties } };
+for (const name of Object.keys($defs)) $defs[name].additionalProperties = false;
+
+export function expectSchema(name: string, json: unknown): void {
+  z.fromJSONSchema({ ...$defs[name], $defs }).parse(json);
+}
+
+/** Fails if the file does not describe this answer. */
+export function expectDescribed(
+  method: string,
+  status: number,
+  headers: IncomingHttpHeaders,
+  body: string,
+): void {
+  const { responses } = operations[method.toLowerCase()] ?? {};
+  expect(status === 405).toBe(responses === undefined);
+  if (responses === undefined) return;
+  const response = responses[status] ?? responses.default;
+  if (!responses[status]) expect(response?.description).toContain(`${status}:`);
+  const own = Object.keys(headers).filter((name) => /^(etag|mokv-)/.test(name));
+  expect(Object.keys(response?.headers ?? {}).map((name) => name.toLowerCase())).toEqual(
+    expect.arrayContaining(own),
+  );
+  if (body === '') return;
+  const content = response?.content?.[`${headers['content-type']}`];
+  expect(content).toBeDefined();
+  const name = content?.schema?.$ref?.split('/').at(-1);
+  if (name) expectSchema(name, JSON.parse(body));
+}
