@@ -1,3 +1,4 @@
+// biome-ignore-all lint/style/noExcessiveLinesPerFile: it is one list, without logic.
 import type { CommandEntry } from './command-context.ts';
 
 /** All commands. They find this table in their CommandContext, because an import would be a cycle. */
@@ -290,6 +291,27 @@ export const commandTable: readonly CommandEntry[] = [
     summary: 'Move the keys and leases of an etcd here',
     group: 'Cluster',
     load: () => import('./cluster/from-etcd.ts'),
+  },
+  {
+    name: 'user',
+    summary: 'Let people and programs in',
+    group: 'Cluster',
+    readOnly: ['list', 'show'],
+    load: () => import('./cluster/users/user.ts'),
+  },
+  {
+    name: 'role',
+    summary: 'Keep rights that users share',
+    group: 'Cluster',
+    readOnly: ['list', 'show'],
+    load: () => import('./cluster/users/role.ts'),
+  },
+  {
+    name: 'token',
+    summary: 'Make, list and revoke tokens',
+    group: 'Cluster',
+    readOnly: ['list'],
+    load: () => import('./cluster/users/token.ts'),
   },
   {
     name: 'acl',

@@ -12,6 +12,7 @@ import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { formatRtt } from '../../shared/quantity.ts';
+import { withoutSecrets } from '../../shared/secret-text.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import type { Declaration, Run } from '../command-context.ts';
 import { reworded } from '../errors.ts';
@@ -153,6 +154,7 @@ async function openClient(
 }
 
 function traceLine({ server, ms, failure }: AttemptTrace): string {
-  const answer = failure === undefined ? 'OK' : `${failure.code} ${failure.message}`;
+  const answer =
+    failure === undefined ? 'OK' : `${failure.code} ${withoutSecrets(failure.message)}`;
   return `${escapeLine(`${server}: ${answer}`)} (${formatRtt(ms)})\n`;
 }

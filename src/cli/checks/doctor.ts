@@ -10,7 +10,7 @@ import {
   gatherHashes,
   gatherView,
 } from '../../client/administration/cluster-view.ts';
-import type { Finding } from '../../client/administration/finding.ts';
+import { type Finding, severities } from '../../client/administration/finding.ts';
 import { reachFindings } from '../../client/administration/member-findings.ts';
 import { isOfWrongTime, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -21,6 +21,7 @@ import { failuresOf, outcomeOf } from '../cluster/call-nodes.ts';
 import { membersSummary } from '../cluster/member/member-table.ts';
 import type { Declaration, Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
+import { tokenFindings } from './token-findings.ts';
 
 const limits = { handshakeMs: 1000 } as const;
 
@@ -44,20 +45,22 @@ export const command: Declaration = {
 };
 
 async function examine(run: Run): Promise<void> {
-  const { view, hashes, refused } = await withClient(run, async (client, call) => {
+  const { view, hashes, refused, tokens } = await withClient(run, async (client, call) => {
     const view = await gatherView(client, call);
-    const [hashes, refused] = await Promise.all([
+    const [hashes, refused, tokens] = await Promise.all([
       gatherHashes(client, view, call),
       handshakeFindings(client.cluster, view, call.signal),
+      tokenFindings(client, view, call.signal),
     ]);
-    return { view, hashes, refused };
+    return { view, hashes, refused, tokens };
   });
   const found = [
     ...contentsFindings(view, hashes),
     ...refused,
     ...findings(view),
     ...reachFindings(view),
-  ];
+    ...tokens,
+  ].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
   const healthy = isHealthy(found);
   const head = healthy ? [`healthy: ${membersSummary(view)}`] : [];
   await printResult(run, {

@@ -117,7 +117,7 @@ export const command: GroupDeclaration = {
           production: z.boolean(),
           node: z.string(),
           leader: z.string().nullable(),
-          version: z.string(),
+          version: z.string().describe('empty, and cluster null, unless the user may observe'),
           cluster: z.string().nullable().describe('the id of the cluster; null: it has none yet'),
         }),
       action: testContext,

@@ -5,9 +5,12 @@ import {
   type ResolvedConnection,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
+import type { CallOptions } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { type LocalRun, type Run, withOptions } from '../command-context.ts';
+import { hasCode } from '../errors.ts';
 import { printListing, printResult } from '../output/output.ts';
 import { pinContext } from './change-contexts.ts';
 
@@ -91,7 +94,12 @@ export async function testContext(given: Run, name?: string): Promise<void> {
   const run = inContext(given, name);
   const { options } = run;
   const { context: used, production } = await resolveConnection(run.environment, options);
-  const status = await withClient(run, ({ cluster }, call) => cluster.status(call));
+  const status = await withClient(run, (client, call) =>
+    client.cluster.status(call).catch((error: unknown) => {
+      if (options.pin || !hasCode(error, 'PERMISSION_DENIED')) throw error;
+      return statusForAnyUser(client, call);
+    }),
+  );
   const { clusterId } = status;
   if (options.pin) await pinContext(run, used.value, clusterId);
   const leader = status.leaderId === '' ? 'no leader' : `${status.leaderId} leads`;
@@ -107,6 +115,13 @@ export async function testContext(given: Run, name?: string): Promise<void> {
       cluster: clusterId || null,
     },
   });
+}
+
+/** A user who may only use keys learns no version and no id. */
+async function statusForAnyUser(client: KvClient, call: CallOptions) {
+  const leaderId = (await client.getServers(call)).find(({ isLeader }) => isLeader)?.id ?? '';
+  const { nodeId } = await client.access.whoAmI(call);
+  return { nodeId, leaderId, version: '', clusterId: '' };
 }
 
 function recordOf(name: string, saved: SavedContext, current: string | undefined) {

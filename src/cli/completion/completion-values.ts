@@ -48,6 +48,12 @@ export async function valuesOf(
     case 'name':
     case 'node':
       return listed(await askCluster(context, given, nodeNames));
+    case 'user':
+    case 'role':
+    case 'token-id':
+      return listed(
+        await askCluster(context, given, (client, call) => accessNames(client, call, name)),
+      );
     case 'context':
       return listed(await contextNames(context));
     case 'command':
@@ -82,6 +88,20 @@ async function keysUnder(
 async function nodeNames({ cluster }: KvClient, call: CallLimits): Promise<string[]> {
   const { servers } = await cluster.status(call);
   return servers.map(({ id }) => id ?? '').filter(isPlainWord);
+}
+
+async function accessNames(
+  { access }: KvClient,
+  call: CallLimits,
+  kind: string,
+): Promise<string[]> {
+  const { subjects } = await access.listSubjects(call);
+  return subjects
+    .filter(({ isRole }) => isRole === (kind === 'role'))
+    .flatMap(({ name, tokens }) =>
+      kind === 'token-id' ? (tokens ?? []).map(({ id }) => id ?? '') : (name ?? ''),
+    )
+    .filter(isPlainWord);
 }
 
 /** Returns nothing if a call fails, because an error would disturb the line that the user is typing. */

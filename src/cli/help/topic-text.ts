@@ -89,6 +89,10 @@ $XDG_CONFIG_HOME or ~/.config. The file must be readable by nobody else (mode 06
         key: prod/alice-client-key.pem
         serverName: kv.example.com       # in the certificates, when it is not the host
         production: true
+      ci:
+        endpoints: [kv.example.com:443]
+        cacert: system                   # the public CAs, only with a token
+        tokenFile: ci.token              # goes to no other endpoints
       lab:
         endpoints: [10.0.9.1:8400]
         insecure: true                   # no TLS, as these nodes run with --insecure
@@ -100,6 +104,7 @@ when variables or flags give the endpoints and all three files in place of the c
 with that context refuse any other cluster that its addresses were given to, until it is tied to that one.
 
     mokv context add prod -e 10.0.0.1:8400 --production
+    mokv context import bob.mokv
     mokv context use dev
     mokv -c prod status
 `;
@@ -140,20 +145,23 @@ When the answer to a write is lost the command ends with 7: the write may have b
 next endpoint by themselves.
 `;
 
-const acl = `The user is the common name of the client certificate ('mokv cert inspect FILE'). The servers decide by
-policy.csv, one rule on each line: user, object, action. What no rule allows is denied.
+const acl = `A certificate or a token names the user. What no rule allows is denied, with exit code 5.
 
-    p, root, *, produce
-    p, alice, cfg/*, consume
-    p, alice, cfg/limits, produce
+    mokv user add bob --read config/prod/ --write jobs/ --out bob.mokv
+    mokv context import bob.mokv         # where bob works; or its text in MOKV_ACCESS
+    mokv token create bob --ttl 30d      # for MOKV_TOKEN, if client-auth of the nodes has token
+    mokv acl explain bob read config/a
+    mokv user remove bob
+
+The cluster keeps these users and their roles. Each node adds the rules of its policy.csv, which has root, and
+works without a quorum. A line there is: user, object, action.
+
+    p, alice, cfg/*, read
     p, alice, cluster, observe
 
-The object is a key, or the beginning of keys followed by *; 'produce' writes and 'consume' reads them. The object
-'cluster' has the actions 'observe', 'admin' and 'peer'. Changes of the file take effect within seconds; a broken one
-is refused and logged, and the rules before it stay. A denial is exit code 5 and names user, action and object.
-
-    mokv cert client alice
-    mokv get cfg/a --cert ~/.mokv/alice-client.pem --key ~/.mokv/alice-client-key.pem
+The object is a key, or the beginning of keys followed by *; 'consume' and 'produce' mean 'read' and 'write'. The
+object 'cluster' has the actions 'observe', 'admin' and 'peer'. Changes of the file take effect within seconds; a
+broken one is refused and logged, and the rules before it stay. 'mokv cert client alice' makes her certificate.
 `;
 
 const foreignLines = `KEYS a*; SCAN 0 MATCH a* COUNT 10; DBSIZE; MGET a b; MSET a 1 b 2
@@ -161,7 +169,7 @@ SET k v EX 10 NX; SETEX k 10 v; SETNX k v; GETSET k v; EXPIRE k 10; PERSIST k
 RENAMENX a b; UNLINK a b; FLUSHALL; PING; INFO; MONITOR
 get a --prefix --keys-only; del a --prefix; watch a --rev 7; endpoint health
 endpoint status; kv get -recurse a/; kv put k v; kv delete -recurse a/; members
-kubectl get nodes; describe k; config get-contexts`.split(/; |\n/);
+user get u; user grant-role u r; kubectl get nodes; describe k; config get-contexts`.split(/; |\n/);
 
 function translated(line: string): readonly [typed: string, meant: string] {
   const words = line.split(' ');

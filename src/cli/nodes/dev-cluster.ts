@@ -22,6 +22,7 @@ interface DevClusterRequest {
   readonly count: number | undefined;
   /** The first port. Undefined: any free ports. */
   readonly basePort: number | undefined;
+  readonly tokens?: boolean | undefined;
 }
 
 const defaultCount = 3;
@@ -43,7 +44,8 @@ export async function prepareDevCluster(request: DevClusterRequest): Promise<rea
   for (const { name } of nodes.slice(1)) await makePeerCertificate(directory, name, now);
   for (const node of nodes) {
     const path = configFileOf(directory, node.name);
-    const text = configText(directory, node, nodes);
+    const clientAuth = request.tokens ? 'client-auth: [certificate, token]\n' : '';
+    const text = configText(directory, node, nodes) + clientAuth;
     await writeNewFile({ path, text, access: 'public', ifPresent: 'replace' });
   }
   const path = clusterFileOf(directory);

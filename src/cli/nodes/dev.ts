@@ -31,6 +31,7 @@ interface DevOptions {
   readonly nodes?: number;
   readonly port?: number;
   readonly keep?: string;
+  readonly tokens?: boolean;
 }
 
 interface Place {
@@ -59,6 +60,7 @@ export const command: Declaration = {
     flag('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount),
     flag('--port <port>', 'first port, of ten for each node (by default, free ones)', parsePort),
     flag('--keep <directory>', 'keep the data here; the next run goes on with it'),
+    flag('--tokens', 'let users in with tokens and passwords, too'),
   ],
   formats: ['plain', 'json'],
   connection: 'none',
@@ -107,8 +109,8 @@ async function dev(run: LocalRun<DevOptions>): Promise<void> {
   let ready: readonly DevNode[] = [];
   try {
     const { directory } = place;
-    const { nodes: count, port: basePort } = run.options;
-    const nodes = await prepareDevCluster({ directory, count, basePort });
+    const { nodes: count, port: basePort, tokens } = run.options;
+    const nodes = await prepareDevCluster({ directory, count, basePort, tokens });
     for (const { name } of nodes) processes.push(startNode(directory, name));
     await whileAllRun(processes, untilReady(run, directory, nodes));
     ready = nodes;

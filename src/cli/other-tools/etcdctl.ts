@@ -14,6 +14,8 @@ import {
 
 const isRange = 'two keys are a range for etcdctl, and just these two keys for mokv';
 
+const noPassword = "a password is no argument: 'mokv user passwd NAME' asks for it, or reads stdin";
+
 const listFlags = ['--keys-only', '--count-only', '--from-key', '--limit=', '--order='];
 
 const get: ForeignCommand = {
@@ -83,9 +85,66 @@ export const etcdctlCommands: ForeignCommands = {
     'nodes drop old revisions and free their space by themselves',
     "'mokv raft compact' shortens the log of a node at once",
   ),
-  ...missing('user', 'a certificate names the user, and there are no passwords', usersHint),
+  'user get': { ...renamed('user show', '<user>'), flags: ['--detail'] },
+  'user delete': withCaveat('user remove', '<user>', 'this also ends the tokens of the user'),
+  'user grant-role': roleChange('grant'),
+  'user revoke-role': roleChange('revoke'),
+  'user add': {
+    flags: ['--no-password', '--new-user-password='],
+    translate: ([given = ''], flags) => {
+      const [user = '', password = flags.get('--new-user-password')] = given.split(':');
+      if (password === undefined && flags.size === 0) return undefined;
+
+      return {
+        ...command('user add', [user]),
+        ...(password !== undefined && { caveat: noPassword }),
+      };
+    },
+  },
+  'user passwd': {
+    flags: ['--interactive=', '--remove'],
+    translate: ([user = '', password], flags) =>
+      password !== undefined || flags.has('--interactive')
+        ? { ...command('user passwd', [user]), caveat: noPassword }
+        : undefined,
+  },
+  'role get': renamed('role show', '<role>'),
+  'role delete': withCaveat('role remove', '<role>', 'no user may have the role any more'),
+  'role grant-permission': {
+    usage: '<role> <read|write|readwrite> <key>',
+    flags: ['--prefix', '--prefix=true'],
+    translate: ([role = '', right = '', key = ''], flags) => ({
+      ...command('role grant', [role], rightFlags(right, key, flags)),
+      caveat: 'a key that ends in / or * stands for all keys that begin so',
+    }),
+  },
+  'role revoke-permission': {
+    usage: '<role> <key>',
+    flags: ['--prefix', '--prefix=true'],
+    translate: ([role = '', key = ''], flags) => ({
+      ...command('role revoke', [role], rightFlags('readwrite', key, flags)),
+      caveat: 'name only the rights that the role has',
+    }),
+  },
+  ...missing(
+    'auth enable, auth disable, auth status',
+    'rights are always checked; client-auth of a node turns passwords on',
+    usersHint,
+  ),
   'check perf': similar('bench', 'this puts the cluster under load'),
 };
+
+function roleChange(verb: string): ForeignCommand {
+  return {
+    usage: '<user> <role>',
+    translate: ([user = '', role]) => command(`user ${verb}`, [user], flagWith('--role', role)),
+  };
+}
+
+function rightFlags(right: string, key: string, flags: ReadonlyMap<string, string>): string[] {
+  const keys = flags.size > 0 ? `${key}*` : key;
+  return ['read', 'write'].flatMap((one) => (right.includes(one) ? [`--${one}`, keys] : []));
+}
 
 function listed(range: readonly string[], flags: ReadonlyMap<string, string>): Translation {
   if (flags.has('--count-only')) {

@@ -35,7 +35,7 @@ const foreignFlags = new Map<string, ForeignFlag>([
   ...valued(['-t'], (seconds) => ['--timeout', `${seconds}s`]),
   ...lost(
     ['-a', '--user', '--pass', '--password', '-token', '--token'],
-    'the certificate names the user',
+    'a certificate or MOKV_TOKEN names the user',
   ),
   ...lost(['-n', '--namespace'], 'there is one space of keys'),
   ['--tls', { hasValue: false, translate: () => [], loss: 'TLS is the default' }],

@@ -69,7 +69,11 @@ export const redisCommands: ForeignCommands = {
 
   ping: renamed('health'),
   info: { usage: '[section...]', translate: () => command('status') },
-  role: renamed('servers'),
+  role: {
+    flags: ['-h', '--help'],
+    translate: (operands, flags) =>
+      operands.length + flags.size === 0 ? command('servers') : undefined,
+  },
   'cluster info': renamed('status'),
   'cluster nodes': renamed('member list'),
   'config get': similar('node info', 'a node shows all of its configuration at once'),
@@ -105,7 +109,7 @@ export const redisCommands: ForeignCommands = {
     'there is one space of keys, and no database to move a key to',
     "'rename KEY NEW-KEY' gives a key another name",
   ),
-  ...missing('auth', 'a certificate names the user, and there are no passwords', usersHint),
+  ...missing('auth', 'a certificate or a token names the user', usersHint),
 };
 
 function scan(operands: readonly string[]): Translation {

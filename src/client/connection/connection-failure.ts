@@ -231,6 +231,8 @@ function refusedIdentity(
   cause?: unknown,
 ): MokvError {
   if (credentials.token) {
+    // Without an alert, it may as well be a proxy that has no server behind it.
+    if (cause === undefined) return unavailable(where, reason, 'does its client-auth take tokens?');
     // Another node may take tokens already, so the call goes on.
     const hint = "set 'client-auth: [certificate, token]' on the node, or use a certificate";
     return incompatibleError(

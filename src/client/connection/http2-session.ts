@@ -69,6 +69,8 @@ export class Http2Session {
     const tls = security === 'insecure' ? undefined : tlsOptions(endpoint, security);
     this.secureContext = tls?.secureContext;
     this.#socket = tls ? connectTls(tls) : connectPlain({ ...endpoint, noDelay: true });
+    // After the alert "certificate required", Node would wait for ever until the socket has sent everything.
+    this.#socket.once('error', () => this.#socket.destroy());
     this.#socket.unref();
     this.#session = connectHttp2(tls ? 'https://mokv' : 'http://mokv', {
       createConnection: () => this.#socket,

@@ -41,10 +41,15 @@ describe('the cluster of mokv dev', () => {
     async (variables) => expect(await sources({}, variables)).not.toContain('mokv dev'),
   );
 
+  it('stays in use beside a context that is only saved, such as that of one of its users', async () => {
+    save('.config/mokv/config.yaml', 'contexts: { a: {} }');
+    expect(await sources()).toContain('mokv dev');
+  });
+
   it.each([
     ['a node', () => save('.mokv/ca.pem', '')],
     ['a node without TLS', () => save('.mokv/data/node.json', '')],
-    ['a context', () => save('.config/mokv/config.yaml', 'contexts: { a: {} }')],
+    ['a context', () => save('.config/mokv/config.yaml', '{ current: a, contexts: { a: {} } }')],
     ['a mokv dev that was killed', () => announce(spawnSync('true').pid)],
     ['a mokv dev whose files are gone', () => rmSync(join(home, 'dev/ca.pem'))],
     ['a damaged file', () => save('.config/mokv/dev.json', 'null')],

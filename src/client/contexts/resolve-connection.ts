@@ -87,7 +87,7 @@ export async function resolveConnection(
   const ofContext = access ? layerOfAccess(access) : layerOfContext(context.value, fields);
   const named = isNamed ? [flags, ofContext, variables] : [flags, variables, ofContext];
   if (isNamed) refuseTokenBeside([flags, ofContext], variables, environment);
-  const hasOwn = options.hasIdentity || access || Object.keys(saved.contexts).length > 0;
+  const hasOwn = options.hasIdentity || access || context.value !== undefined;
   const all = hasOwn ? named : [...named, layerOfDevCluster(environment, flags, variables)];
   const layers = options.hasIdentity ? all : boundToToken(all, ofContext);
   const { value, source } = firstGiven(layers, 'endpoints') ?? {
@@ -239,7 +239,7 @@ function layerOfContext(
 export const devSource = 'mokv dev';
 
 /**
- * The cluster of `mokv dev` stands in for the defaults of a user who has no context, no variables and no node. Flags may
+ * The cluster of `mokv dev` stands in for the defaults of a user with no context in use, no variables and no node. Flags may
  * choose some of its nodes, and flags or a token another user.
  */
 function layerOfDevCluster(

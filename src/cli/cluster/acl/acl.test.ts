@@ -91,11 +91,17 @@ describe('acl', () => {
     });
   });
 
+  it('asks in the words that released servers know', async () => {
+    first.answers.whoCan = ({ action }) => ({ users: [action] });
+    expect((await mokv('acl who-can read k')).stdout).toBe('consume\n');
+    expect((await mokv('acl who-can write k')).stdout).toBe('produce\n');
+  });
+
   it('who-can lists the users', async () => {
     first.answers.whoCan = () => ({ users: ['al', 'bo'] });
     expect((await mokv('acl who-can produce k')).stdout).toBe('al\nbo\n');
     expect((await mokv('acl who-can admin -j')).stdout).toBe(
-      '{"users":[{"user":"al"},{"user":"bo"}]}\n',
+      '{"users":[{"user":"al","origin":"file"},{"user":"bo","origin":"file"}]}\n',
     );
   });
 });

@@ -1,14 +1,16 @@
+import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { withoutSecrets } from '../../../shared/secret-text.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import type { GroupDeclaration, Run } from '../../command-context.ts';
 import { fieldLines, isJson, listFormats, printListing, printResult } from '../../output/output.ts';
 import { policyCommand } from './policy.ts';
 
-const userArgument = argument('<who>', 'CN of a certificate');
+const userArgument = argument('<who>', 'name of a user');
 const accessArguments = [
-  argument('<action>', 'produce (set, delete), consume (get, list), admin, observe or peer'),
+  argument('<action>', 'read (or consume), write (or produce), admin, observe or peer'),
   argument(
     '[key]',
     'the key in question; not for admin, observe and peer, which are about the cluster',
@@ -19,13 +21,13 @@ export const command: GroupDeclaration = {
   sentence: 'Tell who may do what, and change it.',
   examples: [
     'mokv acl whoami',
-    'mokv acl explain alice produce cfg/a',
+    'mokv acl explain alice write cfg/a',
     'mokv acl who-can admin',
     'mokv acl policy get > policy.csv',
   ],
   subcommands: {
     whoami: {
-      sentence: 'Show who your certificate says that you are, and what the rules say about you.',
+      sentence: 'Show who you are, and what the rules say about you.',
       examples: ['mokv acl whoami', 'mokv acl whoami --cert alice.pem --key alice-key.pem'],
       exitCodes: [0, 2, 5, 6],
       schema: ({ z }) =>
@@ -34,12 +36,14 @@ export const command: GroupDeclaration = {
           roles: z.array(z.string()),
           rules: z.array(z.string()).describe('lines of the policy'),
           node: z.string().describe('who answers'),
+          credential: z.enum(['certificate', 'token', 'none']),
+          token_id: z.string().nullable(),
         }),
       action: printWhoAmI,
     },
     test: {
       sentence: 'Tell whether a user may do something; exit code 4 when not.',
-      examples: ['mokv acl test alice produce cfg/a', 'mokv acl test ops admin -q && echo yes'],
+      examples: ['mokv acl test alice write cfg/a', 'mokv acl test ops admin -q && echo yes'],
       exitCodes: [0, 2, 4, 5, 6],
       arguments: [userArgument, ...accessArguments],
       schema: ({ z }) =>
@@ -51,7 +55,7 @@ export const command: GroupDeclaration = {
     },
     explain: {
       sentence: 'Tell which rules let a user do something, or which one would.',
-      examples: ['mokv acl explain alice produce cfg/a', 'mokv acl explain ops admin -j'],
+      examples: ['mokv acl explain alice write cfg/a', 'mokv acl explain ops admin -j'],
       exitCodes: [0, 2, 5, 6],
       arguments: [userArgument, ...accessArguments],
       schema: ({ z }) =>
@@ -59,6 +63,8 @@ export const command: GroupDeclaration = {
           allowed: z.boolean(),
           roles: z.array(z.string()),
           rules: z.array(z.string()).describe('that match'),
+          origins: z.array(z.string()).describe('for each rule: file or cluster'),
+          grant_command: z.string().nullable().describe('for a user or role of the cluster'),
           nearest: z.string().nullable().describe('the rule that comes nearest when none matches'),
           grant: z
             .string()
@@ -68,12 +74,16 @@ export const command: GroupDeclaration = {
       action: explainAccess,
     },
     'who-can': {
-      sentence: 'List every user of the policy who may do something.',
-      examples: ['mokv acl who-can produce cfg/a', 'mokv acl who-can admin'],
+      sentence: 'List every user who may do something.',
+      examples: ['mokv acl who-can write cfg/a', 'mokv acl who-can admin'],
       exitCodes: [0, 2, 5, 6],
       arguments: accessArguments,
       formats: listFormats,
-      schema: ({ z, listSchemas }) => listSchemas('users', z.object({ user: z.string() })),
+      schema: ({ z, listSchemas }) =>
+        listSchemas(
+          'users',
+          z.object({ user: z.string(), origin: z.string().describe('file, cluster or both') }),
+        ),
       action: listWhoCan,
     },
     policy: policyCommand,
@@ -88,11 +98,21 @@ interface AccessQuery {
 }
 
 async function printWhoAmI(run: Run): Promise<void> {
-  const { user, roles, rules, nodeId } = await withClient(run, ({ access }, call) =>
+  const { user, roles, rules, nodeId, tokenId } = await withClient(run, ({ access }, call) =>
     access.whoAmI(call),
   );
-  const lines = [user, ...roles.map((role) => `role ${role}`), ...rules];
-  await printResult(run, { lines, record: { user, roles, rules, node: nodeId } });
+  const { security } = await resolveConnection(run.environment, run.options);
+  const credential = tokenId ? 'token' : security.type === 'insecure' ? 'none' : 'certificate';
+  // Scripts read the name from the first line.
+  const head =
+    run.stdout.isTTY && security.type !== 'insecure'
+      ? `${user}, by ${credential} ${tokenId}`.trimEnd()
+      : user;
+  const lines = [head, ...roles.map((role) => `role ${role}`), ...rules];
+  await printResult(run, {
+    lines,
+    record: { user, roles, rules, node: nodeId, credential, token_id: tokenId || null },
+  });
 }
 
 /**
@@ -116,31 +136,46 @@ async function testAccess(run: Run, user: string, action: string, object = ''): 
 async function explainAccess(run: Run, user: string, action: string, object = ''): Promise<void> {
   const question = { user, action, object };
   const answer = await withClient(run, ({ access }, call) => access.explain(question, call));
-  const { allowed, roles, rules, nearest, grant } = answer;
+  const { allowed, roles, rules, nearest, grant, grantCommand } = answer;
+  const origins = rules.map((_, index) => answer.origins[index] ?? 'file');
+  // In a pipe, a rule of the file stays the line that it is there.
+  const rule = rules.map((line, index) =>
+    run.stdout.isTTY || origins[index] !== 'file' ? `${line}  (${origins[index]})` : line,
+  );
   const through = roles.length === 0 ? '' : `, with the roles ${roles.join(', ')}`;
   await printResult(run, {
     lines: [
       `${sentence(question, allowed ? 'may' : 'may not')}${through}`,
-      ...fieldLines({ rule: rules, nearest: nearest || [], grant: allowed ? [] : grant }),
+      ...fieldLines({ rule, nearest: nearest || [], grant: allowed ? [] : grantCommand || grant }),
     ],
-    record: { allowed, roles, rules, nearest: nearest || null, grant: allowed ? null : grant },
+    record: {
+      allowed,
+      roles,
+      rules,
+      nearest: nearest || null,
+      grant: allowed ? null : grant,
+      origins,
+      grant_command: (!allowed && grantCommand) || null,
+    },
   });
 }
 
 async function listWhoCan(run: Run, action: string, object = ''): Promise<void> {
-  const users = await withClient(run, ({ access }, call) =>
-    access.whoCan({ action, object }, call),
+  const { users, origins } = await withClient(run, ({ access }, call) =>
+    access.whoCanAndWhy({ action, object }, call),
   );
+  // In a pipe, a line is only a name.
+  const isTable = (run.options.output ?? (run.stdout.isTTY && 'table')) === 'table';
   await printListing(run, {
-    items: users,
-    columns: ['USER'],
-    cells: (user) => [user],
-    name: (user) => user,
-    record: (user) => ({ user }),
+    items: users.map((user, index) => ({ user, origin: origins[index] ?? 'file' })),
+    columns: ['USER', 'RULES IN'],
+    cells: ({ user, origin }) => (isTable ? [user, origin] : [user]),
+    name: ({ user }) => user,
+    record: (one) => one,
     document: (records) => ({ users: records }),
   });
 }
 
 function sentence({ user, action, object }: AccessQuery, may: string): string {
-  return `${user} ${may} ${action} ${object === '' ? 'the cluster' : quoted(object)}`;
+  return `${withoutSecrets(user)} ${may} ${action} ${object === '' ? 'the cluster' : quoted(object)}`;
 }

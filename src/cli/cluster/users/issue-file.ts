@@ -1,0 +1,196 @@
+import { X509Certificate } from 'node:crypto';
+import { lstat } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { InvalidArgumentError, type Option } from 'commander';
+import type { mokv } from '../../../api/gen/messages.js';
+import type { SubjectChange } from '../../../client/administration/access-client.ts';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
+import { type Access, formatAccess } from '../../../client/contexts/access-file.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { type Authority, issueIdentity } from '../../../pki/authority.ts';
+import { builtInProfiles } from '../../../pki/profiles.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { isLoopback, parseEndpoint, parseHostPort } from '../../../shared/host-port.ts';
+import { replaceFiles } from '../../../shared/replace-files.ts';
+import { refuseSecret } from '../../../shared/secret-text.ts';
+import { shellWord } from '../../../shared/shell-word.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { flag, parseTtl } from '../../arguments/flags.ts';
+import type { Run } from '../../command-context.ts';
+import { orFailure, reworded } from '../../errors.ts';
+import { isJson, printResult, write } from '../../output/output.ts';
+import { type PlanOptions, planFile } from './plan-file.ts';
+import { expiryText, printWarnings } from './subject-output.ts';
+
+export interface FileOptions extends PlanOptions {
+  readonly out?: string;
+  /** Milliseconds; 0 means never. */
+  readonly ttl?: number;
+  readonly note?: string;
+}
+
+export const fileFlags = [
+  flag('--out <file>', 'write endpoints, CA and credential to this new access file; - is stdout'),
+  flag('--address <list>', 'endpoints for that file, such as a proxy', (text) => {
+    const addresses = text.split(',').map((one) => one.trim());
+    if (addresses.every(parseHostPort)) return addresses;
+    throw new InvalidArgumentError('It must be host:port, or several with commas between them.');
+  }),
+  flag('--public-ca', 'that proxy has a certificate of a public CA'),
+];
+
+export function ttlFlag(byDefault: string): Option {
+  return flag(
+    '--ttl <duration>',
+    `how long it is valid, or never (by default ${byDefault})`,
+    (text) => (text === 'never' ? 0 : parseTtl(text)),
+  );
+}
+
+export function tokenRequest(user: string, { ttl = parseTtl('30d'), note = '' }: FileOptions) {
+  refuseSecret(note, '--note');
+  return { user, ttlMs: ttl, note };
+}
+
+export function refuseWithoutFile(
+  options: FileOptions,
+  more: readonly (keyof FileOptions)[] = [],
+): void {
+  const name = options.publicCa
+    ? 'public-ca'
+    : ['address' as const, ...more].find((one) => options[one] !== undefined);
+  if (name === undefined) return;
+  throw new MokvError('USAGE', `--${name} is for an access file`, { hint: 'name one with --out' });
+}
+
+interface Issued {
+  readonly subject: mokv.v1.ISubject | null | undefined;
+  readonly token?: mokv.v1.IToken | null | undefined;
+  readonly secrets: Pick<Access, 'cert' | 'key' | 'token'>;
+  /** The credential in words. */
+  readonly summary: string;
+  readonly warnings: readonly string[];
+}
+
+interface Issue {
+  readonly client: KvClient;
+  readonly call: CallLimits;
+  readonly change: SubjectChange;
+  readonly options: FileOptions;
+}
+
+/** Makes the change and a credential, and writes the access file. What can be foreseen fails before the change. */
+export async function issueFile(
+  run: Run<FileOptions>,
+  out: string,
+  change: SubjectChange,
+): Promise<Issued> {
+  await checkOut(run, out);
+  return withClient(run, async (client, call) => {
+    const { place, authority } = await planFile(run, client, call);
+    const issue = { client, call, change, options: run.options };
+    const issued = await writing(run, out, async (put) => {
+      const made = await (authority ? issueCertificate(issue, authority) : issueToken(issue));
+      await put(formatAccess({ user: change.name, ...place, ...made.secrets }));
+      return made;
+    });
+    const isLocal =
+      !run.options.address && place.endpoints.every((one) => isLoopback(parseEndpoint(one).host));
+    const local = `only this machine reaches ${place.endpoints[0]}; for others, issue with --address`;
+    return isLocal ? { ...issued, warnings: [...issued.warnings, local] } : issued;
+  });
+}
+
+async function checkOut({ options }: Run, out: string): Promise<void> {
+  if (out === '-') {
+    if (isJson(options.output)) throw new MokvError('USAGE', '--out - and JSON both need stdout');
+  } else if (out === '' || out.endsWith('/')) {
+    throw new MokvError('USAGE', '--out needs the name of a file');
+  } else if (await lstat(out).catch(() => undefined)) {
+    throw new MokvError('ALREADY_EXISTS', `${out} exists already`, {
+      hint: 'give --out another name, or remove it',
+    });
+  }
+}
+
+/** Runs `work` only when the file is open, so that no credential is made that cannot be saved. */
+function writing(
+  { stdout }: Run,
+  path: string,
+  work: (put: (text: string) => Promise<void>) => Promise<Issued>,
+): Promise<Issued> {
+  if (path === '-') return work((text) => write(stdout, text));
+  let issued: Issued;
+  return replaceFiles({
+    path,
+    ifPresent: 'refuse',
+    content: async (file) => {
+      issued = await work((text) => file.writeFile(text));
+    },
+  }).then(() => issued);
+}
+
+async function issueCertificate(
+  { client, call, change, options }: Issue,
+  authority: Authority,
+): Promise<Issued> {
+  if (options.ttl === 0) {
+    throw new MokvError('USAGE', 'every certificate expires', {
+      hint: 'give --ttl a duration, or add --credential token',
+    });
+  }
+  const { client: usual } = builtInProfiles;
+  const profile = { ...usual, validityMs: options.ttl ?? usual.validityMs };
+  const identity = { type: 'client', user: change.name } as const;
+  const { certificatePem: cert, keyPem: key } = await issueIdentity(authority, identity, {
+    profile,
+    now: new Date(),
+  });
+  const { serialNumber, validTo } = new X509Certificate(cert);
+  const certificate = { serial: serialNumber, expiresMs: Date.parse(validTo) };
+  const { subject, warnings } = await client.access.changeSubject({ ...change, certificate }, call);
+  return {
+    subject,
+    warnings,
+    secrets: { cert, key },
+    summary: `a certificate that ${expiryText(certificate.expiresMs)}`,
+  };
+}
+
+async function issueToken({ client: { access }, call, change, options }: Issue): Promise<Issued> {
+  const { name } = change;
+  const added = change.add ? await access.changeSubject(change, call) : undefined;
+  const before =
+    added?.subject ?? (await access.listSubjects(call)).subjects.find((one) => one.name === name);
+  const answer = await orFailure(access.createToken(tokenRequest(name, options), call));
+  if (answer instanceof MokvError) {
+    const message = `${name} was added, but has no file: ${answer.message}`;
+    throw added
+      ? reworded(answer, { message, hint: `mokv user issue ${name} --out FILE` })
+      : answer;
+  }
+  const { token, secret, warnings } = answer;
+  return {
+    subject: { ...before, tokens: [...(before?.tokens ?? []), token ?? {}] },
+    token,
+    secrets: { token: secret },
+    summary: `token ${token?.id}, which ${expiryText(token?.expiresMs || null)}`,
+    warnings: [...(added?.warnings ?? []), ...warnings],
+  };
+}
+
+export async function printIssued(
+  run: Run<FileOptions>,
+  { summary, warnings }: Issued,
+  { lines, record }: { readonly lines: readonly string[]; readonly record: object },
+): Promise<void> {
+  const { out: file = '-' } = run.options;
+  if (file !== '-') {
+    const next = `next: hand it over in private, for: mokv context import ${shellWord(basename(file))}`;
+    await printResult(run, {
+      lines: [...lines, `made ${file} with ${summary}`, next],
+      record: { ...record, file },
+    });
+  }
+  await printWarnings(run, warnings);
+}

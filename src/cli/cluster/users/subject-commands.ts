@@ -1,0 +1,215 @@
+import type { SubjectChange } from '../../../client/administration/access-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { refuseSecret } from '../../../shared/secret-text.ts';
+import {
+  type ConfirmOptions,
+  confirm,
+  confirmFlags,
+  requireAnswer,
+} from '../../arguments/confirm.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument, flag, repeatable } from '../../arguments/flags.ts';
+import type { Declaration, Run } from '../../command-context.ts';
+import { listFormats, printData, printListing, printResult } from '../../output/output.ts';
+import {
+  type Kind,
+  printWarnings,
+  readSubjects,
+  rightsOf,
+  type SubjectRecord,
+  subjectLines,
+  subjectRecord,
+  subjectSchema,
+} from './subject-output.ts';
+
+export interface RightOptions {
+  readonly read?: string[];
+  readonly write?: string[];
+  readonly admin?: boolean;
+  readonly observe?: boolean;
+  readonly role?: string[];
+}
+
+/** The subcommands that `mokv user` and `mokv role` share. */
+export function subjectCommands(kind: Kind, example: string) {
+  const isRole = kind === 'role';
+  const named = { arguments: [argument(`<${kind}>`, 'the name')], schema: subjectSchema };
+  const change = {
+    ...named,
+    exitCodes: [0, 2, 3, 4, 5, 6, 7],
+    notes: `<keys> is a key, a prefix that ends in / or *, or '*' for all keys.\nFlags with rights may repeat. To write does not include to read.`,
+    flags: [
+      flag('--read <keys>', 'get, list and watch these keys', repeatable),
+      flag('--write <keys>', 'set and delete these keys', repeatable),
+      flag('--observe', 'see the state of the cluster, but no keys'),
+      flag('--admin', 'change the cluster and its users'),
+      ...(isRole ? [] : [flag('--role <role>', 'all that this role may do', repeatable)]),
+    ],
+  } as const;
+  return {
+    add: {
+      ...change,
+      sentence: `Add a ${kind} with these rights.`,
+      examples: [`mokv ${kind} add ${example} --read config/prod/ --write jobs/`],
+      action: (run: Run<RightOptions>, name: string) =>
+        changeSubject(run, { name, isRole, add: true, ...grantOf(run.options) }),
+    },
+    list: {
+      sentence: `List the ${kind}s of the cluster, without those of the policy file.`,
+      examples: [`mokv ${kind} list`, `mokv ${kind} list -o name`],
+      exitCodes: [0, 2, 5, 6],
+      formats: listFormats,
+      schema: (parts) => parts.listSchemas(`${kind}s`, subjectSchema(parts)),
+      action: (run: Run) => listSubjects(run, kind),
+    },
+    show: {
+      ...named,
+      sentence: `Show the rights${isRole ? '' : ' and credentials'} of a ${kind}.`,
+      examples: [`mokv ${kind} show ${example}`],
+      exitCodes: [0, 2, 3, 5, 6],
+      action: (run: Run, name: string) => showSubject(run, kind, name),
+    },
+    remove: {
+      ...named,
+      sentence: isRole
+        ? 'Remove a role that no user has.'
+        : 'Remove a user, and end its tokens, connections and watches.',
+      examples: [`mokv ${kind} remove ${example}`],
+      exitCodes: change.exitCodes,
+      flags: confirmFlags,
+      action: (run: Run<ConfirmOptions>, name: string) => removeSubject(run, kind, name),
+    },
+    grant: {
+      ...change,
+      sentence: `Give a ${kind} more rights.`,
+      examples: [`mokv ${kind} grant ${example} --read jobs/ --read motd`],
+      action: (run: Run<RightOptions>, name: string) =>
+        changeSubject(run, { name, isRole, ...grantOf(withSomeRight(run.options)) }),
+    },
+    revoke: {
+      ...change,
+      sentence: `Take rights from a ${kind}, as they were granted.`,
+      examples: [`mokv ${kind} revoke ${example} --write jobs/`],
+      action: (run: Run<RightOptions>, name: string) => revokeRights(run, kind, name),
+    },
+  } satisfies Record<string, Declaration>;
+}
+
+export function grantOf({ read = [], write = [], admin, observe, role = [] }: RightOptions) {
+  refuseSecret([...read, ...write].join(' '), 'a rule');
+  const onKeys = (action: string) => (keys: string) => ({
+    action,
+    object: keys.endsWith('/') ? `${keys}*` : keys,
+  });
+  const onCluster = Object.entries({ observe, admin }).flatMap(([action, isGiven]) =>
+    isGiven ? { action, object: 'cluster' } : [],
+  );
+  return {
+    grant: [...read.map(onKeys('read')), ...write.map(onKeys('write')), ...onCluster],
+    grantRoles: role,
+  };
+}
+
+function withSomeRight(options: RightOptions): RightOptions {
+  const { read, write, admin, observe, role } = options;
+  if (read || write || admin || observe || role) return options;
+  throw new MokvError('USAGE', 'no right is named', {
+    hint: 'give one, such as --read config/ or --observe',
+  });
+}
+
+async function revokeRights(run: Run<RightOptions>, kind: Kind, name: string): Promise<void> {
+  const { grant, grantRoles } = grantOf(withSomeRight(run.options));
+  const [subject] = await readSubjects(run, kind, name);
+  // Through the API, a rule can be for the one key `a/`. Then `a/` names that rule, unless there is also `a/*`.
+  const revoke = grant.map((rule) => {
+    const find = (object: string) =>
+      subject?.rules.find((one) => one.action === rule.action && one.object === object);
+    return find(rule.object) ?? find(rule.object.replace(/\/\*$/, '/')) ?? rule;
+  });
+  await changeSubject(run, { name, isRole: kind === 'role', revoke, revokeRoles: grantRoles });
+}
+
+export async function changeSubject(run: Run, change: SubjectChange): Promise<void> {
+  const { subject, warnings } = await withClient(run, ({ access }, call) =>
+    access.changeSubject(change, call),
+  );
+  const record = subjectRecord(subject);
+  await printResult(run, {
+    lines: [change.password === undefined ? rightsLine(record) : 'OK'],
+    record,
+  });
+  await printWarnings(run, warnings);
+}
+
+export function rightsLine(subject: SubjectRecord): string {
+  return `OK ${subject.name}: ${rightsOf(subject).join(', ') || 'no rights'}`;
+}
+
+async function listSubjects(run: Run, kind: Kind): Promise<void> {
+  const isUser = kind === 'user';
+  await printListing(run, {
+    items: await readSubjects(run, kind),
+    columns: isUser ? ['USER', 'CREDENTIALS', 'RIGHTS'] : ['ROLE', 'RIGHTS'],
+    cells: (one) => [
+      one.name,
+      ...(isUser ? [credentialsText(one)] : []),
+      rightsOf(one).join(', ') || '-',
+    ],
+    name: ({ name }) => name,
+    record: (one) => one,
+    document: (records) => ({ [`${kind}s`]: records }),
+  });
+}
+
+function isValid({ expires_ms }: { readonly expires_ms: number | null }): boolean {
+  return expires_ms === null || expires_ms > Date.now();
+}
+
+function credentialsText({ certificates, tokens, password }: SubjectRecord): string {
+  const counts = Object.entries({
+    certificate: certificates.filter(isValid),
+    token: tokens.filter(isValid),
+  }).flatMap(([noun, { length }]) => (length > 0 ? count(length, noun) : []));
+  return [...counts, ...(password ? ['password'] : [])].join(', ') || '-';
+}
+
+async function showSubject(run: Run, kind: Kind, name: string): Promise<void> {
+  for (const record of await readSubjects(run, kind, name)) {
+    await printData(run, { lines: subjectLines(kind, record), record });
+  }
+}
+
+/** Only a person is asked: a script that locks somebody out must not fail for the lack of a flag. */
+async function removeSubject(run: Run<ConfirmOptions>, kind: Kind, name: string): Promise<void> {
+  if (run.stdin.isTTY && !run.options.yes) {
+    requireAnswer(run, `removing a ${kind}`);
+    await readSubjects(run, kind, name);
+    await confirm(
+      run,
+      `Remove the ${kind} ${name}${kind === 'user' ? ', and end its tokens and watches' : ''}?`,
+    );
+  }
+  const { subject, warnings } = await withClient(run, ({ access }, call) =>
+    access.removeSubject({ name, isRole: kind === 'role' }, call),
+  );
+  const record = subjectRecord(subject);
+  await printResult(run, { lines: [`OK removed ${name}`, ...remainsOf(record)], record });
+  await printWarnings(run, warnings);
+}
+
+function remainsOf({ name, file_rules, certificates }: SubjectRecord): string[] {
+  const serials = certificates.filter(isValid).map(({ serial }) => serial);
+  const rules = [
+    "These rules remain in the policy file, which 'mokv acl policy set' replaces:",
+    ...file_rules.map((line) => `  ${line}`),
+  ];
+  const rights =
+    file_rules.length > 0 ? 'with these rights' : `without rights until ${name} is added again`;
+  const revocation = [
+    `Still valid, ${rights}: ${count(serials.length, 'certificate')}. To revoke:`,
+    `  mokv cert revoke ${serials.join(' ')}`,
+  ];
+  return [...(file_rules.length > 0 ? rules : []), ...(serials.length > 0 ? revocation : [])];
+}

@@ -1,0 +1,124 @@
+import { formatDate } from '../../../shared/quantity.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import { type GroupDeclaration, type Run, withOptions } from '../../command-context.ts';
+import {
+  listFormats,
+  printData,
+  printListing,
+  printNote,
+  printResult,
+} from '../../output/output.ts';
+import {
+  type FileOptions,
+  fileFlags,
+  issueFile,
+  printIssued,
+  refuseWithoutFile,
+  tokenRequest,
+  ttlFlag,
+} from './issue-file.ts';
+import {
+  expiryText,
+  printWarnings,
+  readSubjects,
+  tokenRecord,
+  tokenSchema,
+} from './subject-output.ts';
+
+export const command: GroupDeclaration = {
+  sentence: 'Make, list and revoke tokens, which stand in for certificates.',
+  examples: [
+    'mokv token create bob --ttl 30d',
+    'mokv token list',
+    'mokv token revoke 3f9a1c07b2e4',
+  ],
+  subcommands: {
+    create: {
+      sentence: 'Print a new token of a user, this one time.',
+      examples: [
+        'mokv token create bob --ttl 30d',
+        "mokv token create ci -m 'deploy job' --out ci.mokv",
+      ],
+      exitCodes: [0, 2, 3, 4, 5, 6, 7],
+      notes:
+        'Nodes take tokens with client-auth: [certificate, token]. Commands take one\nfrom MOKV_TOKEN, --token-file or a context.',
+      arguments: [argument('<user>', 'a user of the cluster')],
+      flags: [ttlFlag('30d'), flag('-m, --note <text>', 'what it is for'), ...fileFlags],
+      schema: (parts) =>
+        tokenSchema(parts).extend({
+          token: parts.z.string().optional().describe('the secret, unless it went into a file'),
+          file: parts.z.string().optional(),
+        }),
+      action: createToken,
+    },
+    list: {
+      sentence: 'List the ids of the tokens, and when they expire.',
+      examples: ['mokv token list', 'mokv token list bob -o name'],
+      exitCodes: [0, 2, 3, 5, 6],
+      arguments: [argument('[user]', 'only those of this user')],
+      formats: listFormats,
+      schema: (parts) => parts.listSchemas('tokens', tokenSchema(parts)),
+      action: listTokens,
+    },
+    revoke: {
+      sentence: 'End a token, and its connections and watches.',
+      examples: ['mokv token revoke 3f9a1c07b2e4'],
+      exitCodes: [0, 2, 3, 5, 6, 7],
+      arguments: [argument('<token-id>', 'the part of the token between its underscores')],
+      schema: tokenSchema,
+      action: revokeToken,
+    },
+  },
+};
+
+async function createToken(run: Run<FileOptions>, user: string): Promise<void> {
+  const { options } = run;
+  if (options.out !== undefined) {
+    const issued = await issueFile(
+      withOptions(run, { ...options, credential: 'token' as const }),
+      options.out,
+      { name: user },
+    );
+    return printIssued(run, issued, { lines: [], record: tokenRecord(issued.token) });
+  }
+  refuseWithoutFile(options);
+  const { token, secret, warnings } = await withClient(run, ({ access }, call) =>
+    access.createToken(tokenRequest(user, options), call),
+  );
+  const record = tokenRecord(token);
+  await printData(run, { lines: [secret], record: { ...record, token: secret } });
+  if (run.stderr.isTTY || options.ttl === undefined) {
+    await printNote(
+      run,
+      `token ${record.id} ${expiryText(record.expires_ms)}, and is not shown again`,
+    );
+  }
+  await printWarnings(run, warnings);
+}
+
+async function listTokens(run: Run, user?: string): Promise<void> {
+  await printListing(run, {
+    items: (await readSubjects(run, 'user', user)).flatMap(({ tokens }) => tokens),
+    columns: ['ID', 'USER', 'CREATED', 'END', 'NOTE'],
+    cells: (one) => [
+      one.id,
+      one.user,
+      formatDate(one.created_ms),
+      expiryText(one.expires_ms),
+      one.note,
+    ],
+    name: ({ id }) => id,
+    record: (one) => one,
+    document: (records) => ({ tokens: records }),
+  });
+}
+
+async function revokeToken(run: Run, id: string): Promise<void> {
+  const { token, warnings } = await withClient(run, ({ access }, call) =>
+    access.revokeToken(id, call),
+  );
+  const record = tokenRecord(token);
+  await printResult(run, { lines: [`OK revoked token ${record.id} of ${record.user}`], record });
+  await printWarnings(run, warnings);
+}
