@@ -12,6 +12,8 @@ import {
 } from '../../client/administration/cluster-view.ts';
 import { type Finding, severities } from '../../client/administration/finding.ts';
 import { reachFindings } from '../../client/administration/member-findings.ts';
+import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
+import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { isOfWrongTime, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
@@ -45,11 +47,14 @@ export const command: Declaration = {
 };
 
 async function examine(run: Run): Promise<void> {
+  const { security } = await resolveConnection(run.environment, run.options);
+  // A client that trusts only the public CA of a proxy refuses the certificate of every node.
+  const isBehindProxy = security.type === 'token' && security.cacert.value === publicAuthorities;
   const { view, hashes, refused, tokens } = await withClient(run, async (client, call) => {
     const view = await gatherView(client, call);
     const [hashes, refused, tokens] = await Promise.all([
       gatherHashes(client, view, call),
-      handshakeFindings(client.cluster, view, call.signal),
+      isBehindProxy ? [] : handshakeFindings(client.cluster, view, call.signal),
       tokenFindings(client, view, call.signal),
     ]);
     return { view, hashes, refused, tokens };
