@@ -1,11 +1,14 @@
+import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { clusterService } from '../../src/api/services.ts';
 import type { KeyRange } from '../../src/client/kv-api.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { MokvError } from '../../src/shared/errors.ts';
 import { until } from '../support/poll.ts';
 import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
 import { RawClient } from '../support/raw-client.ts';
+import { sendAll } from '../support/server/grpc-streams.ts';
 
 let cluster: KeyCluster;
 let client: KvClient;
@@ -76,6 +79,25 @@ describe('a snapshot that is restored', () => {
       author: first.author,
     });
     expect(isOneState(await cluster.states())).toBe(true);
+  });
+
+  it('brings back a removed user through a follower', async () => {
+    const name = `user${Date.now()}`;
+    await client.access.changeSubject({ name, add: true });
+    const data = Buffer.concat(await save());
+    await client.access.removeSubject({ name });
+    const unaware = new RawClient((await cluster.follower()).endpoint, cluster.home);
+    const requests = [
+      { startWithUsers: {} },
+      { data },
+      { digest: createHash('sha256').update(data).digest() },
+    ];
+    const { code } = await sendAll(unaware.channel, clusterService.restoreSnapshot, requests);
+    unaware.close();
+    expect(code).toBe('OK');
+    expect((await client.access.listSubjects()).subjects).toContainEqual(
+      expect.objectContaining({ name }),
+    );
   });
 
   it.each(['the leader', 'all nodes'])(

@@ -10,11 +10,11 @@ import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../ar
 import { withTransferClient } from '../arguments/connection-options.ts';
 import { argument, flag } from '../arguments/flags.ts';
 import type { Declaration, Run } from '../command-context.ts';
-import { printResult } from '../output/output.ts';
+import { printNote, printResult } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 
 export const command: Declaration = {
-  sentence: 'Replace everything in the store by the keys and leases of a running etcd.',
+  sentence: 'Replace all keys by the keys and leases of a running etcd.',
   examples: [
     'mokv from-etcd 127.0.0.1:2379',
     'mokv from-etcd etcd1:2379 --etcd-cacert ca.crt --etcd-user root:secret',
@@ -64,7 +64,8 @@ interface Target {
 
 async function moveFromEtcd(run: Run<Options>, endpoints: string | undefined): Promise<void> {
   const { allowWrites, dryRun = false, yes } = run.options;
-  using connection = await EtcdConnection.open(accessOf(run, endpoints));
+  const access = accessOf(run, endpoints);
+  using connection = await EtcdConnection.open(access);
   await withTransferClient(run, async ({ cluster }, call) => {
     const target = { cluster, call };
     const { keys: present } = await cluster.leaderStatus(call);
@@ -98,6 +99,8 @@ async function moveFromEtcd(run: Run<Options>, endpoints: string | undefined): P
       },
     });
   });
+  if (access.user)
+    await printNote(run, "the users of etcd are not copied: 'mokv user add' makes them here");
 }
 
 function accessOf(run: Run<Options>, given: string | undefined): EtcdAccess {

@@ -52,14 +52,19 @@ async function installClientv3(what: string) {
 }
 
 async function installPythonEtcd3(what: string) {
+  const packages = await pythonPackages(what);
+  if (!packages) return undefined;
+  return positional('env', [`PYTHONPATH=${packages}`, 'python3', source('python/client.py')]);
+}
+
+/** The directory that has python-etcd3. */
+export async function pythonPackages(what: string): Promise<string | undefined> {
   if (!hasProgram('python3', what, '--version')) return undefined;
   const pins = source('python/requirements.txt');
   const { stdout: version } = await run('python3', ['--version']);
-  const packages = await fetched(what, version + (await readFile(pins)), (directory) =>
+  return fetched(what, version + (await readFile(pins)), (directory) =>
     run('python3', ['-m', 'pip', 'install', '--quiet', '--target', directory, '-r', pins]),
   );
-  if (!packages) return undefined;
-  return positional('env', [`PYTHONPATH=${packages}`, 'python3', source('python/client.py')]);
 }
 
 async function installJetcd(what: string) {
@@ -76,7 +81,7 @@ async function installJetcd(what: string) {
 }
 
 /** The directory in the user's cache that has what these pins name. It is filled once. */
-async function fetched(
+export async function fetched(
   what: string,
   pins: string,
   fill: (directory: string) => Promise<unknown>,

@@ -73,6 +73,8 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
     }),
     bidiStream({
       method: leaseMethods.keepAlive,
+      // jetcd and Node's etcd3 open another stream only after an error. After a plain end they lose their leases.
+      endlessAs: 'keepAlive',
       requires: { type: 'anyGrant' },
       handle: (requests, stream, call) => keepAlive(context, call, requests, stream),
     }),
@@ -164,7 +166,6 @@ async function keepAlive(
   requests: AsyncIterable<pb.LeaseKeepAliveRequest>,
   stream: ResponseStream<pb.ILeaseKeepAliveResponse>,
 ): Promise<void> {
-  call.countAsLasting('keepAlive');
   const failed = Promise.withResolvers<never>();
   const renewals = new SharedRenewals((id) => renew(context, call, id));
   const answerAll = async (): Promise<void> => {

@@ -38,7 +38,7 @@ export const watchMethod = {
 export function watchRpc(context: EtcdContext): Rpc {
   return bidiStream({
     method: watchMethod,
-    isEndless: true,
+    endlessAs: 'watch',
     ...usesKeys('watch'),
     handle: (requests, stream, call) => new WatchStream(context, call, stream).run(requests),
   });

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { onRetired, retireConnection } from '../../../shared/retired-connection.ts';
@@ -33,6 +34,8 @@ const limits = {
   lapseLookMs: 500,
   /** How long the calls under way on such a connection have to finish. */
   lapsedMs: 2000,
+  /** python-etcd3 opens a refused stream again at once and for ever, so the refusal of its log-in waits this long. */
+  refusedStreamMs: 200,
 } as const;
 
 /** What serves a method. The type says which side sends several messages. */
@@ -89,6 +92,7 @@ interface Method {
   /** The memory of a call, without its messages. */
   readonly callBytes: number;
   readonly isForAnybody: boolean;
+  readonly isRefusedLate: boolean;
   readonly accept: Accept;
 }
 
@@ -134,6 +138,7 @@ export class CallServer {
       dialect: codec.dialect,
       callBytes: handler.type === 'unary' ? sizes.unaryCallBytes : fleetCosts.streamBytes,
       isForAnybody: handler.type === 'unary' && handler.isForAnybody === true,
+      isRefusedLate: handler.type === 'bidi' && handler.isEndless === true,
       accept: this.#acceptorOf(codec, handler),
     });
   }
@@ -257,13 +262,16 @@ export class CallServer {
       if (fields.timeout !== undefined) call.expireIn(timeoutMsOf(fields.timeout));
       call.dialect = method.dialect;
       // The request of a stranger is not read.
-      if (auth.isStranger && !method.isForAnybody) throw auth.refusal;
+      if (auth.isStranger && !method.isForAnybody && !method.isRefusedLate) throw auth.refusal;
       call.count(method.callBytes);
     } catch (error) {
       this.#refuse(call, path, errorOf(error));
       return;
     }
-    method.accept(call, connection);
+    if (auth.isStranger && method.isRefusedLate) {
+      const refuse = (): void => this.#refuse(call, path, errorOf(auth.refusal));
+      call.servedUntil(delay(limits.refusedStreamMs).then(refuse));
+    } else method.accept(call, connection);
   }
 
   #acceptorOf<Request, Response>(

@@ -4,6 +4,7 @@ import { errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
 import { unanswered } from '../memory/call-memory.ts';
+import type { LastingKind } from '../memory/fleet-memory.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
   CallContext,
@@ -124,8 +125,8 @@ export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Re
 
 interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response> {
   readonly requires: UserRequirement;
-  /** The responses go on after the last request, so the server ends the call when the node stops. */
-  readonly isEndless?: true;
+  /** The call counts as a lasting one of this kind, and the server ends it with an error when the node stops. */
+  readonly endlessAs?: LastingKind;
   /** Like `handle` of a client stream. Resolves when everything has been written. */
   handle(
     requests: AsyncIterable<Request>,
@@ -138,11 +139,11 @@ interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response
 export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Response>): Rpc {
   return declared(rpc, (gate, audit) => ({
     type: 'bidi',
-    isEndless: rpc.isEndless === true,
+    isEndless: rpc.endlessAs !== undefined,
     handle: (call) =>
       serveStream({ gate, rpc, audit, call }, async (context) => {
         context.admitUser(rpc.requires);
-        if (rpc.isEndless) context.countAsLasting('watch');
+        if (rpc.endlessAs) context.countAsLasting(rpc.endlessAs);
         call.sendHead(); // the caller may wait for it before it sends anything
         await rpc.handle(call.requests(), new ResponseStream(call), context);
         call.end();

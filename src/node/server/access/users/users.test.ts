@@ -9,6 +9,7 @@ import { api, type mokv } from '../../../../api/gen/messages.js';
 import { accessService, keysService, kvService } from '../../../../api/services.ts';
 import { modelText, policyText } from '../../../../pki/default-acl.ts';
 import { authMethods } from '../../etcd/auth-service.ts';
+import { watchMethod } from '../../etcd/watch-service.ts';
 import { compilePolicy } from '../policy.ts';
 import { ConnectionUsers } from './connection-users.ts';
 
@@ -299,4 +300,12 @@ describe('a connection', () => {
     vi.spyOn(performance, 'now').mockReturnValueOnce(laterMs);
     expect(open.lapse()).toBe('no token has come in time');
   });
+});
+
+it('paces a client of etcd that opens its watch again and again with a bad log-in', async () => {
+  const stranger = await server.connectWith('wrong');
+  await get(stranger);
+  const beginMs = performance.now();
+  expect((await readAll(stranger, watchMethod, {})).code).toBe('UNAUTHENTICATED');
+  expect(performance.now() - beginMs).toBeGreaterThan(150);
 });
