@@ -34,9 +34,16 @@ describe('a snapshot file', () => {
     const fileBytes = await save(path, parts);
     const data = Buffer.concat(parts.flatMap(({ data: piece }) => (piece ? [piece] : [])));
     expect(await readSnapshotFile(path)).toEqual({
-      ...{ origin, fileBytes, keyBytes: 3, valueBytes: 4, keptBytes: 0,
-      users: 0,
-      roles: 0, expiringKeys: 0 },
+      ...{
+        origin,
+        fileBytes,
+        keyBytes: 3,
+        valueBytes: 4,
+        keptBytes: 0,
+        users: 0,
+        roles: 0,
+        expiringKeys: 0,
+      },
       digest: createHash('sha256').update(data).digest(),
     });
     const read: Uint8Array[] = [];

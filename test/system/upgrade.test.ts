@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { snapshotData } from '../../src/api/snapshot-file.ts';
 import { errorOfStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
@@ -138,11 +139,18 @@ function upgradesFrom(commit: string): void {
     timeoutMs,
   );
 
-  it('jumps with the backup of another cluster under a new leader, but cannot keep its versions', async () => {
+  it('jumps with the backup of another cluster under a new leader, but cannot keep its versions or users', async () => {
+    const backup = join(releasedSamples, commit, 'backup.mokv');
+    const read = () => snapshotData(backup);
+    const refusesUsers = () =>
+      expect(
+        cluster.client().cluster.restoreSnapshot({ read }, { withUsers: true }),
+      ).rejects.toThrow('not every member of the cluster can take users');
+    await refusesUsers();
     const node = await cluster.follower();
     await restart(node, presentProgram);
     await cluster.makeLeader(node);
-    const backup = join(releasedSamples, commit, 'backup.mokv');
+    await refusesUsers();
     expect(await node.run(['snapshot', 'restore', backup, '-y'])).toMatchObject({
       stdout: expect.stringMatching(/^OK rev \d{13}/),
       stderr: expect.stringContaining('once all members have run this release'),
