@@ -129,9 +129,11 @@ function upgradesFrom(commit: string): void {
       await cluster.makeLeader(other);
       await client.set('n', '1', { note: 'lost' });
       expect((await client.get('n')).author).toBeUndefined();
-      expect(await other.run(['incr', 'n'])).toMatchObject({
-        stderr: expect.stringContaining('not every member'),
-      });
+      for (const line of ['incr n', 'user add bob --read a/']) {
+        expect(await other.run(line.split(' '))).toMatchObject({
+          stderr: expect.stringContaining('not every member'),
+        });
+      }
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
       expect(await other.run(['apply', '-'], { stdin: long })).toMatchObject({ code: 0 });
       await expectEqualHashes();
