@@ -5,6 +5,12 @@ export namespace etcdserverpb {
 
     /** Properties of an AuthRequest. */
     interface IAuthRequest {
+
+        /** AuthRequest name */
+        name?: (string|null);
+
+        /** AuthRequest password */
+        password?: (string|null);
     }
 
     /** Represents an AuthRequest. */
@@ -15,6 +21,12 @@ export namespace etcdserverpb {
          * @param [properties] Properties to set
          */
         constructor(properties?: etcdserverpb.IAuthRequest);
+
+        /** AuthRequest name. */
+        public name: string;
+
+        /** AuthRequest password. */
+        public password: string;
 
         /**
          * Encodes the specified AuthRequest message. Does not implicitly {@link etcdserverpb.AuthRequest.verify|verify} messages.
@@ -40,6 +52,9 @@ export namespace etcdserverpb {
 
         /** AuthResponse header */
         header?: (etcdserverpb.IResponseHeader|null);
+
+        /** AuthResponse token */
+        token?: (string|null);
     }
 
     /** Represents an AuthResponse. */
@@ -53,6 +68,9 @@ export namespace etcdserverpb {
 
         /** AuthResponse header. */
         public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** AuthResponse token. */
+        public token: string;
 
         /**
          * Encodes the specified AuthResponse message. Does not implicitly {@link etcdserverpb.AuthResponse.verify|verify} messages.
@@ -121,94 +139,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthStatusResponse;
-    }
-
-    /** Properties of an AuthenticateRequest. */
-    interface IAuthenticateRequest {
-
-        /** AuthenticateRequest name */
-        name?: (string|null);
-
-        /** AuthenticateRequest password */
-        password?: (string|null);
-    }
-
-    /** Represents an AuthenticateRequest. */
-    class AuthenticateRequest implements IAuthenticateRequest {
-
-        /**
-         * Constructs a new AuthenticateRequest.
-         * @param [properties] Properties to set
-         */
-        constructor(properties?: etcdserverpb.IAuthenticateRequest);
-
-        /** AuthenticateRequest name. */
-        public name: string;
-
-        /** AuthenticateRequest password. */
-        public password: string;
-
-        /**
-         * Encodes the specified AuthenticateRequest message. Does not implicitly {@link etcdserverpb.AuthenticateRequest.verify|verify} messages.
-         * @param message AuthenticateRequest message or plain object to encode
-         * @param [writer] Writer to encode to
-         * @returns Writer
-         */
-        public static encode(message: etcdserverpb.IAuthenticateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-
-        /**
-         * Decodes an AuthenticateRequest message from the specified reader or buffer.
-         * @param reader Reader or buffer to decode from
-         * @param [length] Message length if known beforehand
-         * @returns AuthenticateRequest
-         * @throws {Error} If the payload is not a reader or valid buffer
-         * @throws {$protobuf.util.ProtocolError} If required fields are missing
-         */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthenticateRequest;
-    }
-
-    /** Properties of an AuthenticateResponse. */
-    interface IAuthenticateResponse {
-
-        /** AuthenticateResponse header */
-        header?: (etcdserverpb.IResponseHeader|null);
-
-        /** AuthenticateResponse token */
-        token?: (string|null);
-    }
-
-    /** Represents an AuthenticateResponse. */
-    class AuthenticateResponse implements IAuthenticateResponse {
-
-        /**
-         * Constructs a new AuthenticateResponse.
-         * @param [properties] Properties to set
-         */
-        constructor(properties?: etcdserverpb.IAuthenticateResponse);
-
-        /** AuthenticateResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
-
-        /** AuthenticateResponse token. */
-        public token: string;
-
-        /**
-         * Encodes the specified AuthenticateResponse message. Does not implicitly {@link etcdserverpb.AuthenticateResponse.verify|verify} messages.
-         * @param message AuthenticateResponse message or plain object to encode
-         * @param [writer] Writer to encode to
-         * @returns Writer
-         */
-        public static encode(message: etcdserverpb.IAuthenticateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-
-        /**
-         * Decodes an AuthenticateResponse message from the specified reader or buffer.
-         * @param reader Reader or buffer to decode from
-         * @param [length] Message length if known beforehand
-         * @returns AuthenticateResponse
-         * @throws {Error} If the payload is not a reader or valid buffer
-         * @throws {$protobuf.util.ProtocolError} If required fields are missing
-         */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthenticateResponse;
     }
 
     /** Properties of a ResponseHeader. */

@@ -24,6 +24,8 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Properties of an AuthRequest.
          * @memberof etcdserverpb
          * @interface IAuthRequest
+         * @property {string|null} [name] AuthRequest name
+         * @property {string|null} [password] AuthRequest password
          */
 
         /**
@@ -42,6 +44,22 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         }
 
         /**
+         * AuthRequest name.
+         * @member {string} name
+         * @memberof etcdserverpb.AuthRequest
+         * @instance
+         */
+        AuthRequest.prototype.name = "";
+
+        /**
+         * AuthRequest password.
+         * @member {string} password
+         * @memberof etcdserverpb.AuthRequest
+         * @instance
+         */
+        AuthRequest.prototype.password = "";
+
+        /**
          * Encodes the specified AuthRequest message. Does not implicitly {@link etcdserverpb.AuthRequest.verify|verify} messages.
          * @function encode
          * @memberof etcdserverpb.AuthRequest
@@ -57,6 +75,10 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 q = 0;
             if (q > $util.recursionLimit)
                 throw Error("max depth exceeded");
+            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+            if (message.password != null && Object.hasOwnProperty.call(message, "password"))
+                writer.uint32(/* id 2, wireType 2 =*/18).string(message.password);
             return writer;
         };
 
@@ -94,6 +116,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 if (tag === error)
                     break;
                 switch (tag >>> 3) {
+                case 1: {
+                        message.name = reader.string();
+                        break;
+                    }
+                case 2: {
+                        message.password = reader.string();
+                        break;
+                    }
                 default:
                     reader.skipType(tag & 7, long);
                     break;
@@ -117,6 +147,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @memberof etcdserverpb
          * @interface IAuthResponse
          * @property {etcdserverpb.IResponseHeader|null} [header] AuthResponse header
+         * @property {string|null} [token] AuthResponse token
          */
 
         /**
@@ -143,6 +174,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         AuthResponse.prototype.header = null;
 
         /**
+         * AuthResponse token.
+         * @member {string} token
+         * @memberof etcdserverpb.AuthResponse
+         * @instance
+         */
+        AuthResponse.prototype.token = "";
+
+        /**
          * Encodes the specified AuthResponse message. Does not implicitly {@link etcdserverpb.AuthResponse.verify|verify} messages.
          * @function encode
          * @memberof etcdserverpb.AuthResponse
@@ -160,6 +199,8 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 throw Error("max depth exceeded");
             if (message.header != null && Object.hasOwnProperty.call(message, "header"))
                 $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.token != null && Object.hasOwnProperty.call(message, "token"))
+                writer.uint32(/* id 2, wireType 2 =*/18).string(message.token);
             return writer;
         };
 
@@ -199,6 +240,10 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 switch (tag >>> 3) {
                 case 1: {
                         message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.token = reader.string();
                         break;
                     }
                 default:
@@ -352,250 +397,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         };
 
         return AuthStatusResponse;
-    })();
-
-    etcdserverpb.AuthenticateRequest = (function() {
-
-        /**
-         * Properties of an AuthenticateRequest.
-         * @memberof etcdserverpb
-         * @interface IAuthenticateRequest
-         * @property {string|null} [name] AuthenticateRequest name
-         * @property {string|null} [password] AuthenticateRequest password
-         */
-
-        /**
-         * Constructs a new AuthenticateRequest.
-         * @memberof etcdserverpb
-         * @classdesc Represents an AuthenticateRequest.
-         * @implements IAuthenticateRequest
-         * @constructor
-         * @param {etcdserverpb.IAuthenticateRequest=} [properties] Properties to set
-         */
-        function AuthenticateRequest(properties) {
-            if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        }
-
-        /**
-         * AuthenticateRequest name.
-         * @member {string} name
-         * @memberof etcdserverpb.AuthenticateRequest
-         * @instance
-         */
-        AuthenticateRequest.prototype.name = "";
-
-        /**
-         * AuthenticateRequest password.
-         * @member {string} password
-         * @memberof etcdserverpb.AuthenticateRequest
-         * @instance
-         */
-        AuthenticateRequest.prototype.password = "";
-
-        /**
-         * Encodes the specified AuthenticateRequest message. Does not implicitly {@link etcdserverpb.AuthenticateRequest.verify|verify} messages.
-         * @function encode
-         * @memberof etcdserverpb.AuthenticateRequest
-         * @static
-         * @param {etcdserverpb.IAuthenticateRequest} message AuthenticateRequest message or plain object to encode
-         * @param {$protobuf.Writer} [writer] Writer to encode to
-         * @returns {$protobuf.Writer} Writer
-         */
-        AuthenticateRequest.encode = function encode(message, writer, q) {
-            if (!writer)
-                writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
-                writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
-            if (message.password != null && Object.hasOwnProperty.call(message, "password"))
-                writer.uint32(/* id 2, wireType 2 =*/18).string(message.password);
-            return writer;
-        };
-
-        /**
-         * Decodes an AuthenticateRequest message from the specified reader or buffer.
-         * @function decode
-         * @memberof etcdserverpb.AuthenticateRequest
-         * @static
-         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-         * @param {number} [length] Message length if known beforehand
-         * @returns {etcdserverpb.AuthenticateRequest} AuthenticateRequest
-         * @throws {Error} If the payload is not a reader or valid buffer
-         * @throws {$protobuf.util.ProtocolError} If required fields are missing
-         */
-        AuthenticateRequest.decode = function decode(reader, length, error, long) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
-            let end, message;
-            if (length === undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = new $root.etcdserverpb.AuthenticateRequest();
-            while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.name = reader.string();
-                        break;
-                    }
-                case 2: {
-                        message.password = reader.string();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
-                    break;
-                }
-            }
-            if (length !== undefined) {
-                if (reader.pos !== end)
-                    throw RangeError("index out of range");
-                reader.len = length;
-            }
-            return message;
-        };
-
-        return AuthenticateRequest;
-    })();
-
-    etcdserverpb.AuthenticateResponse = (function() {
-
-        /**
-         * Properties of an AuthenticateResponse.
-         * @memberof etcdserverpb
-         * @interface IAuthenticateResponse
-         * @property {etcdserverpb.IResponseHeader|null} [header] AuthenticateResponse header
-         * @property {string|null} [token] AuthenticateResponse token
-         */
-
-        /**
-         * Constructs a new AuthenticateResponse.
-         * @memberof etcdserverpb
-         * @classdesc Represents an AuthenticateResponse.
-         * @implements IAuthenticateResponse
-         * @constructor
-         * @param {etcdserverpb.IAuthenticateResponse=} [properties] Properties to set
-         */
-        function AuthenticateResponse(properties) {
-            if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        }
-
-        /**
-         * AuthenticateResponse header.
-         * @member {etcdserverpb.IResponseHeader|null|undefined} header
-         * @memberof etcdserverpb.AuthenticateResponse
-         * @instance
-         */
-        AuthenticateResponse.prototype.header = null;
-
-        /**
-         * AuthenticateResponse token.
-         * @member {string} token
-         * @memberof etcdserverpb.AuthenticateResponse
-         * @instance
-         */
-        AuthenticateResponse.prototype.token = "";
-
-        /**
-         * Encodes the specified AuthenticateResponse message. Does not implicitly {@link etcdserverpb.AuthenticateResponse.verify|verify} messages.
-         * @function encode
-         * @memberof etcdserverpb.AuthenticateResponse
-         * @static
-         * @param {etcdserverpb.IAuthenticateResponse} message AuthenticateResponse message or plain object to encode
-         * @param {$protobuf.Writer} [writer] Writer to encode to
-         * @returns {$protobuf.Writer} Writer
-         */
-        AuthenticateResponse.encode = function encode(message, writer, q) {
-            if (!writer)
-                writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.token != null && Object.hasOwnProperty.call(message, "token"))
-                writer.uint32(/* id 2, wireType 2 =*/18).string(message.token);
-            return writer;
-        };
-
-        /**
-         * Decodes an AuthenticateResponse message from the specified reader or buffer.
-         * @function decode
-         * @memberof etcdserverpb.AuthenticateResponse
-         * @static
-         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-         * @param {number} [length] Message length if known beforehand
-         * @returns {etcdserverpb.AuthenticateResponse} AuthenticateResponse
-         * @throws {Error} If the payload is not a reader or valid buffer
-         * @throws {$protobuf.util.ProtocolError} If required fields are missing
-         */
-        AuthenticateResponse.decode = function decode(reader, length, error, long) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
-            let end, message;
-            if (length === undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = new $root.etcdserverpb.AuthenticateResponse();
-            while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.token = reader.string();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
-                    break;
-                }
-            }
-            if (length !== undefined) {
-                if (reader.pos !== end)
-                    throw RangeError("index out of range");
-                reader.len = length;
-            }
-            return message;
-        };
-
-        return AuthenticateResponse;
     })();
 
     etcdserverpb.ResponseHeader = (function() {

@@ -33,11 +33,7 @@ export interface EtcdAccess {
   readonly signal: AbortSignal;
 }
 
-const authenticate = method(
-  '/etcdserverpb.Auth/Authenticate',
-  pb.AuthenticateRequest,
-  pb.AuthenticateResponse,
-);
+const authenticate = method('/etcdserverpb.Auth/Authenticate', pb.AuthRequest, pb.AuthResponse);
 
 /** The calls to one member of etcd. Unlike a node of mokv, it may want a password and no certificate. */
 export class EtcdConnection implements Disposable {

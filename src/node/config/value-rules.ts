@@ -227,7 +227,6 @@ export const logLevelRule: typeof logLevels = {
   ),
 };
 
-/** A version of TLS. Names such as `TLSv1.2` are accepted, too. */
 /** Certificates cannot be turned off: they are the way in without a quorum. */
 export const clientAuthRule: ValueRule<readonly ('certificate' | 'token')[]> = {
   form: 'list',
@@ -238,6 +237,7 @@ export const clientAuthRule: ValueRule<readonly ('certificate' | 'token')[]> = {
   placeholder: 'KIND,...',
 };
 
+/** A version of TLS. Names such as `TLSv1.2` are accepted, too. */
 export const tlsVersionRule: ValueRule<'1.2' | '1.3'> = {
   schema: z
     .string()

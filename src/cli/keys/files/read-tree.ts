@@ -51,8 +51,7 @@ export async function hiddenKeysNote(
   return `user ${quoted(caller.user)} may read only a part of ${quoted(prefix)}`;
 }
 
-const readRule =
-  /^p, (?:"(?:[^"]|"")*"|[^,]*), "?(?<object>.*?)"?, (?:consume|read)(?<deny>, deny)?$/s;
+const readRule = /^p, (?:"(?:[^"]|"")*"|[^,]*), "?(?<object>.*?)"?, consume(?<deny>, deny)?$/s;
 
 export function readsAll(lines: readonly string[], prefix: string): boolean {
   const rules = lines

@@ -1,4 +1,4 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
 import { RecordSplitter } from '../../../api/record-splitter.ts';
 import { noUsersToRestore } from '../../../api/snapshot-file.ts';
@@ -20,6 +20,7 @@ import {
   subjectsBytesMax,
 } from '../../kv/subjects.ts';
 import { pacing } from '../../pacer/pacer.ts';
+import { newLoginKey } from '../access/users/secrets.ts';
 
 interface Batch {
   readonly keys: StagedKey[];
@@ -164,7 +165,7 @@ function keyOf(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
 /** Throws INVALID_ARGUMENT. */
 export function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
   if (subjects.length === 0) throw noUsersToRestore();
-  const restored = { subjects, loginKey: randomBytes(32).toString('base64url') };
+  const restored = { subjects, loginKey: newLoginKey() };
   const { byName } = subjectsAt(0, restored);
   if (byName.size < subjects.length || byName.has(''))
     throw malformed('a user or role has no name of its own');

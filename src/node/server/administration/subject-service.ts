@@ -1,11 +1,13 @@
-import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { notLeader } from '../../../shared/leader-errors.ts';
 import { isUserName } from '../../../shared/names.ts';
+import { quoted } from '../../../shared/quoted.ts';
 import { serialQueue } from '../../../shared/serial-queue.ts';
+import { rangeOfName } from '../../kv/key-range.ts';
 import {
   bytesOfSubjects,
   type Subject,
@@ -15,9 +17,9 @@ import {
 } from '../../kv/subjects.ts';
 import { noUsers } from '../access/insecure-access.ts';
 import { fileLinesOf } from '../access/policy-explanation.ts';
-import { doubtsAbout, listedRules } from '../access/policy-file.ts';
+import { clusterObject, doubtsAbout, listedRules } from '../access/policy-file.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
-import { isTokenId, newToken } from '../access/users/secrets.ts';
+import { isTokenId, newLoginKey, newToken } from '../access/users/secrets.ts';
 import type { AuditObject } from '../audit.ts';
 import { isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
@@ -128,9 +130,7 @@ class SubjectService {
       const changed = changedSubject(present, request);
       return { subject: { ...changed, passwordHash: hash ?? changed.passwordHash } };
     });
-    const warnings = request.grant.flatMap(({ object }) =>
-      doubtsAbout(['p', subject.name, object ?? '']),
-    );
+    const warnings = request.grant.flatMap((rule) => this.#warningsOfRule(subject.name, rule));
     if (password) warnings.push(...this.#warningsOfSecret());
     if (password && password.length < limits.passwordCharsMin) {
       warnings.push(`a password of less than ${limits.passwordCharsMin} characters can be guessed`);
@@ -210,7 +210,7 @@ class SubjectService {
         version: present.subjects.version,
         name: decision.subject.name,
         subject: decision.isRemoved ? undefined : decision.subject,
-        loginKey: present.subjects.loginKey ? '' : randomBytes(32).toString('base64url'),
+        loginKey: present.subjects.loginKey ? '' : newLoginKey(),
       };
       this.#checkResult(subjectsAfter(present.subjects, change), call.user);
       const outcome = await node.propose({ type: 'setSubject', ...change });
@@ -256,6 +256,16 @@ class SubjectService {
       tokens: tokens.map((token) => shownToken(subject.name, token)),
       fileRules: fileLinesOf(this.#users.policy, subject.name),
     };
+  }
+
+  #warningsOfRule(name: string, rule: mokv.v1.IAccessRule): string[] {
+    const object = rule.object ?? '';
+    const { start, end } = rangeOfName({ prefix: `${object}/` });
+    const view = this.#node.view();
+    const isFolder =
+      object !== clusterObject && !view.get(byteStringOfText(object)) && view.count(start, end) > 0;
+    if (!isFolder) return doubtsAbout(['p', name, object]);
+    return [`there is no key ${quoted(object)}; the keys below it are ${quoted(`${object}/*`)}`];
   }
 
   #warningsOfSecret(): string[] {

@@ -7,7 +7,11 @@ import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 
 const path = '/etcdserverpb.Auth';
-const methodOf = (name: string) => etcdMethod(`${path}/${name}`, pb.AuthRequest, pb.AuthResponse);
+/** Its request is not read: it has other fields than that of Authenticate. */
+const methodOf = (name: string) => ({
+  ...etcdMethod(`${path}/${name}`, pb.AuthRequest, pb.AuthResponse),
+  requestDeserialize: () => new pb.AuthRequest(),
+});
 
 /** How mokv does what these methods do. */
 const ways = {
@@ -31,7 +35,7 @@ const withoutEffect = ['AuthDisable', 'UserList', 'RoleList'];
 
 export const authMethods = {
   status: etcdMethod(`${path}/AuthStatus`, pb.AuthRequest, pb.AuthStatusResponse),
-  authenticate: etcdMethod(`${path}/Authenticate`, pb.AuthenticateRequest, pb.AuthenticateResponse),
+  authenticate: etcdMethod(`${path}/Authenticate`, pb.AuthRequest, pb.AuthResponse),
   /** Without tokens they answer as an etcd does that has neither users nor roles. */
   withoutEffect: withoutEffect.map(methodOf),
   refused: Object.keys(ways)

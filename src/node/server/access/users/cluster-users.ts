@@ -5,7 +5,7 @@ import type { LocalNode } from '../../local-node.ts';
 import type { Authorization } from '../authorization.ts';
 import type { Policy } from '../policy.ts';
 import { type PasswordCaller, Passwords } from './passwords.ts';
-import { logInOf, readLogIn } from './secrets.ts';
+import { logInOf, userOfLogIn } from './secrets.ts';
 
 /** The `reason` in the metadata of an error, by which etcd's API finds its own words. */
 export const credentialReasons = {
@@ -24,8 +24,6 @@ export interface Credential {
   readonly hash: string;
   /** Unix milliseconds; 0: never. */
   readonly expiresMs: number;
-  /** When the user logged in with the password. */
-  readonly logInMs?: number;
 }
 
 type UsersNode = Pick<LocalNode, 'id' | 'leader' | 'subjects' | 'currency' | 'isOutvoted'>;
@@ -91,9 +89,7 @@ export class ClusterUsers {
   /** The credential that the value of a header stands for. It may have expired. */
   credentialOf(header: string): Credential | undefined {
     const text = header.trim().replace(/^Bearer +/i, '');
-    const logIn = readLogIn(this.#node.subjects, text);
-    const credential = this.#byHash.get(logIn?.user.passwordHash ?? sha256Of(text));
-    return credential && logIn ? { ...credential, logInMs: logIn.timeMs } : credential;
+    return this.#byHash.get(userOfLogIn(this.#node.subjects, text)?.passwordHash ?? sha256Of(text));
   }
 
   /** Why a credential holds no longer; undefined while it does. */
@@ -118,7 +114,7 @@ export class ClusterUsers {
     const { subjects } = this.#node;
     const user = subjects.byName.get(attempt.name);
     const isRight = await this.passwords.isRight(attempt, user?.passwordHash ?? '', caller);
-    return isRight && user ? logInOf(subjects, user, Date.now()) : undefined;
+    return isRight && user ? logInOf(subjects, user) : undefined;
   }
 
   #isInTouch(): boolean {

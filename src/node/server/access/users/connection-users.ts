@@ -5,8 +5,6 @@ import { type ClusterUsers, type Credential, credentialReasons } from './cluster
 const limits = {
   /** A connection without a certificate has this long to show a token. */
   strangerMs: 10_000,
-  /** An older log-in opens no new connection. It stays good on those that it has opened. */
-  logInMs: 24 * 3600_000,
 } as const;
 
 const noCredential = new MokvError(
@@ -78,16 +76,9 @@ export class ConnectionUsers {
     const lapse = this.#users.lapseOf(credential);
     if (lapse !== undefined) return stranger(invalidToken(lapse));
     if (known !== undefined) return known.auth;
-    if (this.#hasAged(credential)) return stranger(invalidToken('the log-in is too old'));
     this.#shown = (this.#shown ?? new Map()).set(credential.hash, credential);
     this.#last = { header, credential, auth: { ...this.#handshake, token: credential } };
     return this.#last.auth;
-  }
-
-  #hasAged({ logInMs, hash }: Credential): boolean {
-    return (
-      logInMs !== undefined && Date.now() - logInMs > limits.logInMs && !this.#shown?.has(hash)
-    );
   }
 }
 

@@ -36,22 +36,21 @@ export async function hashOfPassword(password: string, stored = ''): Promise<str
   return `scrypt$${salt}$${hash.toString('base64url')}`;
 }
 
-/** A log-in is stored nowhere. Its signature covers the hash of the password, so it ends when that changes. */
-export function logInOf({ loginKey }: Subjects, user: Subject, timeMs: number): string {
-  const claim = `mokv-login:${user.name}:${timeMs}`;
-  return `${claim}:${signatureOf(loginKey, `${claim}:${user.passwordHash}`)}`;
+export function newLoginKey(): string {
+  return randomBytes(32).toString('base64url');
 }
 
-/** Who has logged in, and when; undefined unless the cluster has signed this for the present password. */
-export function readLogIn(
-  subjects: Subjects,
-  text: string,
-): { readonly user: Subject; readonly timeMs: number } | undefined {
-  const [, name = '', time] = text.split(':', 3);
+/** A log-in is stored nowhere. Its signature covers the hash of the password, so it ends when that changes. */
+export function logInOf({ loginKey }: Subjects, { name, passwordHash }: Subject): string {
+  return `mokv-login:${name}:${signatureOf(loginKey, `${name}:${passwordHash}`)}`;
+}
+
+/** Undefined unless the cluster has signed this for the present password. */
+export function userOfLogIn(subjects: Subjects, text: string): Subject | undefined {
+  const [, name = ''] = text.split(':', 2);
   const user = subjects.byName.get(name);
   if (!user?.passwordHash || !subjects.loginKey) return undefined;
-  const timeMs = Number(time);
-  return isSameSecret(text, logInOf(subjects, user, timeMs)) ? { user, timeMs } : undefined;
+  return isSameSecret(text, logInOf(subjects, user)) ? user : undefined;
 }
 
 export function signatureOf(key: string | Buffer, text: string): string {

@@ -129,7 +129,11 @@ describe('rules of the cluster', () => {
   });
 
   it('get a warning if they can hardly be meant', async () => {
-    expect((await change({ grant: read('jobs/') })).response?.warnings).toEqual([
+    expect(
+      (await change({ grant: ['jobs', 'jobs/', 'jobs/a', 'motd'].flatMap(read) })).response
+        ?.warnings,
+    ).toEqual([
+      'there is no key "jobs"; the keys below it are "jobs/*"',
       '"jobs/" is one key; the keys below it are "jobs/*"',
     ]);
   });
@@ -234,7 +238,7 @@ describe('a token', () => {
     });
     expect([secret.slice(18, 40), login, password].filter((one) => seen.includes(one))).toEqual([]);
     const bob = server.node.subjects.byName.get('bob');
-    for (const forged of [bob?.passwordHash, bob?.tokens[0]?.hash, login.replace(':1', ':2')]) {
+    for (const forged of [bob?.passwordHash, bob?.tokens[0]?.hash, login.slice(0, -1)]) {
       expect(await get(await server.connectWith(forged))).toBe('UNAUTHENTICATED');
     }
   });
@@ -279,15 +283,11 @@ describe('an open watch', () => {
 });
 
 describe('a connection', () => {
-  it('keeps a log-in that is too old to open another', async () => {
+  it('keeps a log-in of any age, but not on a node that is out of touch', async () => {
     const login = await logIn();
     const open = new ConnectionUsers(server.users, {});
-    open.authOf(login);
-    passTime(25 * 3600_000);
+    passTime(400 * 24 * 3600_000);
     expect([open.authOf(login).token?.user, open.lapse()]).toEqual(['bob', undefined]);
-    expect(new ConnectionUsers(server.users, {}).authOf(login).refusal?.message).toBe(
-      'the log-in is too old',
-    );
     server.node.lagMs = 5000;
     expect(open.lapse()).toContain('cannot tell who may come in');
   });
