@@ -98,6 +98,26 @@ describe('three nodes that take tokens', () => {
     ].map(({ code }) => code);
   }
 
+  /** Every success counts as 200. */
+  async function statusesOfKeys(http: HttpClient, token: string | undefined) {
+    names += 1;
+    const path = `/v1/keys/app/${names}`;
+    const statuses = [];
+    for (const line of ['PUT', 'GET', 'HEAD', 'GET ?prefix', 'GET ?watch&once&after=0', 'DELETE']) {
+      const [method = '', query = ''] = line.split(' ');
+      const { request, response } = http.open(
+        method,
+        path + query,
+        token ? { authorization: `Bearer ${token}` } : {},
+      );
+      request.end();
+      const { status, body } = await response;
+      await body.toArray();
+      statuses.push(status < 300 ? 200 : status);
+    }
+    return statuses;
+  }
+
   it.each([
     ['a certificate', 'OK', 200],
     ['a token', 'OK', 200],
@@ -121,7 +141,11 @@ describe('three nodes that take tokens', () => {
       ];
       const put = await call(client, kvMethods.put, { key: Buffer.from(key) });
       const page = await http.ask('/metrics', undefined, token ? { authorization: token } : {});
-      return [...new Set(codes), put.code, page.status];
+      return [
+        ...new Set(codes),
+        put.code,
+        ...new Set([page.status, ...(await statusesOfKeys(http, token))]),
+      ];
     };
     const expected = [code, kind === 'nothing' ? 'INVALID_ARGUMENT' : code, status];
     expect(await Promise.all(nodes.map(ask))).toEqual([expected, expected, expected]);

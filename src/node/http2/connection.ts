@@ -139,7 +139,7 @@ export class ServerConnection {
    * served, and all may end normally (RFC 9113 §6.8).
    */
   close(): void {
-    if (this.#state === 'preface' || this.#state === 'settings') this.#acceptNoMore();
+    if (this.#state === 'preface' || this.#state === 'settings') this.acceptNoMore();
     if (this.#state !== 'open') return;
     this.#state = 'leaving';
     this.#writer.goAway(streamIdMax, errorCode.noError, '');
@@ -152,8 +152,9 @@ export class ServerConnection {
     this.#streams.abortAll();
   }
 
-  #acceptNoMore(): void {
-    if (this.#state === 'closing') return;
+  /** Like `close`, but streams that are on their way are not served. The peer learns which. */
+  acceptNoMore(): void {
+    if (this.#state === 'closing' || this.#state === 'finished') return;
     this.#state = 'closing';
     this.#streams.acceptNoMore();
     this.#writer.goAway(this.#streams.lastAcceptedId, errorCode.noError, '');
@@ -267,14 +268,14 @@ export class ServerConnection {
       else this.#writer.ping(flag.ack, payload);
       return;
     }
-    if (this.#state === 'leaving' && payload.equals(farewellPayload)) this.#acceptNoMore();
+    if (this.#state === 'leaving' && payload.equals(farewellPayload)) this.acceptNoMore();
   }
 
   /** The peer will open no more streams. */
   #goAway({ streamId, start, end }: Frame): void {
     if (streamId !== 0) throw protocolError('GOAWAY is about the connection');
     if (end - start < 8) throw frameSizeError('GOAWAY');
-    this.#acceptNoMore();
+    this.acceptNoMore();
   }
 
   /** Priorities are checked for their form and then ignored (RFC 9113 §5.3.2). */

@@ -89,6 +89,11 @@ export class Http2Socket {
     this.#endIfFinished();
   }
 
+  /** Like `close`, but without waiting for the client to agree. */
+  dismiss(): void {
+    this.#connection.acceptNoMore();
+  }
+
   /** Writes the output of the connection. */
   flush(): void {
     const socket = this.#socket;

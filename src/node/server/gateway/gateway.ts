@@ -1,7 +1,9 @@
+import { isIPv4 } from 'node:net';
 import type protobuf from 'protobufjs';
 import { statusCodes } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { quoted } from '../../../shared/quoted.ts';
 import type { CallServer } from '../grpc/call-server.ts';
 import { FileDescriptors } from '../grpc/file-descriptors.ts';
 import type { HttpExchange, RequestHead } from '../grpc/http-exchange.ts';
@@ -33,7 +35,7 @@ export class Gateway {
 
   serve(exchange: HttpExchange, body: RequestBody, connection: Connection): void {
     if (exchange.isClosed) return;
-    const form = this.#formOf(exchange.head);
+    const form = this.#formOf(exchange.head, connection);
     if ('method' in form) {
       const head = {
         ...exchange.head,
@@ -52,10 +54,13 @@ export class Gateway {
   }
 
   /** The reply is a refusal. */
-  #formOf(head: RequestHead): HttpForm | Reply {
+  #formOf(head: RequestHead, connection: Connection): HttpForm | Reply {
     const { method, path: target = '' } = head;
     const refusal = refusalOfPage(head);
-    if (isForKeys(head)) return refusal ? keysErrorReply(refusal) : keysForm(head);
+    if (isForKeys(head)) {
+      const error = refusal ?? refusalOfHost(head, connection);
+      return error ? keysErrorReply(error) : keysForm(head);
+    }
     if (refusal) return errorReply(403, statusCodes.PERMISSION_DENIED, refusal.message);
     const [, path] = /^\/v3(?:beta)?\/([^?]*)/.exec(target) ?? [];
     if (path !== undefined) {
@@ -86,6 +91,24 @@ function refusalOfPage(head: RequestHead): MokvError | undefined {
   return new MokvError(
     'PERMISSION_DENIED',
     `requests of web pages are refused; send none with the header ${header}`,
+  );
+}
+
+/**
+ * A site can point its own name at this machine (DNS rebinding). Without TLS its pages could then read keys, and only
+ * that name tells their GET from one of curl.
+ */
+function refusalOfHost(
+  { authority = '' }: RequestHead,
+  { users, peer }: Connection,
+): MokvError | undefined {
+  if (users !== undefined || !/^((::ffff:)?127\.0\.0\.1|::1):\d+$/.test(peer)) return undefined;
+  const host = authority.replace(/:\d*$/, '');
+  if (!host.includes('.') || isIPv4(host) || host.endsWith('.localhost')) return undefined;
+  return new MokvError(
+    'PERMISSION_DENIED',
+    `without TLS, a local request for ${quoted(host)} may be that of a web page`,
+    { hint: 'ask for localhost or 127.0.0.1' },
   );
 }
 

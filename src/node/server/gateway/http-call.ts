@@ -66,6 +66,7 @@ export class HttpCall implements CallStream {
 
   readBy(reader: RequestReader): void {
     this.#reader = reader;
+    this.#body.limitTo(reader.bytesMax);
     this.#body.callerLeft = () => {
       if (this.isOver) return;
       this.#stop();

@@ -61,6 +61,10 @@ export class RequestBody implements StreamReader, Transfer {
     this.#wake?.();
   }
 
+  limitTo(bytesMax: number): void {
+    this.#bytesMax = Math.min(this.#bytesMax, bytesMax);
+  }
+
   /** Hands over the memory of the object that was yielded last. */
   takeClaim(): Claim | undefined {
     const claim = this.#claim?.dependOn(undefined);
@@ -88,7 +92,7 @@ export class RequestBody implements StreamReader, Transfer {
 
   /** Yields the whole body as it is. */
   async *raw(bytesMax: number): AsyncGenerator<Buffer, void, void> {
-    this.#bytesMax = bytesMax;
+    this.limitTo(bytesMax);
     this.#checkSize(Number(this.#exchange.head.contentLength ?? 0));
     const objects = await this.#whole();
     if (objects !== undefined) yield objects.takeRaw();

@@ -2,6 +2,7 @@ import { nameOfStatus } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/logger.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { RateLimit } from '../../http2/abuse-limits.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { CallRecord } from './call-context.ts';
 
@@ -11,6 +12,8 @@ const limits = {
    * other events.
    */
   perSecondMax: 5,
+  /** So many calls without a user are logged at once, and then one a second. Anybody can make them. */
+  strangerLinesMax: 20,
 } as const;
 
 const message = 'call';
@@ -21,10 +24,24 @@ const message = 'call';
  * level. An error that is no MokvError is a bug in mokv, so its stack is logged.
  */
 export function accessLog(log: Logger): (call: CallRecord) => void {
+  const ofStrangers = new RateLimit(limits.strangerLinesMax, 1);
+  let suppressed = 0;
   return ({ method, user, peer, code, durationMs, error, key }) => {
     if (error === undefined && !log.isLevelEnabled('debug')) return;
+    if (user === undefined && !ofStrangers.take(performance.now())) {
+      suppressed += 1;
+      return;
+    }
     const ms = Math.round(durationMs * 1000) / 1000;
-    const line = { method, user, peer, code: nameOfStatus(code), ms };
+    const line = {
+      method,
+      user,
+      peer,
+      code: nameOfStatus(code),
+      ms,
+      ...(suppressed > 0 && { suppressed }),
+    };
+    suppressed = 0;
     if (error === undefined)
       log.debug(key === undefined ? line : { ...line, key: quoted(key) }, message);
     else if (error instanceof MokvError) log.info({ ...line, reason: error.code }, message);

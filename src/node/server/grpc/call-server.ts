@@ -18,6 +18,7 @@ import { type HttpExchange, http2Exchange } from './http-exchange.ts';
 import { Http1Socket } from './http1-socket.ts';
 import { LastingCalls, StreamPool, type WatchLimits } from './lasting-calls.ts';
 import { errorOf } from './request-reader.ts';
+import { Strangers } from './strangers.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
 import { type Connection, type Dialect, TransportCall } from './transport-call.ts';
 
@@ -113,6 +114,7 @@ export class CallServer {
   readonly #streamPool: StreamPool;
   readonly #methods = new Map<string, Method>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
+  readonly #strangers = new Strangers();
   readonly #memory: CallMemory;
   readonly #users: Gate['users'];
   /** Until they lapse. */
@@ -166,6 +168,7 @@ export class CallServer {
       auth,
       users,
       memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN ?? strangers}`),
+      stranger: undefined,
       lastingCalls: undefined,
       abandonedCalls: 0,
       endless: new Set(),
@@ -175,8 +178,10 @@ export class CallServer {
         ? this.#serveHttp2(socket, connection, settled)
         : new Http1Socket(socket, (exchange) => {
             settled?.();
-            this.#openHttp(exchange, connection);
+            this.#meet(exchange.head.token, connection);
+            this.#serveHttp(exchange, connection, this);
           });
+    if (users?.isStranger) connection.stranger = this.#strangers.add(socket, served);
     onRetired(socket, (reason) => {
       served.close();
       endCalls(connection, `${reason}: call again on a new connection`);
@@ -211,23 +216,26 @@ export class CallServer {
   }
 
   #openHttp2(stream: ServerStream, fields: RequestFields, connection: Connection): void {
+    this.#meet(fields.token, connection);
     const refusal = httpRefusalOf(fields);
     if (refusal === undefined) this.open(new GrpcStream(stream), fields, connection);
     else if (this.#methods.has(fields.path ?? ''))
       stream.sendEnd(encodeHeaderBlock([[':status', refusal]]));
-    else this.#openHttp(http2Exchange(stream, fields), connection);
+    else this.#serveHttp(http2Exchange(stream, fields), connection, this);
   }
 
-  #openHttp(exchange: HttpExchange, connection: Connection): void {
-    // The body counts from now on, before the gateway opens the call.
-    if (connection.users?.isStranger) this.#authOf(exchange.head.token, connection);
-    this.#serveHttp(exchange, connection, this);
+  /** Comes before each request, so that its body counts for its user. */
+  #meet(token: string | undefined, connection: Connection): void {
+    if (connection.stranger === undefined) return;
+    this.#authOf(token, connection);
+    connection.stranger?.countCall();
   }
 
   #authOf(token: string | undefined, connection: Connection): AuthContext {
-    const wasStranger = connection.users?.isStranger;
     const auth = connection.users?.authOf(token) ?? connection.auth;
-    if (wasStranger && auth.token !== undefined) {
+    if (connection.stranger !== undefined && auth.token !== undefined) {
+      connection.stranger.release();
+      connection.stranger = undefined;
       this.#memory.disconnect(connection.memory);
       connection.memory = this.#memory.connect(auth.token.user);
     }
@@ -248,6 +256,7 @@ export class CallServer {
   /** Begins a call of the method at `fields.path`. */
   open(stream: CallStream, fields: CallHead, connection: Connection): void {
     const auth = this.#authOf(fields.token, connection);
+    const isStranger = auth.isStranger || connection.stranger !== undefined;
     const call = new TransportCall(stream, fields, connection, auth);
     const path = fields.path ?? '';
     const method = this.#methods.get(path);
@@ -262,13 +271,13 @@ export class CallServer {
       if (fields.timeout !== undefined) call.expireIn(timeoutMsOf(fields.timeout));
       call.dialect = method.dialect;
       // The request of a stranger is not read.
-      if (auth.isStranger && !method.isForAnybody && !method.isRefusedLate) throw auth.refusal;
+      if (isStranger && !method.isForAnybody && !method.isRefusedLate) throw auth.refusal;
       call.count(method.callBytes);
     } catch (error) {
       this.#refuse(call, path, errorOf(error));
       return;
     }
-    if (auth.isStranger && method.isRefusedLate) {
+    if (isStranger && method.isRefusedLate) {
       const refuse = (): void => this.#refuse(call, path, errorOf(auth.refusal));
       call.servedUntil(delay(limits.refusedStreamMs).then(refuse));
     } else method.accept(call, connection);

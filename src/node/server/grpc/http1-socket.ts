@@ -40,6 +40,11 @@ export class Http1Socket {
     this.#endIfIdle();
   }
 
+  /** Requests that wait behind the one under way are not served, so this is the same. */
+  dismiss(): void {
+    this.close();
+  }
+
   #endIfIdle(): void {
     if (this.#responses.length === 0) this.#socket.destroySoon();
   }

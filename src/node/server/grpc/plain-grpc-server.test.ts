@@ -5,6 +5,7 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { callMemory } from '../../../../test/support/server/call-memory.ts';
+import { HttpClient } from '../../../../test/support/server/http-client.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { closeOf } from '../../../../test/support/transport/test-transport.ts';
 import { kvService } from '../../../api/services.ts';
@@ -105,3 +106,18 @@ async function closed(socket: Socket): Promise<void> {
   socket.resume();
   await closeOf(socket);
 }
+
+it.each([
+  ['HTTP/1.1', 'host'],
+  ['HTTP/2', ':authority'],
+] as const)(
+  'gives no key over %s to a site that points its name at this machine',
+  async (version, header) => {
+    using http = new HttpClient(version, `http://127.0.0.1:${listener.port}`);
+    const statusAt = async (host: string) =>
+      (await http.ask('/v1/keys/a', undefined, { [header]: `${host}:8400` })).status;
+    expect(
+      await Promise.all(['site.example', 'localhost', '127.0.0.1', '[::1]'].map(statusAt)),
+    ).toEqual([403, 404, 404, 404]);
+  },
+);

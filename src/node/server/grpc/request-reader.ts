@@ -15,11 +15,13 @@ const pieceBytes = 128;
  */
 export class RequestReader implements StreamReader, Transfer {
   movedBytes = 0;
+  /** The largest message, before and after decompression. */
+  readonly bytesMax: number;
   readonly #stream: Pick<ServerStream, 'read'>;
   readonly #encoding: string | undefined;
   readonly #memory: ConnectionMemory;
   readonly #callerLeft: () => void;
-  readonly #frames = new FrameReader();
+  readonly #frames: FrameReader;
   /** Who waits for the next message. Undefined stands for the end of the requests. */
   #wanted: ((message: Buffer | MokvError | undefined) => void) | undefined;
   /** The memory of the message that is arriving or being served, unless that is tiny. */
@@ -35,15 +37,17 @@ export class RequestReader implements StreamReader, Transfer {
   #isStopped = false;
   #failure: MokvError | undefined;
 
-  /** @param encoding The grpc-encoding of the call. */
+  /** `encoding` is the grpc-encoding of the call. */
   constructor(
     stream: Pick<ServerStream, 'read'>,
-    encoding: string | undefined,
+    { encoding, bytesMax }: { readonly encoding: string | undefined; readonly bytesMax: number },
     memory: ConnectionMemory,
     callerLeft: () => void,
   ) {
     this.#stream = stream;
     this.#encoding = encoding;
+    this.bytesMax = bytesMax;
+    this.#frames = new FrameReader(bytesMax);
     this.#memory = memory;
     this.#callerLeft = callerLeft;
   }
@@ -200,7 +204,7 @@ export class RequestReader implements StreamReader, Transfer {
   async #inflate(bytes: Buffer): Promise<void> {
     const wanted = this.#wanted;
     this.#wanted = undefined;
-    const message = await decompressed(bytes, this.#encoding).catch(errorOf);
+    const message = await decompressed(bytes, this.#encoding, this.bytesMax).catch(errorOf);
     const isServed = Buffer.isBuffer(message) && !this.#isStopped;
     this.#claim?.resize(isServed ? message.length : 0);
     wanted?.(this.#isStopped ? undefined : message);

@@ -10,8 +10,15 @@ import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
 import type { LastingKind } from '../memory/fleet-memory.ts';
 import type { CallStream } from './call-stream.ts';
 import type { LastingCalls } from './lasting-calls.ts';
-import { checkAnswerSize, framedParts, type MessageParts, sizeOfParts } from './message-frames.ts';
+import {
+  checkAnswerSize,
+  framedParts,
+  limits as frameLimits,
+  type MessageParts,
+  sizeOfParts,
+} from './message-frames.ts';
 import { RequestReader } from './request-reader.ts';
+import { type Stranger, strangerLimits } from './strangers.ts';
 
 /** The properties of a connection that its calls share. */
 export interface Connection {
@@ -22,6 +29,8 @@ export interface Connection {
   readonly auth: AuthContext;
   /** Undefined on a node without TLS. */
   readonly users: ConnectionUsers | undefined;
+  /** Until it has shown a credential. */
+  stranger: Stranger | undefined;
   /** Undefined for HTTP/1.1, which has one call at a time. */
   lastingCalls: LastingCalls | undefined;
   /** Brief calls that are still served although their caller has left or their deadline has passed. */
@@ -87,7 +96,13 @@ export class TransportCall implements Transfer {
     this.requiresLeader = requiresLeader;
     this.#stream = stream;
     this.#connection = connection;
-    this.#request = new RequestReader(stream, encoding, connection.memory, () => this.#cancel());
+    const bytesMax =
+      auth.isStranger || connection.stranger
+        ? strangerLimits.requestBytesMax
+        : frameLimits.messageBytesMax;
+    this.#request = new RequestReader(stream, { encoding, bytesMax }, connection.memory, () =>
+      this.#cancel(),
+    );
     stream.readBy(this.#request);
   }
 
