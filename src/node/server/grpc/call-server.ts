@@ -18,7 +18,7 @@ import { type HttpExchange, http2Exchange } from './http-exchange.ts';
 import { Http1Socket } from './http1-socket.ts';
 import { LastingCalls, StreamPool, type WatchLimits } from './lasting-calls.ts';
 import { errorOf } from './request-reader.ts';
-import { Strangers } from './strangers.ts';
+import { Stranger, Strangers } from './strangers.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
 import { type Connection, type Dialect, TransportCall } from './transport-call.ts';
 
@@ -114,7 +114,7 @@ export class CallServer {
   readonly #streamPool: StreamPool;
   readonly #methods = new Map<string, Method>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
-  readonly #strangers = new Strangers();
+  readonly #strangers: Strangers;
   readonly #memory: CallMemory;
   readonly #users: Gate['users'];
   /** Until they lapse. */
@@ -124,6 +124,7 @@ export class CallServer {
 
   constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits, gate: Gate) {
     this.pacer = gate.node.pacer;
+    this.#strangers = new Strangers(this.pacer.crowd);
     this.#memory = gate.memory;
     this.#users = gate.users;
     this.#streamPool = new StreamPool(watchLimits);
@@ -176,12 +177,13 @@ export class CallServer {
     const served =
       protocol === 'h2'
         ? this.#serveHttp2(socket, connection, settled)
-        : new Http1Socket(socket, (exchange) => {
+        : new Http1Socket(socket, connection, (exchange) => {
             settled?.();
             this.#meet(exchange.head.token, connection);
             this.#serveHttp(exchange, connection, this);
           });
-    if (users?.isStranger) connection.stranger = this.#strangers.add(socket, served);
+    if (users?.isStranger)
+      connection.stranger = new Stranger(this.#strangers, socket, () => served.dismiss());
     onRetired(socket, (reason) => {
       served.close();
       endCalls(connection, `${reason}: call again on a new connection`);

@@ -4,6 +4,8 @@ import { silentMs } from '../../http2/http2-socket.ts';
 import { listBytesMax } from '../../http2/request-fields.ts';
 import type { StreamReader } from '../../http2/server-stream.ts';
 import type { HttpExchange, RequestHead } from './http-exchange.ts';
+import { strangerLimits } from './strangers.ts';
+import type { Connection } from './transport-call.ts';
 
 const limits = {
   /** Requests that a client has sent without waiting for their responses. */
@@ -13,6 +15,7 @@ const limits = {
 /** Serves HTTP/1.1 on a socket from which nothing has been read, one request at a time. */
 export class Http1Socket {
   readonly #socket: Socket;
+  readonly #connection: Pick<Connection, 'stranger'>;
   readonly #opened: (exchange: HttpExchange) => void;
   /** Runs from the end of a response to the end of the next request's head. */
   readonly #idle: NodeJS.Timeout;
@@ -20,15 +23,24 @@ export class Http1Socket {
   readonly #responses: ServerResponse[] = [];
   #isClosing = false;
 
-  constructor(socket: Socket, opened: (exchange: HttpExchange) => void) {
+  constructor(
+    socket: Socket,
+    connection: Pick<Connection, 'stranger'>,
+    opened: (exchange: HttpExchange) => void,
+  ) {
+    this.#connection = connection;
     this.#socket = socket;
     this.#opened = opened;
     // Node's own time limits only work in a server that listens.
     this.#idle = setTimeout(() => this.#endIfIdle(), silentMs).unref();
     socket.once('close', () => clearTimeout(this.#idle));
-    const options = { keepAliveTimeout: 0, maxHeaderSize: listBytesMax };
+    // Node must answer no request by itself, because no limit would count it.
+    const options = { requireHostHeader: false, keepAliveTimeout: 0, maxHeaderSize: listBytesMax };
     const take = (_: IncomingMessage, response: ServerResponse): void => this.#take(response);
-    createServer(options, take).on('checkContinue', take).emit('connection', socket);
+    createServer(options, take)
+      .on('checkContinue', take)
+      .on('checkExpectation', take)
+      .emit('connection', socket);
     socket.resume();
   }
 
@@ -51,7 +63,8 @@ export class Http1Socket {
 
   #take(response: ServerResponse): void {
     const waiting = this.#responses.push(response);
-    if (waiting > limits.pipelinedMax) this.#socket.destroy();
+    if (waiting > (this.#connection.stranger ? strangerLimits.callsMax : limits.pipelinedMax))
+      this.#socket.destroy();
     else if (waiting === 1) this.#serveFirst();
   }
 

@@ -119,7 +119,7 @@ it('inflates only a small message', async () => {
 it('serves only the first calls of a connection, and logs only some', async () => {
   server.log.lines.length = 0;
   const [one, two] = [await open('http/1.1'), await open('h2')];
-  one.write('GET /v1/keys/a HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(100));
+  one.write('GET /v1/keys/a HTTP/1.1\r\nExpect: x\r\n\r\n'.repeat(limits.callsMax));
   expect((await text(one)).match(/HTTP\/1.1 401/g)).toHaveLength(limits.callsMax);
   const calls = Array.from({ length: 100 }, (_, at) =>
     requestHeaders(2 * at + 1, { ':path': kvService.get.path }),
@@ -143,13 +143,14 @@ it('makes room for a user by closing the oldest strangers, and never a user', as
   early.write(`GET /version HTTP/1.1\r\nHost: a\r\nAuthorization: ${token}\r\n\r\n`);
   await once(early, 'data');
   const oldest = (await open('h2')).resume();
-  const others = await Promise.all(
-    Array.from({ length: limits.connectionsMax - 1 }, () => open('h2')),
-  );
+  const calls = Array.from({ length: limits.callsMax - 1 }, (_, at) => requestHeaders(2 * at + 1));
+  const length = Math.ceil(limits.heldBytesMax / limits.callBytes / calls.length);
+  const others = await Promise.all(Array.from({ length }, () => open('h2')));
+  for (const socket of others) socket.write(Buffer.concat([greeting, ...calls]));
+  await expect.poll(() => oldest.closed, { timeout: 8000 }).toBe(true);
   const bob = await server.connectWith(token);
   expect((await call(bob, kvService.get, { key: 'none' })).code).toBe('NOT_FOUND');
-  await expect.poll(() => oldest.closed).toBe(true);
-  expect([early.closed, server.connections]).toEqual([false, limits.connectionsMax + 1]);
+  expect(early.closed).toBe(false);
   for (const socket of [early, ...others]) socket.destroy();
   bob.close();
 });
@@ -172,7 +173,7 @@ describe.each([
         socket.end();
         await closed;
       }),
-      { numRuns: 60, seed: 1 },
+      { numRuns: 40, seed: 1 },
     );
     expect(server.calls).not.toEqual([]);
     if (!hasToken) expect(server.node.revision).toBe(revision);

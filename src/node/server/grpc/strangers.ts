@@ -1,97 +1,128 @@
 import { Socket } from 'node:net';
+import { fleetCosts } from '../../memory/budget.ts';
+import type { Crowd } from '../../pacer/crowd.ts';
 
 export const strangerLimits = {
-  /** An eighth of what the smallest node allows. A client with a token is a stranger for one round trip. */
-  connectionsMax: 256,
+  /** For all together: 1,024 silent ones, half of the connections that the smallest node allows. */
+  heldBytesMax: 64 * 1024 * 1024,
+  /** What a call takes until its response is read, about. */
+  callBytes: 32 * 1024,
   /** These two count over the life of a connection, so they also bound its work and its unread responses. */
   callsMax: 16,
   readBytesMax: 32 * 1024,
-  /** What comes after that is dropped, because some clients read their refusal only when they have sent all. */
+  /** So much is read in one step. Tiny requests or chunks cost a thousand times as much as other bytes. */
+  stepBytes: 1024,
+  /** What comes later is dropped, because some clients read their refusal only when they have sent all. */
   droppedBytesMax: 5 * 1024 * 1024,
   /** A request without a valid credential on any connection, also decompressed. A log-in fits. */
   requestBytesMax: 8 * 1024,
 } as const;
 
-interface Served {
-  /** Takes no further request, and ends the connection when those so far are answered. */
-  dismiss(): void;
-}
-
 /** Bounds the connections that have shown neither a certificate nor a valid token. `ConnectionUsers` bounds their time. */
 export class Strangers {
-  /** The oldest first. */
-  readonly #ofAddress = new Map<string, Set<Stranger>>();
-  #count = 0;
+  readonly crowd: Pick<Crowd, 'later'>;
+  /** What each holds, the oldest first. */
+  readonly #ofAddress = new Map<string, Map<Stranger, number>>();
+  #heldBytes = 0;
 
-  /** The newest always gets in. Otherwise a few silent connections would lock out everybody with a token. */
-  add(socket: Socket, served: Served): Stranger {
-    if (this.#count >= strangerLimits.connectionsMax) this.#makeRoom();
-    const address = socket.remoteAddress ?? '';
-    const neighbours = this.#ofAddress.get(address) ?? new Set();
-    const stranger = new Stranger(socket, served, () => {
-      if (!neighbours.delete(stranger)) return;
-      this.#count -= 1;
-      if (neighbours.size === 0) this.#ofAddress.delete(address);
-    });
-    this.#ofAddress.set(address, neighbours.add(stranger));
-    this.#count += 1;
-    return stranger;
+  constructor(crowd: Pick<Crowd, 'later'>) {
+    this.crowd = crowd;
   }
 
-  #makeRoom(): void {
-    const [oldest] = [...this.#ofAddress.values()].reduce((most, each) =>
-      each.size > most.size ? each : most,
-    );
-    oldest?.cutOff();
+  /** The oldest of the address with most give way. Otherwise silent connections would lock out everybody with a token. */
+  hold(stranger: Stranger, bytes: number): void {
+    const neighbours = this.#ofAddress.get(stranger.address) ?? new Map<Stranger, number>();
+    this.#heldBytes += bytes - (neighbours.get(stranger) ?? 0);
+    this.#ofAddress.set(stranger.address, neighbours.set(stranger, bytes));
+    while (this.#heldBytes > strangerLimits.heldBytesMax) {
+      const [oldest] = [...this.#ofAddress.values()]
+        .reduce((most, each) => (each.size > most.size ? each : most))
+        .keys();
+      oldest?.cutOff();
+    }
+  }
+
+  remove(stranger: Stranger): void {
+    const neighbours = this.#ofAddress.get(stranger.address);
+    this.#heldBytes -= neighbours?.get(stranger) ?? 0;
+    neighbours?.delete(stranger);
+    if (neighbours?.size === 0) this.#ofAddress.delete(stranger.address);
   }
 }
 
+/** One such connection. While it listens for `readable`, the socket gives its server only what is read here. */
 export class Stranger {
+  readonly address: string;
+  readonly #all: Strangers;
   readonly #socket: Socket;
-  readonly #served: Served;
-  readonly #left: () => void;
+  readonly #dismiss: () => void;
   #calls = 0;
-  #bytes = 0;
+  #readBytes = 0;
+  #isWaiting = false;
+  #hasLeft = false;
 
-  constructor(socket: Socket, served: Served, left: () => void) {
+  /** `dismiss` takes no further request, and ends the connection when those so far are answered. */
+  constructor(all: Strangers, socket: Socket, dismiss: () => void) {
+    this.address = socket.remoteAddress ?? '';
+    this.#all = all;
     this.#socket = socket;
-    this.#served = served;
-    this.#left = left;
-    socket.on('data', this.#read).on('close', left);
+    this.#dismiss = dismiss;
+    socket.on('readable', this.#queue).on('close', this.#leave);
     // HTTP/1.1 ends with this. It would reset a client that still sends, which then loses its refusal.
     socket.destroySoon = socket.end;
+    this.#weigh();
   }
 
   /** Counts a request that has brought no valid token. */
   countCall(): void {
     this.#calls += 1;
-    if (this.#calls === strangerLimits.callsMax) this.#served.dismiss();
+    if (this.#calls === strangerLimits.callsMax) this.#dismiss();
+    this.#weigh();
   }
 
   /** It has shown a token. */
   release(): void {
-    this.#socket.off('data', this.#read).off('close', this.#left);
+    this.#leave();
+    this.#socket.off('readable', this.#queue).off('close', this.#leave);
     this.#socket.destroySoon = Socket.prototype.destroySoon;
-    this.#bytes = 0; // the chunk with the token may still reach the listener
-    this.#left();
   }
 
   cutOff(): void {
-    this.#left();
+    this.#leave();
     this.#socket.destroy();
   }
 
-  /** A chunk counts when the next one comes, because it may have a token and still wait for its turn. */
-  readonly #read = ({ length }: Buffer): void => {
-    if (this.#bytes >= strangerLimits.readBytesMax) {
-      this.#socket.removeAllListeners('data').on('data', this.#drop);
-      this.#served.dismiss();
-    }
-    this.#bytes += length;
+  readonly #leave = (): void => {
+    this.#hasLeft = true;
+    this.#all.remove(this);
   };
 
-  readonly #drop = ({ length }: Buffer): void => {
-    this.#bytes += length;
-    if (this.#bytes > strangerLimits.droppedBytesMax) this.cutOff();
+  readonly #queue = (): void => {
+    if (!this.#isWaiting) this.#all.crowd.later(() => this.#read());
+    this.#isWaiting = true;
+    this.#weigh();
   };
+
+  #read(): void {
+    const socket = this.#socket;
+    this.#isWaiting = false;
+    if (this.#hasLeft || socket.destroyed) return;
+    const isDropped = this.#readBytes >= strangerLimits.readBytesMax || socket.writableEnded;
+    if (isDropped && socket.listenerCount('data') > 0) {
+      socket.removeAllListeners('data');
+      this.#dismiss();
+    }
+    const isPart = !isDropped && socket.readableLength > strangerLimits.stepBytes;
+    const piece: Buffer | null = socket.read(isPart ? strangerLimits.stepBytes : undefined);
+    this.#readBytes += piece?.length ?? 0;
+    if (this.#readBytes > strangerLimits.droppedBytesMax) this.cutOff();
+    else if (socket.readableLength > 0) this.#queue();
+  }
+
+  #weigh(): void {
+    if (this.#hasLeft) return;
+    const { callBytes, readBytesMax } = strangerLimits;
+    const arrived = Math.min(this.#readBytes, readBytesMax) + this.#socket.readableLength;
+    this.#all.hold(this, fleetCosts.connectionBytes + this.#calls * callBytes + arrived);
+  }
 }
