@@ -151,6 +151,13 @@ describe('three nodes that take tokens', () => {
     expect(await Promise.all(nodes.map(ask))).toEqual([expected, expected, expected]);
   });
 
+  it('leave no doubt about a burst of writes with a wrong token', async () => {
+    const env = { HOME: home, MOKV_TOKEN: `${shown['a revoked token']?.token}` };
+    const stdin = `set ${key} 1\n`.repeat(40);
+    const { stdout } = await mokv(['batch', '-e', nodes[0].endpoint], { env, stdin });
+    expect(`${stdout}`.match(/^ERR \w+/gm)).toEqual(Array(40).fill('ERR UNAUTHENTICATED'));
+  });
+
   it('let only the users of the file in without a quorum, and keep tokens and log-ins over a crash', async () => {
     const [last, ...others] = nodes;
     const kinds = [{ user: 'root' }, shown['a certificate'], shown['a token'], shown['a log-in']];

@@ -6,7 +6,9 @@ type Source =
   | 'server'
   /** The caller cancelled it, or its deadline passed. */
   | 'caller'
-  | 'connection';
+  | 'connection'
+  /** HTTP/2 says that the server has not begun it (RFC 9113 §8.7). */
+  | 'refusal';
 
 /** A call that ended with another status than OK. */
 export class FailedCall extends Error implements EndedCall {
@@ -51,6 +53,10 @@ export function silentCall(ms: number): FailedCall {
 
 export function lostCall(details = 'the connection was lost'): FailedCall {
   return new FailedCall(statusCodes.UNAVAILABLE, details, 'connection');
+}
+
+export function refusedCall(): FailedCall {
+  return new FailedCall(statusCodes.UNAVAILABLE, 'the server has not taken the call', 'refusal');
 }
 
 export function malformedAnswer(reason: string): FailedCall {

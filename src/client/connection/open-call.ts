@@ -10,6 +10,7 @@ import {
   lateCall,
   lostCall,
   malformedAnswer,
+  refusedCall,
   silentCall,
   statusOfHeaders,
 } from './call-status.ts';
@@ -91,6 +92,7 @@ export class OpenCall<RequestShape, Response> {
       if (error instanceof FailedCall) this.#status ??= error;
     });
     stream.on('close', () => {
+      if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM) this.#status ??= refusedCall();
       const hasLostMessages = this.#status === 'OK' && stream.readableLength > 0;
       this.#end(hasLostMessages ? lostCall() : this.#outcome(this.#status ?? lostCall()));
     });

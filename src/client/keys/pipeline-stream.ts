@@ -3,6 +3,7 @@ import { keysService } from '../../api/services.ts';
 import { errorOfFailure } from '../../api/status.ts';
 import { ChurningMap } from '../../shared/churning-map.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { FailedCall } from '../connection/call-status.ts';
 import { isRefusedForCluster } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { OpenCall } from '../connection/open-call.ts';
@@ -169,7 +170,8 @@ export class PipelineStream {
    * so, too.
    */
   #wasRefused(failure: MokvError): boolean {
-    const { code } = failure;
+    const { code, cause } = failure;
+    if (cause instanceof FailedCall && cause.source === 'refusal') return true;
     if (code === 'UNIMPLEMENTED' || isRefusedForCluster(failure)) return true;
     return !this.#hasAnswers && (code === 'PERMISSION_DENIED' || code === 'UNAUTHENTICATED');
   }

@@ -138,7 +138,7 @@ function provenOrUnknown(
   { what, hint }: { readonly what: string; readonly hint: string },
 ): MokvError {
   const answer = errorOfStatus(error);
-  const source = isAnswerOfMokv(error) ? 'answer' : 'status';
+  const source = isAnswerOfMokv(error) || error.source === 'refusal' ? 'answer' : 'status';
   if (provesNothingApplied(answer.code, source)) return answer;
   return new MokvError('OUTCOME_UNKNOWN', `${reasonOf(error)}; the ${what} may have been applied`, {
     hint,
