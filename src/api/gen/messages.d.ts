@@ -12359,6 +12359,9 @@ export namespace mokv {
 
             /** ForwardedCall tokenId */
             tokenId?: (string|null);
+
+            /** ForwardedCall tokenHash */
+            tokenHash?: (string|null);
         }
 
         /** Represents a ForwardedCall. */
@@ -12399,6 +12402,9 @@ export namespace mokv {
 
             /** ForwardedCall tokenId. */
             public tokenId: string;
+
+            /** ForwardedCall tokenHash. */
+            public tokenHash: string;
 
             /**
              * Creates a new ForwardedCall instance using the specified properties.

@@ -32786,6 +32786,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [timeoutMs] ForwardedCall timeoutMs
              * @property {Uint8Array|null} [request] ForwardedCall request
              * @property {string|null} [tokenId] ForwardedCall tokenId
+             * @property {string|null} [tokenHash] ForwardedCall tokenHash
              */
 
             /**
@@ -32884,6 +32885,14 @@ export const mokv = $root.mokv = (() => {
             ForwardedCall.prototype.tokenId = "";
 
             /**
+             * ForwardedCall tokenHash.
+             * @member {string} tokenHash
+             * @memberof mokv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.tokenHash = "";
+
+            /**
              * Creates a new ForwardedCall instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ForwardedCall
@@ -32931,6 +32940,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.request);
                 if (message.tokenId != null && Object.hasOwnProperty.call(message, "tokenId"))
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.tokenId);
+                if (message.tokenHash != null && Object.hasOwnProperty.call(message, "tokenHash"))
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.tokenHash);
                 return writer;
             };
 
@@ -33006,6 +33017,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 10: {
                             message.tokenId = reader.string();
+                            break;
+                        }
+                    case 11: {
+                            message.tokenHash = reader.string();
                             break;
                         }
                     default:

@@ -49,7 +49,7 @@ function takes(command: Command, option: Option, word: string): boolean {
   const key = configKeyNames.find((name) => command.name() === 'serve' && name === option.name());
   if (key !== undefined) {
     const { rule, default: value } = configKeys[key];
-    return word === value && rule.schema.safeParse(word).success;
+    return word === value && rule.schema.safeParse(rule.form === 'list' ? [word] : word).success;
   }
   if (word.includes(' ')) return false;
   try {

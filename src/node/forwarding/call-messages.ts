@@ -25,6 +25,7 @@ export function encodeCall(
     certificateSerial: serialNumber,
     certificateSha256: fingerprint256,
     tokenId: caller.auth.token?.id ?? null,
+    tokenHash: caller.auth.token?.hash ?? null,
     clusterId: clusterId ?? '',
     timeoutMs:
       deadline === Number.POSITIVE_INFINITY ? 0 : Math.max(1, Math.ceil(deadline - Date.now())),
@@ -37,7 +38,7 @@ export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedC
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
   const auth = {
     ...(fingerprint256 && { sslPeerCertificate: { serialNumber, fingerprint256 } }),
-    ...(call.tokenId && { token: { id: call.tokenId } }),
+    ...(call.tokenId && { token: { id: call.tokenId, hash: call.tokenHash } }),
   };
   return {
     isCancelled,

@@ -12,7 +12,7 @@ export interface AuditedCaller {
   readonly peer: string;
   /** The same object for the calls of a connection that have the same token, or none. */
   readonly auth: {
-    readonly token?: { readonly id: string };
+    readonly token?: { readonly id: string; readonly hash: string };
     readonly sslPeerCertificate?: Pick<PeerCertificate, 'serialNumber' | 'fingerprint256'>;
   };
 }

@@ -12,7 +12,7 @@ export interface AuthContext {
   /** The certificate that the client has shown in its TLS handshake. */
   readonly sslPeerCertificate?: PeerCertificate;
   /** The valid token or log-in of the call. It names the user in place of the certificate. */
-  readonly token?: { readonly user: string; readonly id: string };
+  readonly token?: { readonly user: string; readonly id: string; readonly hash: string };
   /** The refusal is for want of a valid token, and does not hold for the methods that anybody may call. */
   readonly isStranger?: true;
   /** The error for the call, whatever its certificate contains. */

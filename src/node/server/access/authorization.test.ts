@@ -13,6 +13,8 @@ import {
   permissionDenied,
 } from './authorization.ts';
 
+const onlyFile = { subjects: new Map(), isInDoubt: () => false };
+
 const modelWithAll = modelText
   .replace('\np = sub, obj, act', '\np = sub, obj, act, eft')
   .replace('\n[policy_effect]', '\n[role_definition]\ng = _, _\n\n[policy_effect]')
@@ -243,17 +245,15 @@ describe('openAuthorization', () => {
 
 describe('a denial', () => {
   it('names the user, the action and the key, and the line that would grant it', () => {
-    expect(denial(permissionDenied({ subjects: new Map() }, 'nobody', 'produce', 'a'))).toEqual([
+    expect(denial(permissionDenied(onlyFile, 'nobody', 'produce', 'a'))).toEqual([
       'user "nobody" may not produce key "a"',
       'to grant it, add to the policy file: p, nobody, a, produce',
     ]);
-    expect(denial(permissionDenied({ subjects: new Map() }, 'nobody', 'admin', 'cluster'))).toEqual(
-      [
-        'user "nobody" may not admin the cluster',
-        'to grant it, add to the policy file: p, nobody, cluster, admin',
-      ],
-    );
-    expect(denial(noKeyAllowed({ subjects: new Map() }, 'nobody', 'consume'))).toEqual([
+    expect(denial(permissionDenied(onlyFile, 'nobody', 'admin', 'cluster'))).toEqual([
+      'user "nobody" may not admin the cluster',
+      'to grant it, add to the policy file: p, nobody, cluster, admin',
+    ]);
+    expect(denial(noKeyAllowed(onlyFile, 'nobody', 'consume'))).toEqual([
       'user "nobody" may not consume any key',
       'to grant all keys, add to the policy file: p, nobody, *, consume',
     ]);
@@ -261,7 +261,7 @@ describe('a denial', () => {
 
   it('suggests no line that would mean something else', () => {
     for (const key of ['a, b', 'x*', '"', 'a\nb', '', 'k'.repeat(1000)]) {
-      expect(denial(permissionDenied({ subjects: new Map() }, 'u', 'consume', key))[1]).toBe(
+      expect(denial(permissionDenied(onlyFile, 'u', 'consume', key))[1]).toBe(
         'to grant it, add to the policy file: p, u, <key or prefix*>, consume',
       );
     }

@@ -177,7 +177,7 @@ function withoutAdmin(policyFile: string): MokvError {
   });
 }
 
-type Subjects = Pick<Policy, 'subjects'>;
+type Subjects = Pick<Policy, 'subjects' | 'isInDoubt'>;
 
 /** The error names the user, the action and the object, and what would grant the right. */
 export function permissionDenied(
@@ -205,6 +205,13 @@ export function denial(
   hintOfFile?: string,
 ): MokvError {
   const { user, action, object } = question;
+  if (policy.isInDoubt(user)) {
+    const message = `this node is out of touch, and cannot tell whether "${user}" may ${wordOf(action)} ${what}`;
+    return new MokvError('UNAVAILABLE', message, {
+      hint: 'ask another server',
+      metadata: { reason: 'behind' },
+    });
+  }
   const command = grantCommand(policy, question);
   const hint = command
     ? `to grant it: ${command}`

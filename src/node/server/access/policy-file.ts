@@ -1,5 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { withoutSecrets } from '../../../shared/secret-text.ts';
 import type { AuditObject } from '../audit.ts';
 import type { AclModel } from './acl-model.ts';
 
@@ -232,7 +233,9 @@ export function listedRules(name: string, rules: readonly string[]): AuditObject
   if (rules.length === 0) return {};
   const left = rules.length - limits.linesMax;
   return {
-    [name]: rules.slice(0, limits.linesMax).map((rule) => rule.slice(0, limits.lineCharsMax)),
+    [name]: rules
+      .slice(0, limits.linesMax)
+      .map((rule) => withoutSecrets(rule).slice(0, limits.lineCharsMax)),
     ...(left > 0 ? { [`${name}_left_out`]: left } : {}),
   };
 }

@@ -69,22 +69,29 @@ export class Policy {
   /** The users and roles of the cluster that add to the file. */
   readonly subjects: Subjects['byName'];
   readonly #compiled: Compiled;
+  readonly #whole: Policy | undefined;
   readonly #handed: Assertion;
   readonly #book = new RuleBook((user) => this.rulesOf(user));
   #digest: string | undefined;
 
-  constructor(compiled: Compiled, subjects: Subjects['byName']) {
+  constructor(compiled: Compiled, subjects: Subjects['byName'], whole?: Policy) {
     const handed = compiled.enforcer.getModel().model.get('p')?.get('p');
     invariant(handed !== undefined, 'a Casbin model without policy definition');
     this.#compiled = compiled;
+    this.#whole = whole;
     this.#handed = handed;
     this.file = compiled.file;
     this.subjects = subjects;
   }
 
-  /** The same file with these users and roles. O(1). */
-  with(subjects: Subjects['byName']): Policy {
-    return new Policy(this.#compiled, subjects);
+  /** The same file with these users and roles. O(1). `whole` also has those that the node is not sure of. */
+  with(subjects: Subjects['byName'], whole?: Policy): Policy {
+    return new Policy(this.#compiled, subjects, whole);
+  }
+
+  /** Whether the user may have more rights than this policy gives. */
+  isInDoubt(user: string): boolean {
+    return this.#whole?.restsOnCluster(user) ?? false;
   }
 
   /** That of the file. */

@@ -2,6 +2,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { withoutSecrets } from '../../../shared/secret-text.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { limits as sharedLimits } from '../../../shared/size-limits.ts';
 import { type Authorization, grantCommand, policyLine } from '../access/authorization.ts';
@@ -102,7 +103,7 @@ function usersWhoCan(policy: Policy, question: Omit<Question, 'user'>): mokv.v1.
 
 function explanation(policy: Policy, request: mokv.v1.ExplainRequest): mokv.v1.IExplainResponse {
   if (request.user === '') throw invalid('a user must be named');
-  const question = { ...checked(request), user: request.user };
+  const question = { ...checked(request), user: withoutSecrets(request.user) };
   const { allowed, roles, rules, origins, nearest } = explain(policy, question);
   const grant = policyLine(question.user, question.action, question.object);
   return {

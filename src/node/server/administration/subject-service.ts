@@ -40,9 +40,9 @@ const limits = {
   passwordCharsMin: 12,
   noteBytesMax: 200,
   ttlMsMax: 100 * 365 * 24 * 3600_000,
-  /** How long a change waits for followers, and how often it looks at them. */
-  spreadMs: 1000,
+  /** How often a change looks at the followers that it waits for, and how long before its deadline it stops. */
   spreadLookMs: 10,
+  answerMs: 250,
 } as const;
 
 /** The methods of mokv.v1.Access for the users and roles of the cluster. A node without TLS has no `users`. */
@@ -126,11 +126,11 @@ class SubjectService {
       throw invalid(`a password has at most ${limits.passwordBytesMax} bytes`);
     }
     const hash = password && (await this.#users.passwords.newHash(password, call));
-    const { subject } = await this.#write(call, (present) => {
+    const { subject, warnings } = await this.#write(call, (present) => {
       const changed = changedSubject(present, request);
       return { subject: { ...changed, passwordHash: hash ?? changed.passwordHash } };
     });
-    const warnings = request.grant.flatMap((rule) => this.#warningsOfRule(subject.name, rule));
+    warnings.push(...request.grant.flatMap((rule) => this.#warningsOfRule(subject.name, rule)));
     if (password) warnings.push(...this.#warningsOfSecret());
     if (password && password.length < limits.passwordCharsMin) {
       warnings.push(`a password of less than ${limits.passwordCharsMin} characters can be guessed`);
@@ -142,12 +142,12 @@ class SubjectService {
     request: mokv.v1.RemoveSubjectRequest,
     call: ServedCall,
   ): Promise<mokv.v1.ISubjectResponse> {
-    const { subject } = await this.#write(call, (present) => {
+    const { subject, warnings } = await this.#write(call, (present) => {
       const removed = subjectOf(present, request);
       if (removed.isRole) checkUnused(present, removed.name);
       return { subject: removed, isRemoved: true };
     });
-    return { subject: this.#shown(subject) };
+    return { subject: this.#shown(subject), warnings };
   }
 
   async createToken(
@@ -161,14 +161,18 @@ class SubjectService {
     const createdMs = Date.now();
     const token = { id, hash, note, createdMs, expiresMs: ttlMs && createdMs + ttlMs };
     call.auditDetail = { token: id };
-    await this.#write(call, (present) => {
+    const { warnings } = await this.#write(call, (present) => {
       const owner = subjectOf(present, { name: user, isRole: false });
       const valid = owner.tokens.filter(
         ({ expiresMs }) => expiresMs === 0 || expiresMs > createdMs,
       );
       return { subject: { ...owner, tokens: [...valid, token] } };
     });
-    return { token: shownToken(user, token), secret, warnings: this.#warningsOfSecret() };
+    return {
+      token: shownToken(user, token),
+      secret,
+      warnings: [...warnings, ...this.#warningsOfSecret()],
+    };
   }
 
   async revokeToken(
@@ -180,7 +184,7 @@ class SubjectService {
       throw new MokvError('INVALID_ARGUMENT', 'the id of a token has 12 hexadecimal digits', {
         hint,
       });
-    const { subject, revoked } = await this.#write(call, ({ subjects }) => {
+    const { subject, revoked, warnings } = await this.#write(call, ({ subjects }) => {
       for (const owner of subjects.byName.values()) {
         const token = owner.tokens.find((one) => one.id === id);
         if (token === undefined) continue;
@@ -192,14 +196,14 @@ class SubjectService {
       throw new MokvError('NOT_FOUND', `the cluster has no token ${id}`, { hint });
     });
     call.auditDetail = { user: subject.name };
-    return { token: shownToken(subject.name, revoked) };
+    return { token: shownToken(subject.name, revoked), warnings };
   }
 
   /** Decides on the leader, one change at a time. The log has only the result, and the version that it was made for. */
   async #write<Result extends Decision>(
     call: ServedCall,
     decide: (present: Present) => Result,
-  ): Promise<Result> {
+  ): Promise<Result & { readonly warnings: string[] }> {
     const node = this.#node;
     if (!isLeader(node)) throw notLeader(node.leader);
     const result = await this.#inTurn(async () => {
@@ -219,8 +223,7 @@ class SubjectService {
         hint: 'nothing was done; try again',
       });
     });
-    await untilFollowersKnow(node);
-    return result;
+    return { ...result, warnings: await untilFollowersKnow(node, call) };
   }
 
   #checkResult(after: Present['subjects'], author: string): void {
@@ -277,21 +280,23 @@ class SubjectService {
 }
 
 /**
- * Each node decides by its own copy, so a new token that is used at once would be unknown to a follower. This waits until
- * those that are current have the change, and have answered since they could hear of its commit.
+ * Each node decides by its own copy. So a change waits until each follower has it and could hear of its commit, or is no
+ * longer current, and honours nothing. Resolves with a warning for each that is neither when the caller needs its answer.
  */
-async function untilFollowersKnow(node: LocalNode): Promise<void> {
-  const sinceMs = performance.now();
+async function untilFollowersKnow(node: LocalNode, { deadline }: ServedCall): Promise<string[]> {
+  const toldAtMs = performance.now() + limits.spreadLookMs;
   const { appliedIndex } = node.status();
-  for (let waitedMs = 0; waitedMs < limits.spreadMs; waitedMs = performance.now() - sinceMs) {
-    const toldMs = waitedMs - limits.spreadLookMs;
-    const allKnow = node
+  for (;;) {
+    const toldMs = performance.now() - toldAtMs;
+    const unaware = node
       .status()
-      .raft.peers.every(
+      .raft.peers.filter(
         ({ isCurrent, matchIndex, lastContactMs = 0 }) =>
-          !isCurrent || (matchIndex >= appliedIndex && lastContactMs < toldMs),
+          isCurrent && (matchIndex < appliedIndex || lastContactMs >= toldMs),
       );
-    if (allKnow) return;
+    if (unaware.length === 0 || Date.now() >= deadline - limits.answerMs) {
+      return unaware.map(({ id }) => `${id} may not know of this change for some more seconds`);
+    }
     await pause(limits.spreadLookMs);
   }
 }

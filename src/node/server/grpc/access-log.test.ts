@@ -7,6 +7,8 @@ import { permissionDenied } from '../access/authorization.ts';
 import { accessLog, denialJournal } from './access-log.ts';
 import type { CallRecord } from './call-context.ts';
 
+const onlyFile = { subjects: new Map(), isInDoubt: () => false };
+
 const served: CallRecord = {
   method: '/api.KV/Get',
   user: 'root',
@@ -64,7 +66,7 @@ it('tells who was denied which method, and not the name of the key', () => {
     durationMs: 1,
     code: status.PERMISSION_DENIED,
     key: 'secret/a',
-    error: permissionDenied({ subjects: new Map() }, 'anna', 'consume', 'secret/a'),
+    error: permissionDenied(onlyFile, 'anna', 'consume', 'secret/a'),
   });
   const events = journal.after(0);
   expect(events.map(({ text }) => text)).toEqual(['user "anna" was denied /api.KV/Get']);

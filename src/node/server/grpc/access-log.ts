@@ -12,7 +12,7 @@ const limits = {
    * other events.
    */
   perSecondMax: 5,
-  /** So many calls without a user are logged at once, and then one a second. Anybody can make them. */
+  /** Anybody can call without a user. After so many, the log takes one a second, and the journal one a minute. */
   strangerLinesMax: 20,
 } as const;
 
@@ -54,11 +54,13 @@ export function accessLog(log: Logger): (call: CallRecord) => void {
  * to see it.
  */
 export function denialJournal(journal: Journal): (call: CallRecord) => void {
+  const ofStrangers = new RateLimit(limits.strangerLinesMax, 1 / 60);
   let second = 0;
   let recorded = 0;
   return ({ method, user, peer, error }) => {
     if (!(error instanceof MokvError)) return;
     if (error.code !== 'PERMISSION_DENIED' && error.code !== 'UNAUTHENTICATED') return;
+    if (user === undefined && !ofStrangers.take(performance.now())) return;
     const now = Math.floor(performance.now() / 1000);
     if (now !== second) recorded = 0;
     second = now;

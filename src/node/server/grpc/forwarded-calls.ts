@@ -28,8 +28,10 @@ export class ForwardedCalls {
     this.memory = gate.memory;
     this.#node = gate.node;
     this.#ownMemory = gate.memory.connect(`node ${gate.node.id}`);
+    const userOf: Gate['authentication']['userOf'] = (call) =>
+      userOfForwarded(call.getAuthContext(), gate);
     // Without `leaderCalls`, a call is never passed on twice.
-    const own = { ...gate, authentication: { userOf: userOfForwarded }, leaderCalls: undefined };
+    const own = { ...gate, authentication: { userOf }, leaderCalls: undefined };
     for (const rpc of rpcs) rpc.register(this, own);
   }
 
@@ -59,10 +61,16 @@ export class ForwardedCalls {
   }
 }
 
-function userOfForwarded(call: { getAuthContext(): AuthContext }): string {
-  const user = call.getAuthContext().forwarded?.user;
-  if (user !== undefined) return user;
-  throw new MokvError('UNAUTHENTICATED', 'the call names no user');
+function userOfForwarded({ forwarded }: AuthContext, { users }: Gate): string {
+  const { user, auth } = forwarded ?? {};
+  if (user === undefined) throw new MokvError('UNAUTHENTICATED', 'the call names no user');
+  // The follower may lack a revocation, and a new leader a new token. The next try gets the true answer.
+  if (auth?.token && !users?.knows(auth.token.hash)) {
+    throw new MokvError('UNAVAILABLE', 'the leader does not know the token of this call', {
+      hint: 'nothing was done; it may just have been revoked',
+    });
+  }
+  return user;
 }
 
 class ExecutedCall implements UnaryCall {

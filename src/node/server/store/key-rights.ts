@@ -2,7 +2,7 @@ import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { isEmpty, type KeyRange } from '../../kv/key-range.ts';
+import { isEmpty, isOneKey, type KeyRange } from '../../kv/key-range.ts';
 import { type Authorization, denial, permissionDenied } from '../access/authorization.ts';
 import type { Policy } from '../access/policy.ts';
 import type { KeyAction } from '../access/policy-file.ts';
@@ -93,8 +93,9 @@ function rangeDenied(
   action: KeyAction,
   range: NamedRange,
 ): MokvError {
+  if (isOneKey(range)) return permissionDenied(policy, user, action, textOf(range.start));
   const { prefix, start, end } = nameOfRange(range);
   const pattern = `${prefix ?? ''}*`;
   const keys = start || end ? 'this range of keys' : `the keys ${quoted(pattern)}`;
-  return denial(policy, { user, action, object: pattern }, keys);
+  return denial(policy, { user, action, object: start || end ? '' : pattern }, keys);
 }

@@ -46,17 +46,17 @@ export class ClusterUsers {
 
   /**
    * The policy in force. On a node that is out of touch, the names of the file have only the rules of the file. Other
-   * users keep theirs, because a denial would be no true answer: `check` sends them to another node.
+   * users keep theirs for the calls under way, and `check` sends their new ones to another node.
    */
   get policy(): Policy {
     const [{ policy: file }, { subjects }] = [this.#files, this.#node];
     if (subjects.byName.size === 0) return file;
-    const isWhole = this.#wasInTouch || this.#isInTouch();
+    const isWhole = this.#wasInTouch || this.#noteIfInTouch();
     const last = this.#merged;
     if (last?.file === file && last.subjects === subjects && last.isWhole === isWhole)
       return last.policy;
     const honoured = [...subjects.byName].filter(([name]) => isWhole || !file.isInFile(name));
-    const policy = file.with(new Map(honoured));
+    const policy = file.with(new Map(honoured), isWhole ? undefined : file.with(subjects.byName));
     this.#merged = { file, subjects, isWhole, policy };
     return policy;
   }
@@ -68,15 +68,22 @@ export class ClusterUsers {
 
   /** Comes before each call that needs a right. @throws UNAVAILABLE if this node cannot know those of the user */
   check(user: string): void {
-    const isInFile = this.#files.policy.isInFile(user);
-    if (isInFile && !this.has(user)) return;
+    const { policy: file } = this.#files;
+    if (file.isInFile(user)) {
+      if (this.has(user)) this.#noteIfInTouch();
+      if (!this.policy.isInDoubt(user) || file.hasGrant(user)) return;
+    }
     const doubt = this.doubt();
-    if (doubt !== undefined && !isInFile) throw doubt;
+    if (doubt !== undefined) throw doubt;
+    if (!this.#node.subjects.byName.get(user)?.isRole) return;
+    throw new MokvError('PERMISSION_DENIED', `"${user}" is a role, and no user`, {
+      hint: `use the certificate of a user: mokv user add NAME --role ${user} --out FILE`,
+    });
   }
 
   /** Why this node honours nothing of the cluster now; undefined if it does. An election is too short for that. */
   doubt(): MokvError | undefined {
-    if (this.#isInTouch()) return undefined;
+    if (this.#noteIfInTouch()) return undefined;
     const { id, leader, isOutvoted } = this.#node;
     const lag = leader === undefined ? 'knows no leader' : 'lags behind the leader';
     const state = isOutvoted ? 'differs from the majority' : lag;
@@ -92,9 +99,14 @@ export class ClusterUsers {
     return this.#byHash.get(userOfLogIn(this.#node.subjects, text)?.passwordHash ?? sha256Of(text));
   }
 
+  /** Whether a user has the token or password with this hash. */
+  knows(hash: string): boolean {
+    return this.#byHash.has(hash);
+  }
+
   /** Why a credential holds no longer; undefined while it does. */
   lapseOf({ user, id, hash, expiresMs }: Credential): string | undefined {
-    if (this.#byHash.has(hash)) {
+    if (this.knows(hash)) {
       if (expiresMs === 0 || Date.now() < expiresMs) return undefined;
       return `the token ${id} expired on ${new Date(expiresMs).toISOString()}`;
     }
@@ -117,7 +129,7 @@ export class ClusterUsers {
     return isRight && user ? logInOf(subjects, user) : undefined;
   }
 
-  #isInTouch(): boolean {
+  #noteIfInTouch(): boolean {
     const { lagMs, isOutOfTouch } = this.#node.currency;
     this.#wasInTouch = lagMs !== undefined && !isOutOfTouch && !this.#node.isOutvoted;
     return this.#wasInTouch;

@@ -59,9 +59,12 @@ export class ConnectionUsers {
     if (this.#shown === undefined && !this.#nameRestsOnCluster) return undefined;
     const doubt = this.#users.doubt();
     if (doubt !== undefined) return doubt.message;
-    for (const credential of this.#shown?.values() ?? []) {
+    const shown = [...(this.#shown?.values() ?? [])];
+    for (const credential of shown) {
       const lapse = this.#users.lapseOf(credential);
-      if (lapse !== undefined) return lapse;
+      if (lapse === undefined) continue;
+      const isShared = shown.some(({ user }) => user !== credential.user);
+      return isShared ? 'one of the tokens on this connection has ended' : lapse;
     }
     const isRemoved = this.#nameRestsOnCluster && !this.#users.has(`${this.#name}`);
     return isRemoved ? `user "${this.#name}" was removed` : undefined;

@@ -10,6 +10,7 @@ import { accessService, keysService, kvService } from '../../../../api/services.
 import { modelText, policyText } from '../../../../pki/default-acl.ts';
 import { authMethods } from '../../etcd/auth-service.ts';
 import { watchMethod } from '../../etcd/watch-service.ts';
+import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
 import { compilePolicy } from '../policy.ts';
 import { ConnectionUsers } from './connection-users.ts';
 
@@ -70,6 +71,7 @@ describe('rules of the cluster', () => {
     const bob = await server.connectAs('bob');
     const denial = await call(bob, kvService.get, { key: 'jobs/a' });
     expect(denial.details).toBe('user "bob" may not read key "jobs/a"');
+    expect(await get(await server.connectAs('ops'), 'jobs/a')).toBe('PERMISSION_DENIED');
     await change({ grantRoles: ['ops'] });
     expect([await get(bob), await get(bob, 'jobs/a')]).toEqual(['OK', 'OK']);
     await server.replacePolicy(`${policyText}p, bob, jobs/a, read`);
@@ -138,6 +140,18 @@ describe('rules of the cluster', () => {
     ]);
   });
 
+  it('are never proposed for all keys to a user who has asked for a few', async () => {
+    const bob = await server.connectAs('bob');
+    const hintOf = async (end: string) =>
+      String(
+        (await readAll(bob, keysService.watch, { range: { start: 'x', end } })).error?.metadata.get(
+          'grpc-status-details-bin',
+        ),
+      );
+    expect(await hintOf('x\0')).toContain('--read x');
+    expect(await hintOf('z')).toContain('--read PREFIX/');
+  });
+
   it('lose none of the changes that come at once', async () => {
     await Promise.all([...'abcdefgh'].map((key) => change({ grant: read(key) })));
     expect(server.node.subjects.byName.get('bob')?.rules).toHaveLength(9);
@@ -172,7 +186,7 @@ describe('a node that is out of touch', () => {
     );
     await server.replacePolicy(`${policyText}p, bob, jobs/*, read`);
     const bob = await server.connectAs('bob');
-    expect([await get(bob), await get(bob, 'jobs/a')]).toEqual(['PERMISSION_DENIED', 'OK']);
+    expect([await get(bob), await get(bob, 'jobs/a')]).toEqual(['UNAVAILABLE', 'OK']);
     server.node.lagMs = 0;
     expect(await get(bob)).toBe('OK');
   });
@@ -194,6 +208,29 @@ describe('a token', () => {
     expect(
       await get(await server.connectWith(secret, await server.authority.client('no name!'))),
     ).toBe('UNAUTHENTICATED');
+  });
+
+  it('is checked again by the leader, because a follower may lack its revocation', async () => {
+    const { secret, id } = await token();
+    const caller = {
+      user: 'bob',
+      peer: '',
+      auth: new ConnectionUsers(server.users, {}).authOf(secret),
+    };
+    const request = kvService.get.requestSerialize({ key: 'app/a' });
+    const forwarded = {
+      method: kvService.get.path,
+      request,
+      caller,
+      deadline: Infinity,
+      isCancelled: () => false,
+    };
+    const leader = new ForwardedCalls(server.rpcs, server.gate);
+    expect((await leader.execute(forwarded, undefined)).type).toBe('response');
+    await call(root, accessService.revokeToken, { id });
+    expect(await leader.execute(forwarded, undefined)).toMatchObject({
+      status: { details: 'the leader does not know the token of this call' },
+    });
   });
 
   it('means nothing to a node that takes none', async () => {
@@ -231,6 +268,8 @@ describe('a token', () => {
     const answers = [
       await call(root, accessService.revokeToken, { id: secret }),
       await call(root, accessService.createToken, { user: secret }),
+      await change({ grantRoles: [secret] }),
+      await call(root, accessService.explain, { user: secret, action: 'admin' }),
       await call(root, accessService.listSubjects, {}),
     ];
     const seen = inspect([answers, server.audit, server.log.lines, server.node.subjects], {
