@@ -7,14 +7,17 @@ import type { Subject, Subjects } from '../../../kv/subjects.ts';
 const scryptCost = { N: 16_384, r: 8, p: 1 } as const;
 const hashBytes = 32;
 
-/** 256 random bits cannot be guessed, so a fast hash is enough. The prefix lets scanners find a leaked token. */
+/**
+ * 224 random bits cannot be guessed, so a fast hash is enough. A token fits into a line of 80 columns, and is too long to
+ * pass for the name of a user. The prefix lets scanners find a leaked one.
+ */
 export function newToken(): {
   readonly id: string;
   readonly secret: string;
   readonly hash: string;
 } {
   const id = randomBytes(6).toString('hex');
-  const secret = `mokv_${id}_${randomBytes(32).toString('hex')}`;
+  const secret = `mokv_${id}_${randomBytes(28).toString('hex')}`;
   return { id, secret, hash: sha256Of(secret) };
 }
 
