@@ -115,6 +115,7 @@ it('the library keeps its watch when its token file is replaced', once, async ()
   const keys = await client.text('config/prod/').follow();
   await writeFile(tokenFile, second);
   await must(`token revoke ${first}`);
+  await client.get('config/prod/a');
   await must('set config/prod/b 2');
   await until('the change', () => keys.get('b'));
 });

@@ -56,7 +56,7 @@ export interface Credentials extends Trust {
 /** A client with a token, which shows no certificate. */
 interface TokenCredentials extends Trust {
   readonly files: { readonly cacert: string; readonly token: string };
-  /** As `secureContext` last read it. */
+  /** The one that its file has now. */
   readonly token: () => string;
 }
 
@@ -133,7 +133,7 @@ export function tokenCredentialsOf(
   files: TokenCredentials['files'],
   serverName?: string,
 ): TokenCredentials {
-  const readToken = readerOf(sources.token, tokenHint);
+  const token = followedToken(readerOf(sources.token, tokenHint), files.token);
   const readCa =
     sources.ca === publicAuthorities
       ? undefined
@@ -141,7 +141,7 @@ export function tokenCredentialsOf(
   const read = () => {
     const trusted = readCa && certificatesIn({ name: files.cacert, content: readCa() });
     return {
-      token: tokenIn(readToken(), files.token),
+      token: token(),
       ca: trusted && trustedPemOf(trusted, Date.now()).toString(),
       authorities: trusted?.map(({ certificate }) => certificate),
     };
@@ -165,9 +165,28 @@ export function tokenCredentialsOf(
     files,
     secureContext,
     serverName,
-    token: () => current.token,
+    token,
     authorityDefect: () =>
       current.authorities && authorityDefectOf(current.authorities, files.cacert),
+  };
+}
+
+/** A script revokes the old token right after it has replaced the file, so a copy may be only this old. */
+const tokenAgeMsMax = 5;
+
+function followedToken(read: () => Buffer, name: string): () => string {
+  let token = tokenIn(read(), name);
+  let readAtMs = performance.now();
+  return () => {
+    if (performance.now() - readAtMs < tokenAgeMsMax) return token;
+    try {
+      token = tokenIn(read(), name);
+    } catch (error) {
+      // The file is empty or missing while it is replaced.
+      if (!(error instanceof MokvError)) throw error;
+    }
+    readAtMs = performance.now();
+    return token;
   };
 }
 
