@@ -25,7 +25,7 @@ describe('bulk work', () => {
       utilization: 0,
     }));
     vi.spyOn(timers, 'setTimeout').mockImplementation(async (ms) => void pauses.push(ms));
-    pacer.noteCall(100);
+    pacer.noteCall(100, 10_000);
   });
 
   afterEach(() => {
@@ -41,9 +41,18 @@ describe('bulk work', () => {
     }
   }
 
-  it('pauses twice as long as it has taken while others call, up to a limit', async () => {
+  it('pauses twice as long as it has taken while many others call, up to a limit', async () => {
     await work([2, 3, 9, 120, 2]);
     expect(pauses).toEqual([10, 18, 50]);
+  });
+
+  it.each([
+    { perSecond: 250, pauseMs: 1 },
+    { perSecond: 2500, pauseMs: 10 },
+    { perSecond: 25_000, pauseMs: 20 },
+  ])('pauses $pauseMs ms after 10 beside $perSecond calls a second', ({ perSecond, pauseMs }) => {
+    for (; nowMs < 3000; nowMs += 1000 / perSecond) pacer.noteCall(100);
+    expect(pacer.pauseMs('bulk', 10)).toBeCloseTo(pauseMs, 1);
   });
 
   it('does not pay for the time in which it waited', async () => {
@@ -53,8 +62,8 @@ describe('bulk work', () => {
 
   it('gives way neither to large calls nor to those of another node', async () => {
     nowMs += 1000;
-    pacer.noteCall(1024 * 1024);
-    new Pacer().noteCall(100);
+    pacer.noteCall(1024 * 1024, 10_000);
+    new Pacer().noteCall(100, 10_000);
     await work([9, 9]);
     expect(pauses).toEqual([]);
   });

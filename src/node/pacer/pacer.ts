@@ -15,7 +15,9 @@ export const pacing = {
 const limits = {
   /** Others count as active for so long after one of their small calls. */
   activeMs: 200,
-  /** The length of a pause, as a multiple of the work before it. */
+  /** The share of a node that one small call in that time asks for. So 5,000 calls a second want all of it. */
+  demandPerCall: 1 / 1000,
+  /** The length of a pause if others want all of the node, as a multiple of the work before it. */
   pausePerWork: 2,
   pauseMsMax: 50,
   /** Slices that have taken less do not pause: the work may be nearly done, and timers count whole milliseconds. */
@@ -26,8 +28,8 @@ const limits = {
 
 /**
  * How long work gives way after a slice. That of a `call` yields for one turn of the event loop. `bulk` work also
- * pauses while others are active. `background` work always pauses: all nodes do it at about the same time, and a
- * follower does not see who waits for it.
+ * pauses, the longer the more others call. `background` work always pauses: all nodes do it at about the same time,
+ * and a follower does not see who waits for it.
  */
 export type Priority = 'call' | 'bulk' | 'background';
 
@@ -39,14 +41,23 @@ export class Pacer {
   /** The callers who have taken a heavy step since the last turn of the event loop, or wait for one. */
   readonly #callers = new Map<string, HeavySteps>();
   #lastCallMs = Number.NEGATIVE_INFINITY;
+  /** The small calls up to the last one. Each counts less as it ages, so these are about those of `activeMs`. */
+  #calls = 0;
 
   constructor(now: () => number = () => performance.now()) {
     this.now = now;
   }
 
-  /** Takes note of a call, or of an operation of a pipeline. Nothing gives way to a large one. */
-  noteCall(bytes: number): void {
-    if (bytes <= pacing.smallBytesMax) this.#lastCallMs = this.now();
+  /** Takes note of a call, or of operations of a pipeline with so many bytes each. Nothing gives way to large ones. */
+  noteCall(bytes: number, count = 1): void {
+    if (bytes > pacing.smallBytesMax) return;
+    const nowMs = this.now();
+    this.#calls = this.#callsAt(nowMs) + count;
+    this.#lastCallMs = nowMs;
+  }
+
+  #callsAt(nowMs: number): number {
+    return this.#calls * Math.max(1 - (nowMs - this.#lastCallMs) / limits.activeMs, 0);
   }
 
   get areOthersActive(): boolean {
@@ -54,12 +65,13 @@ export class Pacer {
   }
 
   /**
-   * The pause after so much work. A turn of the event loop is not enough for others: they also need the processors of
-   * this machine, and the peers that are still applying what the work has written.
+   * The pause after so much work. A turn of the event loop is not enough for many others: they also need the processors
+   * of this machine, and the peers that are still applying what the work has written.
    */
   pauseMs(priority: Priority, workMs: number): number {
-    const givesWay = priority === 'background' || (priority === 'bulk' && this.areOthersActive);
-    return givesWay ? Math.min(limits.pausePerWork * workMs, limits.pauseMsMax) : 0;
+    if (priority === 'call') return 0;
+    const demand = priority === 'bulk' ? this.#callsAt(this.now()) * limits.demandPerCall : 1;
+    return Math.min(Math.min(demand, 1) * limits.pausePerWork * workMs, limits.pauseMsMax);
   }
 
   /** Begins work that grows with the store or with a request. */
@@ -119,7 +131,7 @@ export class Slices {
     const workMs = this.#workMs + busyMs() - this.#busySinceMs;
     const isDue = workMs >= limits.workMsMin;
     const pauseMs = isDue ? this.#pacer.pauseMs(priority, workMs) : 0;
-    await (pauseMs > 0 ? timers.setTimeout(pauseMs) : timers.setImmediate());
+    await (pauseMs >= 1 ? timers.setTimeout(pauseMs) : timers.setImmediate());
     this.#workMs = isDue ? 0 : workMs;
     this.#endMs = this.#pacer.now() + pacing.sliceMs;
     this.#busySinceMs = busyMs();

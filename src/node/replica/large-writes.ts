@@ -53,7 +53,9 @@ export class LargeWrites {
   /** Returns the length of the pause that follows this entry, if one does. */
   applied(index: number, endedAt: number): number | undefined {
     if (this.#underWay?.index !== index) return undefined;
-    const pauseMs = this.#pacer.pauseMs('bulk', endedAt - this.#underWay.since);
+    // Even a single caller needs the whole pause: a large value cannot be cut into slices.
+    const priority = this.#pacer.areOthersActive ? 'background' : 'call';
+    const pauseMs = this.#pacer.pauseMs(priority, endedAt - this.#underWay.since);
     this.#heldUntil = Math.min(this.#heldUntil, endedAt + pauseMs);
     this.#underWay = undefined;
     return Math.max(this.#heldUntil - endedAt, 0);

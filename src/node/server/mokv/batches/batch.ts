@@ -42,7 +42,7 @@ export function receive(operations: readonly mokv.v1.IOperation[], pacer: Pacer)
   if (count > limits.operationsMax)
     throw invalid(`${count} operations in a batch, at most ${limits.operationsMax} are allowed`);
   const bytes = operations.reduce((sum, one) => sum + requestBytesOf(one), 0);
-  pacer.noteCall(bytes / count);
+  pacer.noteCall(bytes / count, count);
   return bytes;
 }
 
