@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
 import { version } from '../../shared/version.ts';
@@ -67,7 +68,7 @@ export class Backups {
   #record: BackupRecord;
   #schedule: Schedule;
   #others: readonly Report[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Interval | undefined;
   #step: AbortController | undefined;
   #retryAtMs = 0;
   #isClosed = false;
@@ -100,13 +101,13 @@ export class Backups {
   }
 
   start(pool: BackupPool): void {
-    this.#timer = setInterval(() => this.#poll(pool), limits.pollMs);
+    this.#timer = new Interval(() => this.#poll(pool), limits.pollMs);
     this.#poll(pool);
   }
 
   /** Gives up a backup that is under way, and does not wait for it. Another node takes over. */
   async close(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#timer?.close();
     const written = this.#keep(this.#record);
     this.#isClosed = true;
     this.#step?.abort(stopping());

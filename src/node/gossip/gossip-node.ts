@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/host-port.ts';
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
 import { within } from '../../shared/within.ts';
@@ -116,7 +117,7 @@ export class GossipNode {
   readonly #stored: StoredKeyring | undefined;
   readonly #inTurn = serialQueue();
   readonly #sentKeyQueries = new SentKeyQueries();
-  readonly #ticking: NodeJS.Timeout;
+  readonly #ticking: Interval;
   readonly #endsOfSeeds: readonly (() => void)[];
   readonly #left = Promise.withResolvers<void>();
   readonly #singleTags = new Map<string, string>();
@@ -162,7 +163,7 @@ export class GossipNode {
       },
       sockets,
     );
-    this.#ticking = setInterval(
+    this.#ticking = new Interval(
       () => this.#react((now) => this.#gossip.tick(now)),
       clockLimits.tickIntervalMs,
     );
@@ -261,7 +262,7 @@ export class GossipNode {
     if (this.#isStopped) return;
     this.#input((now) => this.#gossip.stopping(now));
     this.#isStopped = true;
-    clearInterval(this.#ticking);
+    this.#ticking.close();
     for (const end of this.#endsOfSeeds) end();
     this.#sentKeyQueries.close();
     // The last packets leave only after this turn of the event loop.

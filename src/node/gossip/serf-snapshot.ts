@@ -2,6 +2,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import type { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
+import { Interval } from '../../shared/interval.ts';
 import { privateMode, replaceFiles } from '../../shared/replace-files.ts';
 import { readSmallText } from '../../shared/small-file.ts';
 import type { Endpoint } from './core/messages.ts';
@@ -55,7 +56,7 @@ async function textOf(path: string): Promise<string> {
 export class SerfSnapshot {
   readonly #options: SnapshotOptions;
   readonly #state: SnapshotState;
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Interval;
   #buffered = '';
   /** The length of the file. Undefined when its content is unknown or ends in the middle of a line. */
   #fileBytes: number | undefined;
@@ -66,7 +67,7 @@ export class SerfSnapshot {
     this.#options = options;
     this.#state = state;
     this.#fileBytes = text === '' || text.endsWith('\n') ? Buffer.byteLength(text) : undefined;
-    this.#timer = setInterval(() => this.#flush(), limits.flushMs);
+    this.#timer = new Interval(() => this.#flush(), limits.flushMs);
     this.#timer.unref();
   }
 
@@ -80,7 +81,7 @@ export class SerfSnapshot {
 
   /** Writes the remaining lines. */
   async close(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#timer.close();
     this.#flush();
     await this.#writing;
     await this.#file?.close();

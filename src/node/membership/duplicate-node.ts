@@ -1,4 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
@@ -50,8 +51,8 @@ export function watchForDuplicate(options: DuplicateOptions): () => void {
     });
   };
   lookOnce();
-  const timer = setInterval(lookOnce, limits.pollMs);
-  return () => clearInterval(timer);
+  const timer = new Interval(lookOnce, limits.pollMs);
+  return () => timer.close();
 }
 
 function copied({ id, address }: DuplicateOptions, place: string): MokvError {

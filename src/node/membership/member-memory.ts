@@ -1,4 +1,5 @@
 import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Footprint } from '../kv/footprint.ts';
@@ -88,8 +89,8 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
       if (error === undefined) log.info({ ...next }, 'history and sessions have new limits');
     });
   };
-  const timer = setInterval(poll, limits.pollMs).unref();
-  return () => clearInterval(timer);
+  const timer = new Interval(poll, limits.pollMs).unref();
+  return () => timer.close();
 }
 
 /** Sessions seldom fill. So a small member that was told nothing leaves them their default until they outgrow its room. */

@@ -1,5 +1,6 @@
 import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
 import { commit, version } from '../../shared/version.ts';
@@ -78,7 +79,7 @@ export interface ReconcilerOptions {
 export class MembershipReconciler {
   readonly #options: ReconcilerOptions;
   readonly #retries = new Map<string, { readonly at: number; readonly delayMs: number }>();
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Interval;
   /** When a voter began to ask to join, which only a voter that lost its disk does. */
   readonly #emptySince = new Map<string, number>();
   readonly #failedSince = new Map<string, number>();
@@ -97,11 +98,11 @@ export class MembershipReconciler {
   constructor(options: ReconcilerOptions) {
     this.#options = options;
     this.#tags = options.tags;
-    this.#timer = setInterval(() => this.#poll(), limits.pollMs);
+    this.#timer = new Interval(() => this.#poll(), limits.pollMs);
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#timer.close();
   }
 
   #poll(): void {

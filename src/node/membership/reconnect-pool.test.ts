@@ -33,7 +33,7 @@ const following = (isBlank: boolean): RaftStatus => ({
 
 describe('reconnectPool', () => {
   beforeEach(
-    () => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] }),
+    () => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }),
   );
   afterEach(() => void vi.useRealTimers());
 

@@ -1,5 +1,6 @@
 import { messageOf } from '../../shared/errors.ts';
 import { type HostPort, parseHostPort } from '../../shared/host-port.ts';
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { ipOf } from '../gossip/transport/ip-address.ts';
@@ -39,7 +40,7 @@ interface Contact extends Peer {
  */
 export function reconnectPool(options: ReconnectOptions): () => void {
   const absent = new Map<string, { readonly tryAt: number; readonly retryMs: number }>();
-  const timer = setInterval(() => {
+  const timer = new Interval(() => {
     const now = performance.now();
     const contacts = contactsToReconnect(options);
     for (const id of absent.keys()) {
@@ -58,7 +59,7 @@ export function reconnectPool(options: ReconnectOptions): () => void {
       });
     }
   }, limits.pollMs);
-  return () => clearInterval(timer);
+  return () => timer.close();
 }
 
 /**

@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
+import { alignedMs } from '../../shared/interval.ts';
 import type { MemoryBudget } from './budget.ts';
 import { Collector, newSpaceBytesMax, type UsedBytes, usedBytes } from './collector.ts';
 
@@ -26,7 +27,7 @@ const limits = {
   lookShare: 1 / 32,
   lookBytesMax: 8 * mebibyte,
   lookMsMin: 2,
-  lookMsMax: 64,
+  lookMsMax: 100,
 } as const;
 
 const v8Version = Number.parseFloat(process.versions.v8);
@@ -56,7 +57,7 @@ export function keepHeapSteady(budget: MemoryBudget): void {
       Math.max(Math.round(factor * waitedMs), limits.lookMsMin),
       limits.lookMsMax,
     );
-    setTimeout(look, waitMs, waitMs, used.all).unref();
+    setTimeout(look, alignedMs(waitMs), waitMs, used.all).unref();
   };
   look(limits.lookMsMin, 0);
 }

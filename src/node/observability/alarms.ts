@@ -1,3 +1,4 @@
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { Journal } from './journal.ts';
 
@@ -113,7 +114,7 @@ export class Alarms {
 /** Keeps the alarms raised that `diagnose` returns. @returns a function that ends this. */
 export function pollAlarms(alarms: Alarms, diagnose: () => readonly Alarm[]): () => void {
   const seenAt = new Map<string, number>();
-  const timer = setInterval(() => {
+  const timer = new Interval(() => {
     const now = performance.now();
     for (const alarm of diagnose()) {
       alarms.raise(alarm);
@@ -126,7 +127,7 @@ export function pollAlarms(alarms: Alarms, diagnose: () => readonly Alarm[]): ()
       alarms.clear(alarm.kind, alarm.subject);
     }
   }, limits.pollMs).unref();
-  return () => clearInterval(timer);
+  return () => timer.close();
 }
 
 function keyOf({ kind, subject = '' }: Alarm): string {

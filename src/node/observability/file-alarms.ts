@@ -1,3 +1,4 @@
+import { Interval } from '../../shared/interval.ts';
 import { configurationFileInUse } from '../../shared/spare-threads.ts';
 import type { Alarms } from './alarms.ts';
 import type { NodeLogger } from './logger.ts';
@@ -10,7 +11,7 @@ const limits = {
 
 /** Raises alarms for a log that is not written, and for configuration files that hang. Returns what ends that. */
 export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failure'>): () => void {
-  const timer = setInterval(() => {
+  const timer = new Interval(() => {
     const { failure } = logger;
     if (failure === undefined) alarms.clear('log-not-written');
     else {
@@ -30,5 +31,5 @@ export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failu
       });
     }
   }, limits.lookMs).unref();
-  return () => clearInterval(timer);
+  return () => timer.close();
 }

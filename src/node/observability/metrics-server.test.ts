@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { FakeNode } from '../../../test/support/server/fake-node.ts';
 import { version } from '../../shared/version.ts';
+import { LoopDelay } from './loop-delay.ts';
 import { createMetrics } from './metrics.ts';
 import { type MetricsServer, startMetricsServer } from './metrics-server.ts';
 import type { ReadinessState } from './readiness.ts';
@@ -33,6 +34,7 @@ describe('the metrics server', () => {
       host: '127.0.0.1',
       port: 0,
       registry: metrics.registry,
+      loopDelay: new LoopDelay(),
       failure: () => failure,
       readiness: () => readiness,
       log: new CapturedLog(),

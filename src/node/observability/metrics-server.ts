@@ -3,6 +3,8 @@ import { Registry } from 'prom-client';
 import { messageOf } from '../../shared/errors.ts';
 import { listenOn } from '../../shared/listen.ts';
 import type { Logger } from '../../shared/logger.ts';
+import type { LoopDelay } from './loop-delay.ts';
+import { registerFamilies } from './metric-families.ts';
 import { processMetrics } from './metrics.ts';
 import type { ReadinessState } from './readiness.ts';
 
@@ -21,6 +23,7 @@ export interface MetricsServerOptions {
   readonly port: number;
   /** The metrics of the node. Those of the process are added to them. */
   readonly registry: Registry;
+  readonly loopDelay: LoopDelay;
   /** One line that explains why the node has failed; undefined while it works. */
   readonly failure: () => string | undefined;
   readonly readiness: () => ReadinessState;
@@ -48,8 +51,8 @@ interface Served extends MetricsServerOptions {
  * loopback or in a private network. @throws CONFIG or FILE_PERMISSION when the address cannot be bound.
  */
 export async function startMetricsServer(options: MetricsServerOptions): Promise<MetricsServer> {
-  processMetrics(); // it measures the event loop from now on
-  const served = { ...options, scrape: scraperOf(options.registry) };
+  processMetrics(); // it measures garbage collections from now on
+  const served = { ...options, scrape: scraperOf(options) };
   const server = createServer(
     {
       headersTimeout: limits.requestMs,
@@ -71,11 +74,12 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
 }
 
 /** Requests that come together share one answer, so that a thousand on one connection cost no more than one. */
-function scraperOf(registry: Registry): () => Promise<Answer> {
+function scraperOf({ registry, loopDelay }: MetricsServerOptions): () => Promise<Answer> {
   let running: Promise<Answer> | undefined;
   const collect = async (): Promise<Answer> => {
     // Merged each time, because parts that start later add metrics.
     const all = Registry.merge([processMetrics(), registry]);
+    registerFamilies(all, loopDelay.metrics());
     return { code: 200, type: all.contentType, body: Buffer.from(await all.metrics()) };
   };
   return () => {

@@ -2,6 +2,7 @@ import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { nameOfStatus } from '../../api/status.ts';
 import { commit, version } from '../../shared/version.ts';
 import { DurationHistogram } from './duration-histogram.ts';
+import { loopFigures, loopMetricName } from './loop-delay.ts';
 import { registerFamilies, type Sample } from './metric-families.ts';
 import { type ServingNode, servingMetrics } from './serving-metrics.ts';
 import { type ObservedNode, stateMetrics } from './state-metrics.ts';
@@ -96,13 +97,15 @@ export function createMetrics(): Metrics {
 let ofProcess: Registry | undefined;
 
 /**
- * The metrics of the process, for example its memory and event loop. prom-client observes a process from the first
+ * The metrics of the process, for example its memory and CPU time. prom-client observes a process from the first
  * call on and never stops, so all nodes of a process share one registry.
  */
 export function processMetrics(): Registry {
   if (ofProcess === undefined) {
     ofProcess = new Registry();
-    collectDefaultMetrics({ register: ofProcess });
+    // LoopDelay has these metrics. The timer of prom-client cannot be turned off, only made to wait for weeks.
+    collectDefaultMetrics({ register: ofProcess, eventLoopMonitoringPrecision: 2 ** 31 - 1 });
+    for (const figure of loopFigures) ofProcess.removeSingleMetric(loopMetricName(figure));
   }
   return ofProcess;
 }

@@ -1,15 +1,15 @@
-import { createHistogram, monitorEventLoopDelay, type RecordableHistogram } from 'node:perf_hooks';
+import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { keysService, kvService } from '../../api/services.ts';
 import { statusCodes } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { DurationHistogram } from './duration-histogram.ts';
+import { LoopDelay } from './loop-delay.ts';
 import { type Failure, type Outcome, outcomeOf } from './operation-outcome.ts';
 
 const limits = {
   /** One bucket for each second of 15 minutes. */
   bucketsMax: 900,
   tickMs: 1000,
-  loopResolutionMs: 10,
 } as const;
 
 export const operationKinds = ['get', 'set', 'delete', 'range', 'txn', 'watch', 'other'] as const;
@@ -88,9 +88,9 @@ export interface NodeGauges {
 
 /** Counts operations per second and keeps the last 15 minutes, so that a chart shows the past as soon as it opens. */
 export class Statistics {
+  readonly loopDelay = new LoopDelay();
   readonly #gauges: () => NodeGauges;
   readonly #counters = new Map(operationKinds.map((kind) => [kind, new OperationCounter(kind)]));
-  readonly #loop = monitorEventLoopDelay({ resolution: limits.loopResolutionMs });
   readonly #buckets: StatisticsBucket[] = [];
   readonly #followers = new Set<(bucket: StatisticsBucket) => void>();
   readonly #timer: NodeJS.Timeout;
@@ -99,7 +99,6 @@ export class Statistics {
 
   constructor(gauges: () => NodeGauges) {
     this.#gauges = gauges;
-    this.#loop.enable();
     this.#timer = setInterval(() => this.#closeBucket(), limits.tickMs);
   }
 
@@ -110,6 +109,7 @@ export class Statistics {
   }
 
   operationEnded(kind: OperationKind, durationMs: number, failure: Failure | undefined): void {
+    this.loopDelay.noteCall();
     const outcome = outcomeOf(failure);
     if (outcome !== undefined) this.#counters.get(kind)?.record(durationMs, outcome);
   }
@@ -131,7 +131,7 @@ export class Statistics {
 
   close(): void {
     clearInterval(this.#timer);
-    this.#loop.disable();
+    this.loopDelay.close();
   }
 
   #closeBucket(): void {
@@ -140,12 +140,11 @@ export class Statistics {
       ...this.#gauges(),
       second: Math.floor(Date.now() / 1000) - 1,
       operations: [...this.#counters.values()].flatMap((counter) => counter.take()),
-      loopDelayUs: Math.max(0, Math.round(this.#loop.max / 1000) - limits.loopResolutionMs * 1000),
+      loopDelayUs: this.loopDelay.takeLongestUs(),
       rssBytes: rss,
       heapBytes: heapUsed,
       cpuPermille: this.#takeCpu(),
     };
-    this.#loop.reset();
     this.#buckets.push(bucket);
     if (this.#buckets.length > limits.bucketsMax) this.#buckets.shift();
     for (const follower of this.#followers) follower(bucket);

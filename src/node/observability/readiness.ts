@@ -1,3 +1,4 @@
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { lagText } from './progress-alarms.ts';
@@ -26,7 +27,7 @@ export type ReadinessState =
 export class Readiness {
   readonly #node: ServingNode;
   readonly #changed = new Set<() => void>();
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Interval;
   #caughtUp = false;
   #barrierPending = false;
   #drained = false;
@@ -35,7 +36,7 @@ export class Readiness {
 
   constructor(node: ServingNode, pollMs: number = limits.pollMs) {
     this.#node = node;
-    this.#timer = setInterval(() => this.look(), pollMs).unref();
+    this.#timer = new Interval(() => this.look(), pollMs).unref();
   }
 
   state(): ReadinessState {
@@ -84,7 +85,7 @@ export class Readiness {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#timer.close();
   }
 
   /**
@@ -132,9 +133,9 @@ export function logCatchUp(
   intervalMs: number = limits.intervalMs,
 ): () => void {
   let loggedIndex = status().appliedIndex;
-  const timer = setInterval(() => {
+  const timer = new Interval(() => {
     if (isOver()) {
-      clearInterval(timer);
+      timer.close();
       return;
     }
     const { appliedIndex, raft } = status();
@@ -143,5 +144,5 @@ export function logCatchUp(
     loggedIndex = appliedIndex;
     log.info({ applied: appliedIndex, committed: raft.commitIndex }, 'applying the log');
   }, intervalMs).unref();
-  return () => clearInterval(timer);
+  return () => timer.close();
 }

@@ -106,6 +106,24 @@ describe('the time of a read barrier', () => {
   });
 });
 
+it('goes on with expiry soon after a slow write, without a tick', () => {
+  const harness = new ReplicaHarness(['n1']);
+  const { replica } = harness;
+  harness.lead();
+  for (let at = 0; at < 300; at += 1) {
+    const key = byteStringOfText(`${at}`);
+    replica.propose({ type: 'set', key, value: Buffer.alloc(0), ttlMs: 10 }, () => {});
+  }
+  harness.settle();
+  harness.tick(20);
+  harness.pass(30);
+  harness.settle();
+  expect(replica.store.keys).toBe(44);
+  harness.pass(10);
+  harness.settle();
+  expect(replica.store.keys).toBe(0);
+});
+
 describe('a lease', () => {
   it.each([3_600_000, -900_000])('lasts its time although the clock jumps by %d ms', (jumpMs) => {
     const harness = new ReplicaHarness(['n1'], { clusterVersion: clusterVersions.current });

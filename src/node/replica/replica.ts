@@ -29,6 +29,8 @@ const limits = {
   commitDelayMs: 3,
   /** A read round that takes this long, or at most twice as long, is sent to all voters. */
   hedgeDelayMs: 2,
+  /** With longer pauses between its commands, expiry would not keep up with writers. */
+  expiryPauseMsMax: 10,
 } as const;
 
 export interface ReplicaOptions {
@@ -378,8 +380,8 @@ export class Replica {
     this.propose(command, (error) => {
       this.#expiry.settled(term);
       if (error !== undefined) return;
-      // The next tick may end the pause earlier, so that expiry keeps up with writers.
-      const pauseMs = this.pacer.pauseMs('background', this.#ports.now() - started);
+      const workMs = this.#ports.now() - started;
+      const pauseMs = Math.min(this.pacer.pauseMs('background', workMs), limits.expiryPauseMsMax);
       this.#ports.later(pauseMs, () => this.#guard(() => this.#expire()));
     });
   }

@@ -1,7 +1,9 @@
+import { Interval } from '../../shared/interval.ts';
+
 const limits = {
-  intervalMs: 20,
+  intervalMs: 50,
   /** A tick that comes this much too late means that the process was paused. */
-  lateMs: 100,
+  lateMs: 70,
   /** Turns of the event loop in which a process reads its sockets after a pause. */
   turnsAfterPause: 3,
 } as const;
@@ -13,12 +15,12 @@ const limits = {
  */
 export function startTicking(now: () => number, tick: () => void): () => void {
   let last = now();
-  const timer = setInterval(() => {
+  const timer = new Interval(() => {
     const isLate = now() - last > limits.intervalMs + limits.lateMs;
     last = now();
     afterTurns(isLate ? limits.turnsAfterPause : 0, tick);
   }, limits.intervalMs);
-  return () => clearInterval(timer);
+  return () => timer.close();
 }
 
 function afterTurns(turns: number, work: () => void): void {

@@ -1,4 +1,5 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { Interval } from '../../shared/interval.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { logLevels } from '../observability/logger.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
@@ -14,16 +15,16 @@ const limits = {
 /** Carries out what an operator asks of this node. */
 export class Administration implements NodeAdministration {
   readonly #parts: NodeParts;
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Interval;
   #handsOver = false;
 
   constructor(parts: NodeParts) {
     this.#parts = parts;
-    this.#timer = setInterval(() => void this.#stayDrained(), limits.drainPollMs).unref();
+    this.#timer = new Interval(() => void this.#stayDrained(), limits.drainPollMs).unref();
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#timer.close();
   }
 
   get isDrained(): boolean {

@@ -232,12 +232,13 @@ function gatesOf(
 
 async function serveMetrics(
   shutdown: Shutdown,
-  { config, log, metrics, readiness, failure }: StartServicesOptions,
+  { config, log, metrics, statistics, readiness, failure }: StartServicesOptions,
 ): Promise<void> {
   if (config.metricsAddress === undefined) return;
   const server = await startMetricsServer({
     ...config.metricsAddress,
     registry: metrics.registry,
+    loopDelay: statistics.loopDelay,
     failure,
     readiness: () => readiness.state(),
     log,

@@ -18,7 +18,7 @@ const everyMs = 10_000;
 const stepMs = 250;
 
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'], now: 0 });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 });
   vi.spyOn(performance, 'now').mockImplementation(() => Date.now());
 });
 

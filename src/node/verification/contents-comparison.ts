@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../shared/errors.ts';
+import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
 import { readSmallText } from '../../shared/small-file.ts';
@@ -53,7 +54,7 @@ export class ContentsComparison {
   readonly #writes = serialQueue();
   #standings: Standings = new Map();
   #isOutvoted = false;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Interval | undefined;
   #notBeforeMs = Number.POSITIVE_INFINITY;
   /** Periods are counted by the clock of the store. */
   #appliedPeriod = 0;
@@ -87,11 +88,11 @@ export class ContentsComparison {
   start(pool: ComparisonPool): void {
     const { everyMs } = this.#options;
     this.#notBeforeMs = performance.now() + Math.min(limits.startMs, everyMs);
-    this.#timer = setInterval(() => this.#poll(pool), limits.pollMs).unref();
+    this.#timer = new Interval(() => this.#poll(pool), limits.pollMs).unref();
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#timer?.close();
     this.#stop.abort();
   }
 

@@ -85,11 +85,15 @@ export class ReplicaHarness {
   }
 
   tick(ms = 20): void {
+    this.pass(ms);
+    this.replica.tick();
+  }
+
+  pass(ms: number): void {
     this.now += ms;
     const due = this.#timers.filter(({ dueAt }) => dueAt <= this.now);
     this.#timers = this.#timers.filter(({ dueAt }) => dueAt > this.now);
     for (const { work } of due) work();
-    this.replica.tick();
   }
 
   finishWrite(): void {

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../../shared/errors.ts';
+import { Interval } from '../../../shared/interval.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { onRetired, retireConnection } from '../../../shared/retired-connection.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
@@ -119,7 +120,7 @@ export class CallServer {
   readonly #users: Gate['users'];
   /** Until they lapse. */
   readonly #usersOf = new Map<Socket, ConnectionUsers>();
-  readonly #lapseTimer = setInterval(() => this.#endLapsed(), limits.lapseLookMs).unref();
+  readonly #lapseTimer = new Interval(() => this.#endLapsed(), limits.lapseLookMs).unref();
   #isClosed = false;
 
   constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits, gate: Gate) {
@@ -199,7 +200,7 @@ export class CallServer {
   /** Accepts no new calls. Calls under way may finish, and those without an end of their own are ended. */
   close(): void {
     this.#isClosed = true;
-    clearInterval(this.#lapseTimer);
+    this.#lapseTimer.close();
     for (const [socket, connection] of this.#connections) {
       socket.close(); // first, so that a caller whose call ends makes the next one elsewhere
       endCalls(connection, stopping);

@@ -1,0 +1,95 @@
+import { createHistogram, performance } from 'node:perf_hooks';
+import { alignedMs } from '../../shared/interval.ts';
+import type { MetricFamily } from './metric-families.ts';
+
+const limits = {
+  busyMs: 10,
+  idleMs: 100,
+  /** The loop is busy when it has worked for this share of the time between two samples. */
+  workShare: 0.3,
+  /** A node counts as busy for this long after a call. */
+  lingerMs: 1000,
+} as const;
+
+/**
+ * Measures how late the event loop runs a timer. Node's `monitorEventLoopDelay` would wake an idle node as often as a
+ * busy one, and with `samplePerIteration` it misses the time that is spent on sockets and files.
+ */
+export class LoopDelay {
+  /** Microseconds. They include `busyMs`, as in every program that has these metrics from prom-client. */
+  readonly #sinceScrape = createHistogram();
+  /** Kept for the same reason as in an `Interval`. */
+  readonly #clock = { setTimeout, clearTimeout };
+  #longestMs = 0;
+  #busySamples = 0;
+  #activeMs = performance.eventLoopUtilization().active;
+  #dueAt = 0;
+  #timer = this.#sampleIn(limits.idleMs);
+
+  /** Somebody would notice a delay now. */
+  noteCall(): void {
+    const wasIdle = this.#busySamples === 0;
+    this.#busySamples = limits.lingerMs / limits.busyMs;
+    if (!wasIdle || this.#dueAt - performance.now() <= limits.busyMs) return;
+    this.#clock.clearTimeout(this.#timer);
+    this.#timer = this.#sampleIn(limits.busyMs);
+  }
+
+  /** Returns the longest delay since the last call. */
+  takeLongestUs(): number {
+    const longestUs = Math.round(this.#longestMs * 1000);
+    this.#longestMs = 0;
+    return longestUs;
+  }
+
+  /** The usual metrics of a Node.js process. A scrape reads them in their order, and the last one starts anew. */
+  metrics(): MetricFamily[] {
+    const samples = this.#sinceScrape;
+    return loopFigures.map((figure) => ({
+      name: loopMetricName(figure),
+      help: `The delay of the event loop since the last scrape, plus ${limits.busyMs} ms.`,
+      read: () => {
+        if (samples.count === 0) samples.record(limits.busyMs * 1000);
+        const us = typeof figure === 'number' ? samples.percentile(figure) : samples[figure];
+        if (figure === loopFigures.at(-1)) samples.reset();
+        return us / 1e6;
+      },
+    }));
+  }
+
+  close(): void {
+    this.#clock.clearTimeout(this.#timer);
+    // A call that ends later must not start the timer again.
+    this.#dueAt = 0;
+  }
+
+  get #intervalMs(): number {
+    return this.#busySamples > 0 ? limits.busyMs : limits.idleMs;
+  }
+
+  #sampleIn(ms: number): NodeJS.Timeout {
+    const delayMs = alignedMs(ms);
+    this.#dueAt = performance.now() + delayMs;
+    return this.#clock.setTimeout(() => this.#sample(), delayMs).unref();
+  }
+
+  #sample(): void {
+    const lateMs = Math.max(0, performance.now() - this.#dueAt);
+    this.#longestMs = Math.max(this.#longestMs, lateMs);
+    this.#sinceScrape.record(Math.round((limits.busyMs + lateMs) * 1000));
+    const { active } = performance.eventLoopUtilization();
+    const hasWorked = active - this.#activeMs > limits.workShare * this.#intervalMs;
+    this.#activeMs = active;
+    this.#busySamples = Math.max(
+      this.#busySamples - 1,
+      hasWorked ? limits.idleMs / limits.busyMs : 0,
+    );
+    this.#timer = this.#sampleIn(this.#intervalMs);
+  }
+}
+
+export const loopFigures = ['min', 'max', 'mean', 'stddev', 50, 90, 99] as const;
+
+export function loopMetricName(figure: (typeof loopFigures)[number]): string {
+  return `nodejs_eventloop_lag_${typeof figure === 'number' ? 'p' : ''}${figure}_seconds`;
+}
