@@ -1,7 +1,8 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
@@ -28,6 +29,13 @@ const origin = {
 };
 
 describe('a snapshot file', () => {
+  it('is written whole, however its pieces lie across the blocks', async () => {
+    const path = join(dir, 'blocks');
+    const pieces = [5, 2 ** 20 - 5, 0, 7, 2.5e6, 1].map((bytes) => randomBytes(bytes));
+    await writeSnapshotFile(path, Readable.from(pieces));
+    expect((await readFile(path)).equals(Buffer.concat(pieces))).toBe(true);
+  });
+
   it('holds the data that were sent, and their origin', async () => {
     const path = join(dir, 'whole');
     const parts = snapshotParts(keys);

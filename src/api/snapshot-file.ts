@@ -1,6 +1,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
+import { bufferOf } from '../shared/byte-string.ts';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { fileErrorOf } from '../shared/file-error.ts';
 import { replaceFiles } from '../shared/replace-files.ts';
@@ -17,6 +18,7 @@ const limits = {
   digestBytes: 32,
   /** The size of the first two lines together. */
   headBytesMax: 64 * 1024,
+  readBytes: 256 * 1024,
   /** A backup may share its disk with the log, whose syncs wait for all that the disk was given. */
   unsyncedBytesMax: 1024 * 1024,
 } as const;
@@ -91,20 +93,32 @@ export async function writeSnapshotFile(
 ): Promise<number> {
   let bytes = 0;
   const content = async (file: FileHandle, part: string): Promise<void> => {
-    let syncedBytes = 0;
-    for await (const piece of pieces) {
-      await file.writeFile(piece);
-      bytes += piece.length;
-      if (bytes - syncedBytes < limits.unsyncedBytesMax) continue;
+    for await (const block of blocksOf(pieces)) {
+      await file.writeFile(block);
       await file.datasync();
-      syncedBytes = bytes;
+      bytes += block.length;
     }
-    if (verify === undefined) return;
-    await file.datasync();
-    await verify(part);
+    await verify?.(part);
   };
   await replaceFiles({ path, content, suffix: '.part' });
   return bytes;
+}
+
+/** The same bytes in blocks that are written and synced at once. Each overwrites the one before. */
+async function* blocksOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+  const block = Buffer.allocUnsafeSlow(limits.unsyncedBytesMax);
+  let used = 0;
+  for await (const piece of pieces) {
+    for (let at = 0; at < piece.length; ) {
+      const copied = bufferOf(piece).copy(block, used, at);
+      at += copied;
+      used += copied;
+      if (used < block.length) break;
+      yield block;
+      used = 0;
+    }
+  }
+  yield block.subarray(0, used);
 }
 
 /**
@@ -143,7 +157,7 @@ async function* dataOf(
   const end = fileBytes - limits.digestBytes - 1;
   if (end < headBytes) throw damaged(path, 'it ends early');
   try {
-    for await (const piece of createReadStream(path, { start: headBytes, end })) yield piece;
+    yield* createReadStream(path, { start: headBytes, end, highWaterMark: limits.readBytes });
   } catch (error) {
     throw fileErrorOf(error, 'read', path);
   }

@@ -292,7 +292,7 @@ async function* restoreRequests(
   yield start;
   const hash = createHash('sha256');
   for await (const data of read()) {
-    hash.update(data);
+    if (!digest) hash.update(data);
     yield { data };
   }
   yield { digest: digest ?? hash.digest() };
