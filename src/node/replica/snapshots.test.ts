@@ -3,6 +3,7 @@ import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import type { Command } from '../kv/commands/command.ts';
+import { dropStaged } from '../kv/staged-restore.ts';
 import { defaultRaftSettings, withLogBytes } from '../raft/settings.ts';
 
 let harness: ReplicaHarness;
@@ -36,6 +37,21 @@ it('saves one after a quarter of them when the writes calm down', () => {
     expect(harness.disk.snapshot).toBeUndefined();
   }
   harness.tick(1000);
+  harness.settle();
+  expect(harness.disk.snapshot?.index).toBe(harness.replica.store.appliedIndex);
+});
+
+it('counts staged keys as a part of the store, whose snapshot would have them', () => {
+  const harness = new ReplicaHarness(['n1'], { logBytesMin: 8e6, logBytesMax: 1e9 });
+  harness.lead();
+  const restoreId = byteStringOfText('restore');
+  for (let at = 0; at < 10; at += 1) {
+    const keys = [{ key: byteStringOfText(`${at}`), value: Buffer.alloc(1e6), expiresAtMs: 0 }];
+    harness.replica.propose({ type: 'stageRestore', restoreId, keys }, () => {});
+    harness.settle();
+  }
+  expect(harness.disk.snapshot?.index).toBeUndefined();
+  harness.replica.propose(dropStaged, () => {});
   harness.settle();
   expect(harness.disk.snapshot?.index).toBe(harness.replica.store.appliedIndex);
 });

@@ -157,9 +157,10 @@ export class Snapshots {
 }
 
 /** Writing a snapshot costs time in proportion to the store and its history, and waiting costs memory. */
-function dueBytesOf({ bytes, historyBytes }: Store): number {
+function dueBytesOf(store: Store): number {
+  const bytes = store.bytes + store.stagedBytes;
   return Math.max(
-    bytes + historyBytes,
+    bytes + store.historyBytes,
     Math.min(costs.logPerStore * bytes, costs.smallLogBytesMax),
   );
 }
