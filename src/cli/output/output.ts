@@ -143,6 +143,8 @@ const pieceBytes = 32 * 1024;
 export class BufferedOutput {
   readonly #stream: OutputStream;
   #pieces: Uint8Array[] = [];
+  /** What follows the pieces. To encode each line on its own would take longer than to make it. */
+  #text = '';
   #sizeBytes = 0;
 
   constructor(stream: OutputStream) {
@@ -150,17 +152,23 @@ export class BufferedOutput {
   }
 
   async add(piece: string | Uint8Array): Promise<void> {
-    const bytes = typeof piece === 'string' ? Buffer.from(piece) : piece;
-    this.#pieces.push(bytes);
-    this.#sizeBytes += bytes.length;
+    if (typeof piece === 'string') this.#text += piece;
+    else this.#allPieces().push(piece);
+    this.#sizeBytes += piece.length;
     if (this.#sizeBytes >= pieceBytes) await this.flush();
   }
 
   /** Call it in `finally`, so that the output before a failure is printed, too. */
   async flush(): Promise<void> {
-    const bytes = Buffer.concat(this.#pieces);
+    const bytes = Buffer.concat(this.#allPieces());
     this.#pieces = [];
     this.#sizeBytes = 0;
     await write(this.#stream, bytes);
+  }
+
+  #allPieces(): Uint8Array[] {
+    if (this.#text !== '') this.#pieces.push(Buffer.from(this.#text));
+    this.#text = '';
+    return this.#pieces;
   }
 }

@@ -50,7 +50,8 @@ export function renderValue(
 
 /** A line that ends with a value, after `head`. */
 export function valueLine(head: string, value: string | Uint8Array, end = '\n'): Buffer {
-  return Buffer.concat([Buffer.from(head), Buffer.from(value), Buffer.from(end)]);
+  if (typeof value === 'string') return Buffer.from(head + value + end);
+  return Buffer.concat([Buffer.from(head), value, Buffer.from(end)]);
 }
 
 export type ItemMeta = Omit<Item, 'key' | 'value'>;

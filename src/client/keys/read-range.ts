@@ -55,6 +55,17 @@ export async function* readAll(
   range: KeyRange,
   options: RangeOptions,
 ): AsyncGenerator<RangeEntry, void, void> {
+  // Each generator that an entry passes costs as much as to decode it, so the others pass whole messages.
+  for await (const entries of readParts(calls, range, options)) {
+    for (const entry of entries) yield entry;
+  }
+}
+
+async function* readParts(
+  calls: RoutedCalls,
+  range: KeyRange,
+  options: RangeOptions,
+): AsyncGenerator<RangeEntry[], void, void> {
   const position = new RangePosition(range, options);
   for (;;) {
     const { taken } = position;
@@ -72,17 +83,16 @@ async function* readOn(
   calls: RoutedCalls,
   position: RangePosition,
   options: RangeOptions,
-): AsyncGenerator<RangeEntry, boolean, void> {
+): AsyncGenerator<RangeEntry[], boolean, void> {
+  const limit = options.limit || Number.POSITIVE_INFINITY;
   const kind = readKind(options);
   const open = (request: mokv.v1.IRangeRequest) =>
     calls.stream(keysService.range, request, kind, options);
   for await (const message of rangeMessages(position.resume(), open)) {
     position.revision ??= message.revision;
-    for (const entry of entriesOf(message, options.reverse ?? false)) {
-      if (position.take(entry)) yield entry;
-      if (position.taken === options.limit) return true;
-    }
-    if (message.last) return true;
+    const entries = entriesOf(message, options.reverse ?? false);
+    yield entries.filter((entry) => position.taken < limit && position.take(entry));
+    if (message.last || position.taken === limit) return true;
   }
   return false;
 }

@@ -1,5 +1,4 @@
-import type { CallOptions, Item } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
+import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { metaFields, valueFields } from '../../../shared/key-json.ts';
 import { jsonText, quoted } from '../../../shared/quoted.ts';
@@ -16,7 +15,6 @@ import {
   noneSelected,
   prefixArgument,
   refusePattern,
-  type Selection,
   type SelectionOptions,
   selectionFlags,
   selectionOf,
@@ -77,9 +75,10 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
       await refusePattern(client, call, 'export', argument);
       const items =
         names === undefined
-          ? rangeItems(client, selection, call)
+          ? client.rangeAll(selection.range, { ...call, ...selection.matching })
           : readNamedKeys(client, names, call, keyTest(selection));
       for await (const item of items) {
+        if (!('key' in item)) continue;
         if (isTree) tree.push(item);
         else await output.add(await exportedLine(item, leftOut));
         progress.add(1);
@@ -91,6 +90,8 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
       if (hidden !== undefined) await printWarning(run, hidden);
       await output.add(await treeDocument(run, tree, prefix));
     });
+  } catch (error) {
+    throw !names && hasCode(error, 'UNIMPLEMENTED') ? namesNoKeys(error) : error;
   } finally {
     progress.end();
     await output.flush();
@@ -125,16 +126,6 @@ async function treeDocument(
   const text = (run.options.output === 'yaml' ? yamlOf : envOf)(items, prefix);
   await warnOfKeys(run, expiring(items), 'exported without the time to live');
   return renderValue(Buffer.from(text), run.options, run.stdout);
-}
-
-async function* rangeItems(client: KvClient, { range, matching }: Selection, call: CallOptions) {
-  try {
-    for await (const entry of client.rangeAll(range, { ...call, ...matching })) {
-      if (entry.type !== 'group') yield entry;
-    }
-  } catch (error) {
-    throw hasCode(error, 'UNIMPLEMENTED') ? namesNoKeys(error) : error;
-  }
 }
 
 /**

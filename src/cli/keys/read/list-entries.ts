@@ -56,8 +56,8 @@ export async function* listEntries(
     for await (const entry of client.rangeAll(rangeOf(prefix, request), options)) {
       if (entry.type === 'group') yield entry;
       else {
-        const { type, key, rawKey, value, ...meta } = entry;
-        yield { type, key, rawKey, value, meta, ageMs: undefined };
+        const { type, key, rawKey, value } = entry;
+        yield { type, key, rawKey, value, meta: entry, ageMs: undefined };
       }
     }
     return;
