@@ -6,6 +6,12 @@ const limits = {
 /** Before each record of a snapshot stands its length, big-endian, as mökv reads it. */
 export const lengthBytes = 8;
 
+/** Writes the length before a record. Its first 4 bytes are 0: a record is below 4 GiB. */
+export function writeLength(bytes: Buffer, start: number, end: number): void {
+  bytes.writeUInt32BE(0, start - lengthBytes);
+  bytes.writeUInt32BE(end - start, start - lengthBytes / 2);
+}
+
 /** Gets a record, which lies from `start` to before `end`. A view of each would cost as much as reading it. */
 type TakeRecord = (bytes: Buffer, start: number, end: number) => void;
 

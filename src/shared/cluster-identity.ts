@@ -23,6 +23,7 @@ export interface ClusterIdentity {
  *  6  A restore keeps versions, the order of creation and leases. The log sets the sizes of history and sessions.
  *  7  Changes have authors. Prefixes can keep versions. Counters.
  *  8  The cluster has users and roles.
+ *  9  A restore stages keys as records.
  */
 export const clusterVersions = {
   first: 1,
@@ -33,7 +34,8 @@ export const clusterVersions = {
   longRun: 6,
   authors: 7,
   users: 8,
-  current: 8,
+  records: 9,
+  current: 9,
 } as const;
 
 const idLength = 16;

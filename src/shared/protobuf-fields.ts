@@ -67,6 +67,11 @@ export class FieldWriter {
     return this.#at === this.#buffer.length ? this.#buffer : this.#buffer.subarray(0, this.#at);
   }
 
+  /** Begins again in the same memory, which overwrites what `finish` has returned. */
+  clear(): void {
+    this.#at = 0;
+  }
+
   /** Makes room for the next fields. Only `lengthDelimited` does that itself. */
   reserve(bytes: number): void {
     if (this.#at + bytes <= this.#buffer.length) return;
@@ -83,6 +88,15 @@ export class FieldWriter {
 
   byteString(tag: number, bytes: StoredBytes): void {
     this.#at = writeByteString(this.#buffer, this.#at, tag, bytes);
+  }
+
+  /** Writes a part of another buffer as it is. */
+  copy(source: Buffer, start: number, end: number): void {
+    const buffer = this.#buffer;
+    const shift = this.#at - start;
+    if (end - start > shortMax) source.copy(buffer, this.#at, start, end);
+    else for (let at = start; at < end; at += 1) buffer[at + shift] = source[at] as number;
+    this.#at = end + shift;
   }
 
   lengthDelimited(tag: number, bytes: Uint8Array): void {
@@ -125,6 +139,20 @@ export class FieldReader {
 
   /** Reads a number. Returns undefined if there is none, or if it is too large to be exact. */
   varint(end: number): number | undefined {
+    const { buffer } = this;
+    let number = 0;
+    // Up to four bytes stay an integer for V8.
+    for (let at = this.at, shift = 0; shift < 28 && at < end; at += 1, shift += 7) {
+      const byte = buffer[at] as number;
+      number |= (byte & 127) << shift;
+      if (byte > 127) continue;
+      this.at = at + 1;
+      return number;
+    }
+    return this.#longVarint(end);
+  }
+
+  #longVarint(end: number): number | undefined {
     let number = 0;
     let scale = 1;
     const last = Math.min(end, this.at + exactBytesMax);

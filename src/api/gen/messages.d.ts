@@ -10544,6 +10544,9 @@ export namespace mokv {
 
             /** StageRestoreCommand kept */
             kept?: (Uint8Array[]|null);
+
+            /** StageRestoreCommand records */
+            records?: (Uint8Array|null);
         }
 
         /** Represents a StageRestoreCommand. */
@@ -10566,6 +10569,9 @@ export namespace mokv {
 
             /** StageRestoreCommand kept. */
             public kept: Uint8Array[];
+
+            /** StageRestoreCommand records. */
+            public records: Uint8Array;
 
             /**
              * Creates a new StageRestoreCommand instance using the specified properties.

@@ -28071,6 +28071,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.IStagedKey>|null} [keys] StageRestoreCommand keys
              * @property {Array.<mokv.v1.IStagedLease>|null} [leases] StageRestoreCommand leases
              * @property {Array.<Uint8Array>|null} [kept] StageRestoreCommand kept
+             * @property {Uint8Array|null} [records] StageRestoreCommand records
              */
 
             /**
@@ -28124,6 +28125,14 @@ export const mokv = $root.mokv = (() => {
             StageRestoreCommand.prototype.kept = $util.emptyArray;
 
             /**
+             * StageRestoreCommand records.
+             * @member {Uint8Array} records
+             * @memberof mokv.v1.StageRestoreCommand
+             * @instance
+             */
+            StageRestoreCommand.prototype.records = $util.newBuffer([]);
+
+            /**
              * Creates a new StageRestoreCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.StageRestoreCommand
@@ -28162,6 +28171,8 @@ export const mokv = $root.mokv = (() => {
                 if (message.kept != null && message.kept.length)
                     for (let i = 0; i < message.kept.length; ++i)
                         writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.kept[i]);
+                if (message.records != null && Object.hasOwnProperty.call(message, "records"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.records);
                 return writer;
             };
 
@@ -28219,6 +28230,10 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.kept && message.kept.length))
                                 message.kept = [];
                             message.kept.push(reader.bytes());
+                            break;
+                        }
+                    case 5: {
+                            message.records = reader.bytes();
                             break;
                         }
                     default:

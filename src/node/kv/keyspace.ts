@@ -11,6 +11,7 @@ import { type Lease, Leases } from './leases.ts';
 import type { Stamp } from './stamp.ts';
 import type { StateView, StoreState } from './store-state.ts';
 import type { Item, Items, Stored } from './tree/items.ts';
+import type { PackedItem } from './tree/packed-item.ts';
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
 type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
@@ -85,6 +86,10 @@ export class Keyspace {
   /** The items as they are, unaffected by later changes. O(1). */
   items(): Items {
     return this.#items.clone();
+  }
+
+  packed(key: ByteString): PackedItem | undefined {
+    return this.#items.packed(key);
   }
 
   /** The state as it is, unaffected by later changes. O(1). */

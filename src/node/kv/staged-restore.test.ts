@@ -1,11 +1,16 @@
+import { deepStrictEqual } from 'node:assert';
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { raiseVersion } from '../../../test/support/kv/store-model.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
-import type { Command } from './commands/command.ts';
+import { byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
+import type { Command, StagedKey } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
+import { StagedRecordsWriter } from './commands/staged-records.ts';
 import { SnapshotReader } from './snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from './snapshot/snapshot-writer.ts';
 import { Store } from './store.ts';
+import { KeyRecord } from './tree/key-record.ts';
+import { noItem, pack } from './tree/packed-item.ts';
 
 const key = byteStringOfText('k');
 const restoreId = byteStringOfText('r');
@@ -44,6 +49,62 @@ it('does not finish without all its leases', () => {
 it.each([stage, finish])('has only values below its cluster version: $type', (command) => {
   expect(apply(new Store(), command)).toMatchObject({ reason: 'a restore of versions and leases' });
 });
+
+it('makes the same of records as of keys, in any order and with restarts between them', () => {
+  const arbitraryKey = fc.record({
+    key: fc.nat(9999).map((at) => byteStringOfText(`${at}`)),
+    value: fc.constantFrom(0, 5, 2025, 3000).map((bytes) => Buffer.alloc(bytes, 'v')),
+    expiresAtMs: fc.constantFrom(0, 1.8e12),
+    createRevision: fc.nat(50),
+    version: fc.nat(3),
+  });
+  const arbitraryKeys = fc.array(arbitraryKey, { minLength: 1, maxLength: 200, size: 'max' });
+  const property = fc.property(arbitraryKeys, fc.boolean(), fc.nat(5), (all, isSorted, restart) => {
+    if (isSorted) all.sort((one, other) => (one.key < other.key ? -1 : 1));
+    const plain = storeAfter({ ...stage, keys: all });
+    let store = raiseVersion(new Store());
+    for (let at = 0; at < all.length; at += 70) {
+      apply(store, { ...stage, keys: [], records: recordsOf(all.slice(at, at + 70)) });
+      if (at === 70 * restart) store = restarted(store);
+    }
+    const keys = new Set(all.map(({ key }) => key)).size;
+    for (const each of [plain, store]) apply(each, { ...finish, keys });
+    expect([store.keys, store.footprint]).toEqual([keys, plain.footprint]);
+    deepStrictEqual([...restarted(store).view().entries()], [...plain.view().entries()]);
+  });
+  fc.assert(property, { numRuns: 30 });
+});
+
+it.each([
+  ['a record is cut short', 9, recordsOf([staged, staged]).subarray(0, -1)],
+  ['a record is no staged key', 9, Buffer.concat([recordsOf([staged]), Buffer.alloc(8)])],
+  ['a record is no staged key', 9, withPaddedLength(recordsOf([staged]))],
+  ['a key is empty', 9, recordsOf([staged, { ...staged, key: byteStringOfText('') }])],
+  ['a restore of records', 8, recordsOf([staged])],
+])('stages none of the records: %s', (reason, version, records) => {
+  const store = raiseVersion(new Store(), version);
+  expect(apply(store, { ...stage, records })).toEqual({ type: 'rejected', reason });
+  expect(store.stagedBytes).toBe(0);
+});
+
+/** Made from items with a revision and a lease, which a restore must drop. */
+function recordsOf(keys: readonly StagedKey<Buffer>[]): Buffer {
+  const [writer, record] = [new StagedRecordsWriter(), new KeyRecord()];
+  for (const each of keys) {
+    const item = { ...noItem, ...each, modRevision: 300, leaseId: 9, leaseAlias: '-1' };
+    const bytes = bytesOf(pack(each.key, item));
+    record.read(bytes, 0, bytes.length);
+    writer.add(record);
+  }
+  return writer.take();
+}
+
+/** The same record, with two bytes for the length of its value. */
+function withPaddedLength(record: Buffer): Buffer {
+  const bytes = [...record];
+  bytes.splice(12, 1, 0x80 | staged.value.length, 0);
+  return Buffer.from(bytes.with(7, bytes.length - 8));
+}
 
 function storeAfter(command: Command): Store {
   const store = new Store();

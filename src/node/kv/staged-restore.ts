@@ -1,10 +1,13 @@
 import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
 import type { Command, LoggedOf, StagedLease } from './commands/command.ts';
+import { readStagedRecords } from './commands/staged-records.ts';
 import { type LeaseTerms, leaseBytes, noLeases, noOwner } from './leases.ts';
 import { numberOrder, type OrderedMap, orderedMap } from './ordered-map.ts';
 import { Retention } from './retention/retention.ts';
+import { ItemsReader } from './snapshot/snapshot-items.ts';
 import { Items } from './tree/items.ts';
-import { pack } from './tree/packed-item.ts';
+import type { KeyRecord } from './tree/key-record.ts';
+import { keyOf, type PackedItem, pack } from './tree/packed-item.ts';
 
 const noRestore = byteStringOfText('');
 
@@ -15,8 +18,8 @@ export const dropStaged: Command = { type: 'stageRestore', restoreId: noRestore,
 export class StagedRestore {
   /** Empty when nothing is staged. */
   readonly restoreId: ByteString;
-  /** Their `modRevision` is 0 until the restore finishes. */
-  readonly items: Items;
+  /** A reader for as long as only records have come, and in order, as those of a backup do. */
+  #keys: Items | ItemsReader;
   /** The key is the id of the lease. */
   readonly leases: OrderedMap<number, StagedLease>;
   readonly retention: Retention;
@@ -28,9 +31,14 @@ export class StagedRestore {
     retention = new Retention(),
   ) {
     this.restoreId = restoreId;
-    this.items = items;
+    this.#keys = items;
     this.leases = leases;
     this.retention = retention;
+  }
+
+  /** Their `modRevision` is 0 until the restore finishes. */
+  get items(): Items {
+    return this.#keys instanceof Items ? this.#keys : this.#keys.items;
   }
 
   /** The number of its records in a snapshot. */
@@ -45,17 +53,29 @@ export class StagedRestore {
 
   add({
     keys,
+    records,
     leases = [],
     kept = [],
   }: Omit<LoggedOf<'stageRestore'>, 'type' | 'restoreId'>): void {
+    if (records) readStagedRecords(records, (record) => this.#addRecord(record));
     for (const staged of keys) {
       const { key, value, expiresAtMs, createRevision = 0, version = 1 } = staged;
       const { leaseId = 0, leaseAlias, stamp } = staged;
       const item = { value, stamp, createRevision, modRevision: 0, version, expiresAtMs, leaseId };
-      this.items.write(key, pack(key, leaseAlias ? { ...item, leaseAlias } : item));
+      this.#insert(pack(key, leaseAlias ? { ...item, leaseAlias } : item));
     }
     for (const lease of leases) this.leases.set(lease.id, lease);
     for (const record of kept) this.retention.load(record);
+  }
+
+  #addRecord(record: KeyRecord): void {
+    if (this.#keys.size === 0) this.#keys = new ItemsReader();
+    if (this.#keys instanceof Items || !this.#keys.add(record)) this.#insert(record.packed());
+  }
+
+  #insert(packed: PackedItem): void {
+    this.#keys = this.items;
+    this.#keys.write(keyOf(packed), packed);
   }
 
   /** Why a restore cannot finish; undefined when all of it is staged. */

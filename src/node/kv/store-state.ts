@@ -49,7 +49,6 @@ export function readsOf(items: Items): KeyReads {
     get: (key) => items.get(key),
     count: (start, end) => items.count(start, end),
     entries: (start, end) => items.entries(start, end),
-    entriesReversed: (end) => items.entriesReversed(end),
   };
 }
 

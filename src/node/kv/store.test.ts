@@ -352,7 +352,7 @@ function expectThePast(store: Store, model: StoreModel, bound: ByteString): void
     const [read] = outcome.type === 'txn' ? outcome.results : [];
     // Revision 0 stands for the present one.
     if (revision > 0) {
-      expect(read?.type === 'range' && [...read.entries]).toEqual(
+      expect(read?.type === 'range' && [...read.entries()]).toEqual(
         entries.filter(([key]) => key >= bound),
       );
     }
@@ -361,8 +361,8 @@ function expectThePast(store: Store, model: StoreModel, bound: ByteString): void
     expect(view?.keys).toBe(entries.length);
     expect([...(view?.entries() ?? [])]).toEqual(entries);
     expect([...(view?.entries(bound) ?? [])]).toEqual(entries.filter(([key]) => key >= bound));
-    expect([...(view?.entriesReversed() ?? [])]).toEqual(entries.toReversed());
-    expect([...(view?.entriesReversed(bound) ?? [])]).toEqual(
+    expect([...(view?.entries().reversed() ?? [])]).toEqual(entries.toReversed());
+    expect([...(view?.entries(undefined, bound).reversed() ?? [])]).toEqual(
       entries.filter(([key]) => key < bound).toReversed(),
     );
     for (const key of model.items.keys()) expect(view?.get(key)).toEqual(items.get(key));

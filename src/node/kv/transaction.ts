@@ -14,7 +14,8 @@ import { incremented, isIncrement, type NoCounter } from './commands/increment.t
 import type { History } from './history/history.ts';
 import { contains, isOneKey } from './key-range.ts';
 import type { Keyspace } from './keyspace.ts';
-import type { ItemEntry, ItemsView } from './tree/items.ts';
+import { ItemRange } from './tree/item-range.ts';
+import type { ItemsView } from './tree/items.ts';
 
 const limits = {
   /**
@@ -24,8 +25,8 @@ const limits = {
   visitsMax: 250_000,
 } as const;
 
-type PastView = Pick<ItemsView, 'entries' | 'count'>;
-type Found = Pick<Extract<TransactionResult, { type: 'range' }>, 'entries' | 'count'>;
+type PastView = Pick<ItemsView, 'entries'>;
+type Found = () => ItemRange;
 
 export interface Past extends Pick<History, 'since'> {
   /** The keys as they were at a revision, or why the store does not know them. */
@@ -188,9 +189,9 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
     case 'get':
       return { type: 'get', item: keys.get(step.key) };
     case 'range':
-      return { type: 'range', revision: keys.revision, ...foundNow(keys, step) };
+      return { type: 'range', revision: keys.revision, entries: foundNow(keys, step) };
     case 'past':
-      return { type: 'range', revision: keys.revision, ...step.found };
+      return { type: 'range', revision: keys.revision, entries: step.found };
     default: {
       const outcome = keys.write(step);
       invariant(outcome.type !== 'conditionFailed', 'operations of transactions have no condition');
@@ -203,11 +204,10 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
 /** Most ranges have room for one key, which needs no view. */
 function foundNow(keys: Keyspace, range: RangeRead): Found {
   if (!isOneKey(range)) return foundIn(keys.items(), range);
-  const item = keys.get(range.start);
-  const entries: ItemEntry[] = item === undefined ? [] : [[range.start, item]];
-  return { entries, count: () => entries.length };
+  const packed = keys.packed(range.start);
+  return () => ItemRange.of(packed === undefined ? [] : [packed]);
 }
 
 function foundIn(view: PastView, { start, end }: RangeRead): Found {
-  return { entries: view.entries(start, end), count: () => view.count(start, end) };
+  return () => view.entries(start, end);
 }

@@ -303,6 +303,7 @@ function commandBytes(command: Command | TransactionOperation): number {
     case 'stageRestore':
       return (
         sum(command.keys, ({ key, value }) => key.length + value.length) +
+        (command.records?.length ?? 0) +
         sum(command.kept ?? [], ({ length }) => length)
       );
     case 'finishRestore':

@@ -251,10 +251,7 @@ export class SnapshotSink {
     return sink;
   }
 
-  /**
-   * Writes a part of the payload. The caller may reuse the chunk when this resolves. Chunks of
-   * about 64 KiB are the fastest.
-   */
+  /** Writes a part of the payload. The caller may reuse the chunk when this resolves. */
   write(chunk: Uint8Array): Promise<void> {
     return this.#exclusively(async () => {
       await writeFully(this.#handle, chunk, this.#headerBytes + this.#payloadBytes);

@@ -26,6 +26,7 @@ import type {
 } from './command.ts';
 import { hasIncrement, isOfEtcd } from './command-versions.ts';
 import { type Compare, type Condition, compareHolds, conditionHolds } from './condition.ts';
+import { readStagedRecords } from './staged-records.ts';
 
 // Makes the message of a command for the log, mokv.v1.Command, and reads it again.
 
@@ -71,7 +72,8 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
         stamp: stampField(staged.stamp),
       }));
       const [leases, kept] = [[...(command.leases ?? [])], [...(command.kept ?? [])]];
-      return { stageRestore: { restoreId: bytesOf(command.restoreId), keys, leases, kept } };
+      const [restoreId, records] = [bytesOf(command.restoreId), command.records ?? null];
+      return { stageRestore: { restoreId, keys, records, leases, kept } };
     }
     case 'finishRestore': {
       const { type: _, request: __, restoreId, ...rest } = command;
@@ -308,20 +310,21 @@ function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<Sto
 }
 
 function readStageRestore(message: mokv.v1.IStageRestoreCommand): LoggedOf<'stageRestore'> {
-  const { restoreId, keys, leases, kept } = message;
+  const { restoreId, keys, records, leases, kept } = message;
   return {
     type: 'stageRestore',
     restoreId: readBytes(restoreId),
     keys: (keys ?? []).map(readStagedKey),
+    ...(records?.length ? { records: checked(records, readStagedRecords) } : {}),
     ...(leases?.length ? { leases: leases.map(readStagedLease) } : {}),
-    ...(kept?.length ? { kept: kept.map(checkedKept) } : {}),
+    ...(kept?.length ? { kept: kept.map((record) => checked(record, decodeKept)) } : {}),
   };
 }
 
-function checkedKept(record: Uint8Array): Uint8Array {
+function checked(bytes: Uint8Array, read: (bytes: Uint8Array) => unknown): Uint8Array {
   try {
-    decodeKept(record);
-    return record;
+    read(bytes);
+    return bytes;
   } catch (error) {
     throw broken(messageOf(error));
   }

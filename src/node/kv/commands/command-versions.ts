@@ -17,6 +17,8 @@ type Part = Command | LoggedCommand | TransactionOperation<Value>;
  * no such command, and the store rejects it as the older programs do.
  */
 export function unknownIn(version: number, command: Part): string | undefined {
+  if (version >= clusterVersions.records) return undefined;
+  if (command.type === 'stageRestore' && command.records?.length) return 'a restore of records';
   if (version >= clusterVersions.users) return undefined;
   if (changesSubjects(command)) return 'users and roles';
   if (version >= clusterVersions.authors) return undefined;

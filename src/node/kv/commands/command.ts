@@ -6,7 +6,8 @@ import type { RuleSetting } from '../retention/kept-record.ts';
 import type { Signature, Stamp } from '../stamp.ts';
 import type { StateLimits } from '../state-limits.ts';
 import type { RestoredSubjects, SubjectChange } from '../subjects.ts';
-import type { Item, ItemEntry } from '../tree/items.ts';
+import type { ItemRange } from '../tree/item-range.ts';
+import type { Item } from '../tree/items.ts';
 import type { Compare, Condition } from './condition.ts';
 
 /** A change that a client or the leader asks for, already checked against shared/size-limits.ts. */
@@ -67,6 +68,8 @@ type Change<Value> =
       readonly type: 'stageRestore';
       readonly restoreId: ByteString;
       readonly keys: readonly StagedKey<Value>[];
+      /** More keys, in the form of staged-records.ts. */
+      readonly records?: Uint8Array;
       readonly leases?: readonly StagedLease[];
       /** Records of retention/kept-record.ts. */
       readonly kept?: readonly Uint8Array[];
@@ -193,8 +196,7 @@ export type WriteOutcome =
       readonly type: 'deleteRange';
       readonly revision: number;
       readonly deleted: number;
-      /** Like the entries of a range, they are made when somebody reads them, once. */
-      readonly previous?: Iterable<ItemEntry>;
+      readonly previous?: ItemRange;
     }
   | { readonly type: 'touch'; readonly revision: number; readonly expiresAtMs: number };
 
@@ -209,12 +211,11 @@ export interface TransactionOutcome {
 export type TransactionResult =
   | WriteOutcome
   | { readonly type: 'get'; readonly item: Item | undefined }
-  /** The entries come from a view when somebody reads them, once. Only the node that answers does. */
+  /** The entries come from a view when somebody asks for them. Only the node that answers does. */
   | {
       readonly type: 'range';
       readonly revision: number;
-      count(): number;
-      readonly entries: Iterable<ItemEntry>;
+      entries(): ItemRange;
     }
   | TransactionOutcome
   | { readonly type: 'notFound'; readonly what: 'key' | 'lease' };

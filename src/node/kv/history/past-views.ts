@@ -55,11 +55,7 @@ export class PastViews {
    * For a transaction, which cannot pause. Unless `at` has made the view, nothing is undone until a range is read,
    * which only the node that answers does, and then only in that range.
    */
-  rangesAt(
-    revision: number,
-    present: Items,
-    history: RecentChanges,
-  ): Pick<ItemsView, 'entries' | 'count'> {
+  rangesAt(revision: number, present: Items, history: RecentChanges): Pick<ItemsView, 'entries'> {
     const known = this.#views.find((view) => view.revision === revision && view.isComplete);
     if (known !== undefined) return known.items;
     const { revision: last, eventsAt } = history.state(revision);
@@ -72,12 +68,7 @@ export class PastViews {
       }
       return items;
     };
-    return {
-      *entries(start, end) {
-        yield* undone(start, end).entries(start, end);
-      },
-      count: (start, end) => undone(start, end).count(start, end),
-    };
+    return { entries: (start, end) => undone(start, end).entries(start, end) };
   }
 
   /** Drops the views of revisions that the history does not reach. */

@@ -2,7 +2,7 @@ import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
 import type { Footprint } from '../footprint.ts';
 import { type KeyRange, rangeOfKey } from '../key-range.ts';
 import { onlyTimeOf } from '../stamp.ts';
-import { type Item, type ItemEntry, Items } from '../tree/items.ts';
+import { type Item, Items } from '../tree/items.ts';
 import { noItem, pack } from '../tree/packed-item.ts';
 import { decodeKept, encodeVersion, type KeptVersion } from './kept-record.ts';
 
@@ -43,9 +43,8 @@ export class KeptVersions {
   }
 
   lastOf(key: ByteString): KeptVersion | undefined {
-    const [start, end] = placesOf(rangeOfKey(key));
-    const [last] = this.#tree.entriesReversed(end);
-    return last && last[0] >= start ? versionIn(last[1]) : undefined;
+    const [last] = this.#tree.entries(...placesOf(rangeOfKey(key))).reversed();
+    return last && versionIn(last[1]);
   }
 
   *records(): Generator<Uint8Array> {
@@ -61,15 +60,12 @@ export class KeptVersions {
 
   /** Leaves the last versions of a key, and one gap in the place of those before them. */
   trim(key: ByteString, left: number): void {
-    const places = placesOf(rangeOfKey(key));
-    const excess = this.#tree.count(...places) - left;
+    const versions = this.#tree.entries(...placesOf(rangeOfKey(key)));
+    const excess = versions.length - left;
     if (excess <= 0) return;
-    const [firstPlace, first] = entryAt(this.#tree.entries(...places), 0);
-    // After a rule was lowered, a step may drop hundreds of versions for each of thousands of keys.
-    const [lastPlace, last] =
-      excess <= left
-        ? entryAt(this.#tree.entries(...places), excess - 1)
-        : entryAt(this.#tree.entriesReversed(places[1]), left);
+    const cursor = versions.cursor();
+    const [firstPlace, first] = cursor.entryAt(0);
+    const [lastPlace, last] = cursor.entryAt(excess - 1);
     this.#tree.removeRange(`${firstPlace}\0` as ByteString, `${lastPlace}\0` as ByteString);
     const { modRevision, stamp } = versionIn(first).item;
     this.put({ ...versionIn(last), item: { ...noItem, modRevision, stamp: onlyTimeOf(stamp) } });
@@ -114,9 +110,4 @@ function escaped(key: ByteString): ByteString {
 
 function versionIn({ value }: Item): KeptVersion {
   return decodeKept(bytesOf(value)) as KeptVersion;
-}
-
-function entryAt(entries: Iterator<ItemEntry, void>, position: number): ItemEntry {
-  for (let passed = 0; passed < position; passed += 1) entries.next();
-  return entries.next().value as ItemEntry;
 }

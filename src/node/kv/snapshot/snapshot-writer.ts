@@ -1,5 +1,5 @@
 import { mokv } from '../../../api/gen/messages.js';
-import { lengthBytes } from '../../../api/record-splitter.ts';
+import { lengthBytes, writeLength } from '../../../api/record-splitter.ts';
 import { bytesOf } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { varintBytes, writeBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
@@ -9,21 +9,18 @@ import { type Undo, undoLogOf } from '../history/history.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import type { StateView, StoreView } from '../store-state.ts';
 import { messageOfSubjects } from '../subjects.ts';
-import {
-  eventFieldsBytesMax,
-  expiryOf,
-  noItem,
-  type PackedItem,
-  pack,
-  writeEventFields,
-} from '../tree/packed-item.ts';
+import { leavesOf } from '../tree/item-tree.ts';
+import type { Items } from '../tree/items.ts';
+import type { KeyRecord } from '../tree/key-record.ts';
+import { eventFieldsBytesMax, noItem, pack, writeEventFields } from '../tree/packed-item.ts';
+import { bytesOfSlots, type Page } from '../tree/page.ts';
 import { messageOfOutcome } from './snapshot-outcome.ts';
 
 const { SnapshotRecord } = mokv.v1;
 
 const limits = {
-  /** Only a single larger record makes a larger chunk. */
-  chunkBytes: 64 * 1024,
+  /** Only a single larger record or leaf makes a larger chunk. */
+  chunkBytes: 256 * 1024,
   /** Keeps a chunk of small records below about a millisecond of work. */
   chunkRecords: 1024,
   /** A client with more answered requests takes several records. */
@@ -76,13 +73,14 @@ export function alternatingBuffers(): Allocate {
 function* drainedChunks(state: StateView, chunks: Chunks): Generator<Uint8Array, void, undefined> {
   chunks.add({ header: headerOf(state) });
   yield* chunks.full();
-  yield* itemChunks(chunks, state.items.drain());
+  for (const items of state.items.drain()) yield* itemChunks(chunks, items);
   for (const message of upkeepOf(state)) {
     chunks.add(message);
     yield* chunks.full();
   }
-  for (const packed of state.staged.items.allPacked()) {
-    chunks.addStaged(packed);
+  const staged = state.staged.items.entries();
+  for (let position = 0, cursor = staged.cursor(); position < staged.length; position += 1) {
+    chunks.addStaged(cursor.moveTo(position));
     if (chunks.areFull) yield* chunks.full();
   }
   for (const undo of undoLogOf(state.history)) {
@@ -112,7 +110,7 @@ export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefi
     },
   });
   yield* chunks.full();
-  yield* itemChunks(chunks, withoutLeases(view));
+  yield* itemChunks(chunks, view.items.clone(), (record) => replaceLease(record, view));
   for (const kept of retention.records()) {
     chunks.add({ kept });
     yield* chunks.full();
@@ -120,31 +118,40 @@ export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefi
   yield* chunks.last();
 }
 
+/** Most leaves are copied without a look at their items. */
 function* itemChunks(
   chunks: Chunks,
-  items: Iterable<PackedItem>,
+  items: Items,
+  changeLeased?: (record: KeyRecord) => void,
 ): Generator<Uint8Array, void, undefined> {
-  for (const packed of items) {
-    chunks.addItem(packed);
+  const cursor = items.entries().cursor();
+  let first = 0;
+  for (const { page, slots, leased } of leavesOf(items.root, {})) {
+    const isChanged = items.isRestored || (changeLeased !== undefined && leased > 0);
+    if (!isChanged && slots.every((slot) => typeof slot === 'number')) chunks.addPage(page, slots);
+    else yield* oneByOne(first + slots.length);
     if (chunks.areFull) yield* chunks.full();
+    first += slots.length;
   }
-}
 
-/** A key of a lease expires when that would have. Otherwise a lock would be held for ever after a restore. */
-function* withoutLeases(view: StoreView): Generator<PackedItem> {
-  for (const [key, item] of view.entries()) {
-    if (item.leaseId === 0) yield pack(key, item);
-    else {
-      const { leaseAlias: _, ...rest } = item;
-      const endMs = view.leaseEndMs(item.leaseId) ?? item.expiresAtMs;
-      const expiresAtMs = Math.min(endMs, item.expiresAtMs || endMs);
-      yield pack(key, { ...rest, leaseId: 0, expiresAtMs });
+  function* oneByOne(end: number): Generator<Uint8Array, void, undefined> {
+    for (let position = first; position < end; position += 1) {
+      if (cursor.moveTo(position).leaseId !== 0) changeLeased?.(cursor);
+      chunks.addItem(cursor);
+      if (chunks.areFull) yield* chunks.full();
     }
   }
 }
 
+/** A key of a lease expires when that would have. Otherwise a lock would be held for ever after a restore. */
+function replaceLease(record: KeyRecord, view: StoreView): void {
+  const endMs = view.leaseEndMs(record.leaseId) ?? record.expiresAtMs;
+  record.expiresAtMs = Math.min(endMs, record.expiresAtMs || endMs);
+  record.dropLease();
+}
+
 /**
- * Fills chunks of about 64 KiB. A full one must be taken before the next record is added.
+ * Fills chunks of up to 256 KiB. A full one must be taken before the next record is added.
  */
 class Chunks {
   readonly #allocate: Allocate;
@@ -169,19 +176,25 @@ class Chunks {
     this.#end(this.#used + lengthBytes + record.length);
   }
 
-  addItem(packed: PackedItem): void {
-    this.#reserve(packed.length);
-    this.#end(this.#write(packed));
+  addPage(page: Page, slots: readonly number[]): void {
+    this.#reserve(slots.length * lengthBytes + bytesOfSlots(slots) + page.capacity);
+    this.#used = page.writeRecords(slots, this.#chunk, this.#used);
+    this.#records += slots.length;
   }
 
-  addStaged(packed: PackedItem): void {
-    const expiresAtMs = expiryOf(packed);
-    const bytes = packed.length + 1 + varintBytes(expiresAtMs);
+  addItem(record: KeyRecord): void {
+    this.#reserve(record.writtenBytesMax);
+    this.#end(record.write(this.#chunk, this.#used + lengthBytes));
+  }
+
+  /** Its bytes are taken as they are: it gets its revisions only when the restore finishes. */
+  addStaged({ bytes: page, start, end, expiresAtMs }: KeyRecord): void {
+    const bytes = end - start + 1 + varintBytes(expiresAtMs);
     this.#reserve(varintBytes(tags.staged) + varintBytes(bytes) + bytes);
     const chunk = this.#chunk;
     let at = writeVarint(chunk, this.#used + lengthBytes, tags.staged);
     at = writeVarint(chunk, at, bytes);
-    at = writeBytes(chunk, at, packed);
+    at += page.copy(chunk, at, start, end);
     at = writeVarint(chunk, at, tags.stagedExpiry);
     this.#end(writeVarint(chunk, at, expiresAtMs));
   }
@@ -190,7 +203,8 @@ class Chunks {
     const packed = event.previous ?? pack(keyOfEvent(event), noItem);
     this.#reserve(packed.length + eventFieldsBytesMax);
     const fields = { eventRevision: revision, expired: event.expired, eventStamp: stamp };
-    this.#end(writeEventFields(this.#chunk, this.#write(packed), fields));
+    const itemEnd = writeBytes(this.#chunk, this.#used + lengthBytes, packed);
+    this.#end(writeEventFields(this.#chunk, itemEnd, fields));
   }
 
   *full(): Generator<Uint8Array, void, undefined> {
@@ -204,10 +218,6 @@ class Chunks {
     yield this.#chunk.subarray(0, this.#used);
   }
 
-  #write(packed: PackedItem): number {
-    return writeBytes(this.#chunk, this.#used + lengthBytes, packed);
-  }
-
   #reserve(recordBytes: number): void {
     const needed = lengthBytes + recordBytes;
     const isRoom = this.#used + needed <= this.#chunk.length;
@@ -218,10 +228,8 @@ class Chunks {
     this.#records = 0;
   }
 
-  /** Writes the length before the record. It has 8 bytes, of which the first 4 are 0: a record is below 4 GiB. */
   #end(end: number): void {
-    this.#chunk.writeUInt32BE(0, this.#used);
-    this.#chunk.writeUInt32BE(end - this.#used - lengthBytes, this.#used + lengthBytes / 2);
+    writeLength(this.#chunk, this.#used + lengthBytes, end);
     this.#used = end;
     this.#records += 1;
   }

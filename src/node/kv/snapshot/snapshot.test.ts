@@ -57,7 +57,7 @@ describe('a snapshot', () => {
   });
 
   it('has the same bytes when its chunks take turns in two buffers', () => {
-    const sets = [100_000, 10, 30_000, 70_000, 3000].flatMap((bytes, at) =>
+    const sets = [400_000, 10, 120_000, 280_000, 3000].flatMap((bytes, at) =>
       ['a', 'b', 'c', 'a'].map((name, n) => ({
         type: 'set' as const,
         key: byteStringOfText(`${at}${name}`),
@@ -99,12 +99,12 @@ describe('a snapshot', () => {
   });
 
   it('comes in chunks of bounded size and count', () => {
-    const large = storeOf([manyKeys(2000, 100)]);
+    const large = storeOf([manyKeys(2000, 300)]);
     const tiny = storeOf([manyKeys(5000, 0)]);
     const sizes = chunksOf(large).map((chunk) => chunk.length);
-    expect(Math.max(...sizes)).toBeLessThanOrEqual(64 * 1024);
-    expect(Math.min(...sizes.slice(0, -1))).toBeGreaterThan(63 * 1024);
-    // 5,001 records, of which a chunk has at most 1,024.
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(256 * 1024);
+    expect(Math.min(...sizes.slice(0, -1))).toBeGreaterThan(200 * 1024);
+    // 5,001 records, of which a chunk has 1,024 and the rest of a leaf.
     expect(chunksOf(tiny).length).toBe(5);
   });
 

@@ -3,7 +3,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
 import { seededRandom } from '../../../shared/random.ts';
 import { ItemsReader } from '../snapshot/snapshot-items.ts';
-import { type Item, type ItemEntry, Items } from './items.ts';
+import type { ItemEntry } from './item-range.ts';
+import { type Item, Items } from './items.ts';
 import { KeyRecord } from './key-record.ts';
 import { keyOf, pack, unpack } from './packed-item.ts';
 import { Page } from './page.ts';
@@ -58,8 +59,11 @@ describe('items', () => {
     for (const key of keys) items.put(key, itemOf(Math.random), undefined);
     const clone = items.clone();
     const left = new Set<number>();
-    const drained = Array.from(clone.drain(), (packed) => left.add(clone.size) && keyOf(packed));
-    expectSame(drained, keys);
+    const drained = Array.from(
+      clone.drain(),
+      (part) => left.add(clone.size) && [...part.allPacked()],
+    );
+    expectSame(drained.flat().map(keyOf), keys);
     expectSame([...items.allPacked()].map(keyOf), keys);
     expect([left.size > 3, clone.size]).toEqual([true, 0]);
   });
@@ -99,7 +103,7 @@ describe('items', () => {
       items.get(keyAt(1)),
       packed && unpack(packed),
       ...[...items.clone().allPacked()].map(unpack),
-      ...[...items.removeRange(keyAt(0), undefined).entriesReversed()].map(([, each]) => each),
+      ...[...items.removeRange(keyAt(0), undefined).entries().reversed()].map(([, each]) => each),
     ];
     expect(seen).toEqual(new Array(6).fill({ ...item, createRevision: 7, modRevision: 7 }));
     expect(staged.get(keyAt(1))).toEqual(item);
@@ -187,7 +191,10 @@ function expectContent({ items, model }: Modelled, random: () => number): void {
   const dueMs = Math.min(2e12, ...between.map(([, item]) => item.expiresAtMs || 2e12));
   const overdue = [dueMs - 1, dueMs].map((timeMs) => items.hasOverdue(start, end, timeMs));
   expect(overdue).toEqual([false, dueMs < 2e12]);
-  expectSame(items.entriesReversed(start), entries.filter(([key]) => key < start).reverse());
+  expectSame(
+    items.entries(undefined, start).reversed(),
+    entries.filter(([key]) => key < start).reverse(),
+  );
 }
 
 /** As text, because `toEqual` takes seconds for so many. */

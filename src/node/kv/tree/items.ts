@@ -1,6 +1,7 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
 import type { Footprint } from '../footprint.ts';
 import { contains } from '../key-range.ts';
+import { ItemRange, itemOf } from './item-range.ts';
 import {
   append,
   cut,
@@ -51,16 +52,13 @@ const limits = {
 const firstKey = '' as ByteString;
 
 export type { Item };
-export type ItemEntry = readonly [ByteString, Item];
 
 /** The items at one moment. */
 export interface ItemsView {
   readonly size: number;
   get(key: ByteString): Item | undefined;
   /** In byte order of the keys, from `start` (inclusive) to before `end`, where these are given. */
-  entries(start?: ByteString, end?: ByteString): Iterable<ItemEntry>;
-  /** Against byte order, from the last key before `end` when given. */
-  entriesReversed(end?: ByteString): Iterable<ItemEntry>;
+  entries(start?: ByteString, end?: ByteString): ItemRange;
   /** Counts the keys from `start` to before `end` without a look at each. */
   count(start: ByteString, end: ByteString | undefined): number;
 }
@@ -85,7 +83,7 @@ export class Items implements ItemsView {
     this.#restoredRevision = restoredRevision;
   }
 
-  /** For the simulator, which reports the splits and joins that a run has reached. */
+  /** For snapshots, and for the simulator, which reports the splits and joins that a run has reached. */
   get root(): Readonly<TreeNode> {
     return this.#root;
   }
@@ -103,6 +101,11 @@ export class Items implements ItemsView {
     return { bytes: this.#root.memoryBytes, heapBytes: this.#root.heapBytes };
   }
 
+  /** Whether items may lack revisions in their pages, which they get when they are read. */
+  get isRestored(): boolean {
+    return this.#restoredRevision !== 0;
+  }
+
   /** When the first key expires by a time of its own; infinite when none does. */
   get firstExpiryMs(): number {
     return this.#root.firstExpiryMs;
@@ -116,7 +119,7 @@ export class Items implements ItemsView {
 
   get(key: ByteString): Item | undefined {
     const packed = this.#find(key);
-    return packed && this.#itemOf(packed);
+    return packed && itemOf(packed, this.#restoredRevision);
   }
 
   packed(key: ByteString): PackedItem | undefined {
@@ -153,22 +156,15 @@ export class Items implements ItemsView {
   }
 
   count(start: ByteString, end: ByteString | undefined): number {
-    const before = end === undefined ? this.#root.size : rank(this.#root, end);
-    return Math.max(before - rank(this.#root, start), 0);
+    return this.entries(start, end).length;
   }
 
-  *entries(start?: ByteString, end?: ByteString): Generator<ItemEntry, void, undefined> {
-    for (const leaf of leavesOf(this.#root, { start, end })) {
-      const to = end === undefined ? leaf.size : placeFrom(leaf, end);
-      for (let place = start === undefined ? 0 : placeFrom(leaf, start); place < to; place += 1) {
-        const packed = itemAt(leaf, place);
-        yield [keyOf(packed), this.#itemOf(packed)];
-      }
-    }
-  }
-
-  *entriesReversed(end?: ByteString): Generator<ItemEntry, void, undefined> {
-    for (const packed of this.packedReversed(end)) yield [keyOf(packed), unpack(packed)];
+  entries(start?: ByteString, end?: ByteString): ItemRange {
+    const root = this.#root;
+    const from = start === undefined ? 0 : rank(root, start);
+    const to = end === undefined ? root.size : rank(root, end);
+    const tree = { root, restoredRevision: this.#restoredRevision };
+    return new ItemRange(tree, Math.max(to - from, 0), (position) => from + position);
   }
 
   /** In byte order of the keys. */
@@ -176,11 +172,11 @@ export class Items implements ItemsView {
     return this.#packedIn({});
   }
 
-  /** Like `allPacked`, but removes them. A clone that is read this way does not keep the pages that it has passed. */
-  *drain(): Generator<PackedItem, void, undefined> {
+  /** Removes all items, in parts and in order. A clone that is read this way frees the pages that it has passed. */
+  *drain(): Generator<Items, void, undefined> {
     while (this.#root.size > 0) {
       const end = keyAfter(this.#root, limits.drainedAtOnce);
-      yield* this.removeRange(firstKey, end).allPacked();
+      yield this.removeRange(firstKey, end);
     }
   }
 
@@ -273,20 +269,9 @@ export class Items implements ItemsView {
     return place === -1 ? undefined : itemAt(leaf, place);
   }
 
-  #itemOf(packed: PackedItem): Item {
-    const item = unpack(packed);
-    if (item.modRevision !== 0) return item;
-    const modRevision = this.#restoredRevision;
-    const { createRevision, version } = item;
-    // Numbers that no store can have would make the next snapshot unreadable.
-    return createRevision > 0 && version <= modRevision - createRevision + 1
-      ? { ...item, modRevision }
-      : { ...item, createRevision: modRevision, modRevision, version: 1 };
-  }
-
   /** An item that leaves the tree carries its revisions. */
   #complete(packed: PackedItem): PackedItem {
     if (this.#restoredRevision === 0 || unpack(packed).modRevision !== 0) return packed;
-    return pack(keyOf(packed), this.#itemOf(packed));
+    return pack(keyOf(packed), itemOf(packed, this.#restoredRevision));
   }
 }

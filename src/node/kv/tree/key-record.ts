@@ -1,15 +1,18 @@
 import { FieldReader, varintBytes } from '../../../shared/protobuf-fields.ts';
 import { copyOfPart } from '../../../shared/stored-bytes.ts';
 import { isStampSize } from '../stamp.ts';
-import { type PackedItem, tagEnd, tags } from './packed-item.ts';
+import { numbersBytesMax, type PackedItem, tagEnd, tags, writeNumbers } from './packed-item.ts';
+
+const noFields = new FieldReader(Buffer.alloc(0));
 
 /** Reads packed items where they lie in a snapshot or a page, without making a string. It holds the last one. */
 export class KeyRecord {
-  #fields = new FieldReader(Buffer.alloc(0));
+  #fields = noFields;
   start = 0;
   end = 0;
   keyStart = 0;
   keyBytes = 0;
+  valueStart = 0;
   valueBytes = 0;
   stampBytes = 0;
   createRevision = 0;
@@ -17,6 +20,9 @@ export class KeyRecord {
   version = 0;
   expiresAtMs = 0;
   leaseId = 0;
+  #numbersStart = 0;
+  /** The end, if there is no alias. */
+  #aliasStart = 0;
 
   get bytes(): Buffer {
     return this.#fields.buffer;
@@ -24,6 +30,28 @@ export class KeyRecord {
 
   packed(): PackedItem {
     return copyOfPart(this.bytes, this.start, this.end) as PackedItem;
+  }
+
+  get hasLease(): boolean {
+    return this.leaseId !== 0 || this.#aliasStart < this.end;
+  }
+
+  dropLease(): void {
+    this.leaseId = 0;
+    this.#aliasStart = this.end;
+  }
+
+  get writtenBytesMax(): number {
+    return this.end - this.start + numbersBytesMax;
+  }
+
+  /** Writes the record with the numbers that this object has now, and returns where it ends. */
+  write(target: Buffer, at: number): number {
+    const { bytes, start, end } = this;
+    const copied = bytes.copy(target, at, start, this.#numbersStart);
+    const numbersEnd = writeNumbers(target, at + copied, this);
+    if (this.#aliasStart === end) return numbersEnd;
+    return numbersEnd + bytes.copy(target, numbersEnd, this.#aliasStart, end);
   }
 
   /** Reads what `pack` writes. Returns false for any other record. */
@@ -35,25 +63,33 @@ export class KeyRecord {
     this.end = end;
     this.keyBytes = fields.takes(tags.key, end) ? this.#skipBytes() : -1;
     this.keyStart = fields.at - this.keyBytes;
-    if (this.keyBytes < 0 || this.keyStart !== start + 1 + varintBytes(this.keyBytes)) return false;
+    if (this.keyBytes < 0) return false;
     this.valueBytes = fields.takes(tags.value, end) ? this.#skipBytes() : -1;
+    this.valueStart = fields.at - this.valueBytes;
     this.stampBytes = fields.takes(tags.stamp, end) ? this.#skipBytes() : 0;
     if (this.stampBytes !== 0 && !isStampSize(this.stampBytes)) return false;
+    this.#numbersStart = fields.at;
     this.createRevision = this.#number(tags.createRevision);
     this.modRevision = this.#number(tags.modRevision);
     this.version = this.#number(tags.version);
     this.expiresAtMs = this.#number(tags.expiresAtMs);
     this.leaseId = this.#number(tags.leaseId);
+    this.#aliasStart = fields.at;
     if (fields.takesBoth(tags.leaseAlias, tagEnd, end) && this.#skipBytes() <= 0) return false;
     return this.valueBytes >= 0 && fields.at === end;
   }
 
-  /** Returns their number, or -1 when they do not end within the record. */
+  /**
+   * Returns their number, or -1 when they do not end within the record. The same holds for a number that is padded:
+   * replicas compare these bytes, so an item must have only one form.
+   */
   #skipBytes(): number {
     const fields = this.#fields;
+    const start = fields.at;
     const fieldEnd = fields.fieldEnd(this.end);
     if (fieldEnd === undefined) return -1;
     const length = fieldEnd - fields.at;
+    if (fields.at - start !== varintBytes(length)) return -1;
     fields.at = fieldEnd;
     return length;
   }

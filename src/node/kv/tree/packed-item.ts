@@ -67,6 +67,8 @@ export const tagEnd = 0x01;
 
 /** Two lengths of up to 5 bytes, five numbers of up to 8, an alias, a stamp, and all tags. */
 const overheadBytes = 103 + stampBytesMax;
+/** Those numbers alone, with their tags. */
+export const numbersBytesMax = 50;
 /** A revision, a flag, a stamp and their tags. */
 export const eventFieldsBytesMax = 17 + stampBytesMax;
 
@@ -92,19 +94,25 @@ function writeItem(buffer: Buffer, key: ByteString, item: Item): number {
 }
 
 function writeMetadata(buffer: Buffer, start: number, item: Item): number {
-  const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias, stamp } = item;
+  const { leaseAlias, stamp } = item;
   let end = stamp === undefined ? start : writeByteString(buffer, start, tags.stamp, stamp);
-  end = writeNumber(buffer, end, tags.createRevision, createRevision);
-  end = writeNumber(buffer, end, tags.modRevision, modRevision);
-  end = writeNumber(buffer, end, tags.version, version);
-  // proto3 has no bytes for a 0.
-  if (expiresAtMs > 0) end = writeNumber(buffer, end, tags.expiresAtMs, expiresAtMs);
-  if (leaseId > 0) end = writeNumber(buffer, end, tags.leaseId, leaseId);
+  end = writeNumbers(buffer, end, item);
   if (leaseAlias !== undefined) {
     end = writeNumber(buffer, end, tags.leaseAlias, leaseAlias.length);
     end += buffer.write(leaseAlias, end, 'latin1');
   }
   return end;
+}
+
+/** Returns where they end. */
+export function writeNumbers(buffer: Buffer, start: number, item: Omit<Item, 'value'>): number {
+  const { createRevision, modRevision, version, expiresAtMs, leaseId } = item;
+  let end = writeNumber(buffer, start, tags.createRevision, createRevision);
+  end = writeNumber(buffer, end, tags.modRevision, modRevision);
+  end = writeNumber(buffer, end, tags.version, version);
+  // proto3 has no bytes for a 0.
+  if (expiresAtMs > 0) end = writeNumber(buffer, end, tags.expiresAtMs, expiresAtMs);
+  return leaseId > 0 ? writeNumber(buffer, end, tags.leaseId, leaseId) : end;
 }
 
 /** Makes an event of the record that ends at `at`, and returns where it ends then. */

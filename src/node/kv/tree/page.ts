@@ -1,4 +1,5 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import { lengthBytes, writeLength } from '../../../api/record-splitter.ts';
+import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
 import { KeyRecord } from './key-record.ts';
 import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-item.ts';
 
@@ -67,10 +68,15 @@ export class Page {
     return compareKeyAt(this.#bytes, startOf(slot), key);
   }
 
+  read(slot: Slot, into: KeyRecord): void {
+    if (typeof slot !== 'number') into.read(bytesOf(slot), 0, slot.length);
+    else into.read(this.#bytes, startOf(slot), startOf(slot) + lengthOf(slot));
+  }
+
   /** The `expiresAtMs` of the item. */
   expiryAt(slot: Slot): number {
     if (typeof slot !== 'number') return expiryOf(slot);
-    record.read(this.#bytes, startOf(slot), startOf(slot) + lengthOf(slot));
+    this.read(slot, record);
     return record.expiresAtMs;
   }
 
@@ -105,6 +111,24 @@ export class Page {
     });
     copy();
     return added;
+  }
+
+  /**
+   * Writes items as the records of a snapshot, and returns where they end. After them the chunk needs room for the whole
+   * page: a copy within one buffer takes half the time of one between two.
+   */
+  writeRecords(slots: readonly number[], chunk: Buffer, at: number): number {
+    const copyStart = chunk.length - this.#used;
+    this.#bytes.copy(chunk, copyStart, 0, this.#used);
+    let end = at;
+    for (const slot of slots) {
+      const from = copyStart + startOf(slot);
+      const start = end + lengthBytes;
+      end = start + lengthOf(slot);
+      chunk.copyWithin(start, from, from + lengthOf(slot));
+      writeLength(chunk, start, end);
+    }
+    return end;
   }
 
   #take(length: number): number {

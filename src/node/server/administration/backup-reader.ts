@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
-import { RecordSplitter } from '../../../api/record-splitter.ts';
+import { lengthBytes, RecordSplitter } from '../../../api/record-splitter.ts';
 import { noUsersToRestore } from '../../../api/snapshot-file.ts';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { byteStringOf } from '../../../shared/byte-string.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { limits } from '../../../shared/size-limits.ts';
 import type { StagedKey, StagedLease } from '../../kv/commands/command.ts';
 import { readStagedLease } from '../../kv/commands/command-message.ts';
+import { checkSizes, StagedRecordsWriter } from '../../kv/commands/staged-records.ts';
 import { decodeKept } from '../../kv/retention/kept-record.ts';
 import { faultOfFormat } from '../../kv/snapshot/snapshot-writer.ts';
 import { readStamp } from '../../kv/stamp.ts';
@@ -19,11 +19,22 @@ import {
   subjectsAt,
   subjectsBytesMax,
 } from '../../kv/subjects.ts';
+import { KeyRecord } from '../../kv/tree/key-record.ts';
+import type { ItemShape } from '../../kv/tree/packed-item.ts';
+import { add, nothing, type Summary, summaryOfShape } from '../../kv/tree/tree-node.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 
+const limits = {
+  /** A key is staged in a fraction of the time of a write. With fewer, most of the work would be round trips. */
+  batchRecords: 1024,
+  /** A restore pauses by itself. So a batch stays below the size after which the replica would add a pause. */
+  batchBytes: (3 / 4) * pacing.bulkBytesMax,
+} as const;
+
 interface Batch {
   readonly keys: StagedKey[];
+  readonly records?: Uint8Array;
   readonly leases: StagedLease[];
   readonly kept: Uint8Array[];
 }
@@ -45,14 +56,26 @@ export interface BackupSummary {
  * retention, or in a copy of etcd their leases. Throws INVALID_ARGUMENT.
  */
 export class BackupReader {
+  /** What the keys so far add up to. */
+  readonly items: Summary = { ...nothing };
+  /** Whether a batch may have records. If not, each key is decoded, as the older cluster versions need it. */
+  hasRecords = true;
+  readonly #record = new KeyRecord();
+  readonly #records = new StagedRecordsWriter();
   readonly #digest = createHash('sha256');
-  readonly #splitter = new RecordSplitter((bytes, start, end) =>
-    this.#accept(mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes.subarray(start, end)))),
-  );
+  readonly #splitter = new RecordSplitter((bytes, start, end) => {
+    this.#batchRecords += 1;
+    this.#batchBytes += lengthBytes + end - start;
+    if (this.hasRecords && this.#header && this.#record.read(bytes, start, end)) {
+      this.#records.add(this.#record);
+      this.#count(this.#record);
+    } else
+      this.#accept(mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes.subarray(start, end))));
+  });
   #header: mokv.v1.SnapshotHeader | undefined;
   #batch: Batch = { keys: [], leases: [], kept: [] };
   #batchBytes = 0;
-  #keys = 0;
+  #batchRecords = 0;
   #leases = 0;
   #kept = 0;
   /** The ids and aliases of the leases so far. */
@@ -61,11 +84,7 @@ export class BackupReader {
   readonly #awaited = new Set<number>();
 
   get hasFullBatch(): boolean {
-    const { keys, leases, kept } = this.#batch;
-    return (
-      this.#batchBytes >= pacing.bulkBytesMax ||
-      keys.length + leases.length + kept.length >= pacing.bulkKeysMax
-    );
+    return this.#batchBytes >= limits.batchBytes || this.#batchRecords >= limits.batchRecords;
   }
 
   push(piece: Uint8Array): void {
@@ -81,7 +100,8 @@ export class BackupReader {
     const batch = this.#batch;
     this.#batch = { keys: [], leases: [], kept: [] };
     this.#batchBytes = 0;
-    return batch;
+    this.#batchRecords = 0;
+    return this.hasRecords ? { ...batch, records: this.#records.take() } : batch;
   }
 
   finish(digest: Uint8Array): BackupSummary {
@@ -90,8 +110,8 @@ export class BackupReader {
     }
     if (!this.#header || !this.#splitter.isBetweenRecords) throw malformed('it ends early');
     const { clusterId, revision, keys, kept } = this.#header;
-    if (keys !== this.#keys) {
-      throw malformed(`it has ${this.#keys} keys, its header announces ${keys}`);
+    if (keys !== this.items.size) {
+      throw malformed(`it has ${this.items.size} keys, its header announces ${keys}`);
     }
     if (this.#awaited.size > 0) throw malformed('it lacks the lease of a key');
     if (kept !== this.#kept) throw malformed('it lacks kept versions');
@@ -118,7 +138,6 @@ export class BackupReader {
     decodeKept(record);
     this.#kept += 1;
     this.#batch.kept.push(Buffer.from(record));
-    this.#batchBytes += record.length;
   }
 
   #acceptLease(lease: StagedLease): void {
@@ -140,17 +159,20 @@ export class BackupReader {
   }
 
   #acceptKey(staged: StagedKey): void {
-    this.#keys += 1;
+    const { key, value, stamp = '', expiresAtMs, leaseId = 0 } = staged;
+    const sizes = { keyBytes: key.length, valueBytes: value.length, stampBytes: stamp.length };
+    this.#count({ ...sizes, expiresAtMs, leaseId });
     this.#batch.keys.push(staged);
-    this.#batchBytes += staged.key.length + staged.value.length;
+  }
+
+  #count(shape: ItemShape): void {
+    checkSizes(shape);
+    add(this.items, summaryOfShape(shape));
   }
 }
 
 function keyOf(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
   const { key, value, expiresAtMs, createRevision, version } = record;
-  if (key.length === 0) throw new RangeError('a key is empty');
-  if (key.length > limits.keyBytesMax) throw new RangeError('a key is too long');
-  if (value.length > limits.valueBytesMax) throw new RangeError('a value is too large');
   // The value is copied, because the record is a part of the received message.
   return {
     key: byteStringOf(key),

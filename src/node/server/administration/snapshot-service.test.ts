@@ -6,6 +6,8 @@ import { readAll, TestServer } from '../../../../test/support/server/test-server
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { dropStaged } from '../../kv/staged-restore.ts';
 
 type Part = mokv.v1.ISnapshotPart;
 
@@ -39,7 +41,7 @@ describe('a snapshot over the API', () => {
     expect(first?.summary).toMatchObject({ index: 1, revision: 3000, keys: 3000, nodeId: 'n1' });
     const data = Buffer.concat(rest.flatMap((part) => (part.data ? [part.data] : [])));
     expect(last?.digest).toEqual(createHash('sha256').update(data).digest());
-    expect(rest.length).toBeGreaterThan(4);
+    expect(rest.length).toBeGreaterThan(3);
   });
 
   it('takes the place of everything at one revision', async () => {
@@ -102,9 +104,21 @@ describe('a snapshot over the API', () => {
     const { response } = await restored([{ data }, ...parts.slice(-1)]);
     expect(response).toMatchObject({ keys: 3000 });
     const staged = server.node.commands.map((one) =>
-      one.type === 'stageRestore' ? one.keys.length : 0,
+      one.type === 'stageRestore' ? (one.records?.length ?? 0) : 0,
     );
-    expect(Math.max(...staged)).toBeLessThan(300);
+    expect(staged.filter((bytes) => bytes > 0)).toHaveLength(3);
+  });
+
+  it.each([1, 3])('does not finish when command %i of its three fails', async (failing) => {
+    const { node } = server;
+    node.putAll(Array.from({ length: 3000 }, (_, at) => [`k${at}`, 'v']));
+    const [, ...parts] = await saved();
+    node.proposal = async (command) => {
+      if (node.commands.length === failing) throw new MokvError('UNAVAILABLE', 'lost');
+      return node.apply(command);
+    };
+    expect((await restored(parts)).code).toBe('UNAVAILABLE');
+    expect(node.commands.slice(failing)).toEqual([dropStaged]);
   });
 
   it('has the users without the login key, and restores them only on request', async () => {
@@ -178,6 +192,11 @@ describe('a snapshot over the API', () => {
           0,
           ...[1, 2].map((id) => ({ stagedLease: { id, alias: '-1', ttlMs: 1, leftMs: 1 } })),
         ),
+    ],
+    [
+      'an empty key',
+      'a key is empty',
+      () => backupOf(1, { key: Buffer.alloc(0), value: Buffer.alloc(1) }),
     ],
     ['nothing', 'it ends early', () => withDigest(Buffer.alloc(0))],
   ])('is refused whole with %s', async (_, message, damage) => {

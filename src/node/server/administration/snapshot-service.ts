@@ -6,7 +6,7 @@ import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { notYet } from '../../../shared/leader-errors.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
-import { itemFootprint, together, withLeases } from '../../kv/footprint.ts';
+import { together, withLeases } from '../../kv/footprint.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
@@ -92,8 +92,9 @@ class Restore {
   #expectedDigest: Buffer | undefined;
   /** The rules that the commands of this restore may follow. */
   #version: number = clusterVersions.first;
-  #hasStaged = false;
-  readonly #taken = { bytes: 0, leases: 0, items: { bytes: 0, heapBytes: 0 } };
+  /** The last command that stages keys. The next one is read while it is under way. */
+  #staging: Promise<unknown> | undefined;
+  readonly #taken = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0 } };
 
   /** `audit` hears at the start what the caller asks for, so that the record of a failure has it too. */
   constructor(
@@ -129,6 +130,7 @@ class Restore {
     const { keys: keysBefore, revision } = this.#node.status();
     const response = { keys: backup.keys, keysBefore, keepsVersions: this.#keepsVersions };
     await this.#stage();
+    await this.#staging;
     if (this.isDryRun) return { ...response, revision };
     return { ...response, revision: await this.#finishRestore(backup, subjects) };
   }
@@ -144,6 +146,7 @@ class Restore {
     // A leader that is alone raises the version for a command that needs it.
     const isAlone = node.status().raft.configuration.servers.length === 1;
     this.#version = isAlone ? clusterVersions.current : node.clusterVersion;
+    this.#backup.hasRecords = this.#version >= clusterVersions.records;
     if (withUsers && this.#version < clusterVersions.users) throw notYet('users and roles');
   }
 
@@ -181,7 +184,8 @@ class Restore {
 
   /** Drops the staged keys. If this fails, the next leader does it. */
   async abandon(): Promise<void> {
-    if (!this.#hasStaged) return;
+    if (this.#staging === undefined) return;
+    await this.#staging.catch(() => undefined);
     await this.#step(dropStaged).catch(() => undefined);
   }
 
@@ -195,20 +199,18 @@ class Restore {
   }
 
   /** The budgets of the members are known on every node, so this need not be the leader. */
-  #checkQuota({ keys, leases, kept }: ReturnType<BackupReader['takeBatch']>): void {
+  #checkQuota({ leases, kept }: ReturnType<BackupReader['takeBatch']>): void {
     const taken = this.#taken;
     taken.leases += leases.length;
-    for (const { key, value, stamp = '', expiresAtMs, leaseId = 0 } of keys) {
-      const sizes = { keyBytes: key.length, valueBytes: value.length, stampBytes: stamp.length };
-      taken.bytes += key.length + value.length;
-      taken.items = together(taken.items, itemFootprint({ ...sizes, expiresAtMs, leaseId }));
-    }
     const retention = new Retention();
     for (const record of kept) retention.load(record);
-    taken.bytes += retention.kept.bytes;
-    taken.items = together(taken.items, retention.kept.footprint);
-    const footprint = withLeases(taken.items, taken.leases);
-    const refusal = this.#node.quota.refusalToRestore({ bytes: taken.bytes, footprint });
+    taken.keptBytes += retention.kept.bytes;
+    taken.kept = together(taken.kept, retention.kept.footprint);
+    const { bytes, memoryBytes, heapBytes } = this.#backup.items;
+    const refusal = this.#node.quota.refusalToRestore({
+      bytes: bytes + taken.keptBytes,
+      footprint: withLeases(together({ bytes: memoryBytes, heapBytes }, taken.kept), taken.leases),
+    });
     if (refusal !== undefined) throw refusal;
   }
 
@@ -217,8 +219,10 @@ class Restore {
     this.#checkQuota(batch);
     if (this.isDryRun) return;
     const keys = batch.keys.map((key) => knownIn(this.#version, key));
-    this.#hasStaged = true;
-    await this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys });
+    await this.#staging;
+    this.#staging = this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys });
+    // It may fail before anybody waits for it.
+    this.#staging.catch(() => undefined);
   }
 }
 

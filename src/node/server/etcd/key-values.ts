@@ -1,11 +1,12 @@
-import { mvccpb } from '../../../api/gen/etcd.js';
-import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
+import { mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { bytesOf } from '../../../shared/byte-string.ts';
 import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
 import { wideLeaseId } from '../../kv/leases.ts';
-import type { Item, ItemEntry } from '../../kv/tree/items.ts';
+import type { ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
+import type { Item } from '../../kv/tree/items.ts';
 
 /** The tags of a mvccpb.KeyValue. */
-const tags = { key: 0x0a, createRevision: 0x10, modRevision: 0x18, version: 0x20, value: 0x2a };
+const tags = { createRevision: 0x10, modRevision: 0x18, version: 0x20, value: 0x2a };
 
 export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
   const { createRevision, modRevision, version } = item;
@@ -15,31 +16,52 @@ export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
 }
 
 /**
- * The entries as a repeated field of mvccpb.KeyValue, of about so many bytes. Generated code needs an object and two
- * buffers for each. It is left with the keys of leases, whose ids have 64 bits. That saves 40 % of the CPU of a Range
- * of 1,000 keys.
+ * What the request wants of the entries, as a repeated field of mvccpb.KeyValue of about so many bytes. Generated code
+ * needs an object and two buffers for each. It is left with the keys of leases, whose ids have 64 bits. That saves
+ * over 40 % of the CPU of a Range of 1,000 keys.
  */
-export function encodeKeyValues(tag: number, entries: readonly ItemEntry[], bytes: number): Buffer {
+export function encodeKeyValues(
+  tag: number,
+  entries: ItemRange,
+  bytes: number,
+  { keysOnly, sortTarget }: pb.IRangeRequest,
+): Buffer {
+  // etcd reads keys alone from its index, which has no leases, unless it sorts by their values.
+  const hasLeases = !keysOnly || sortTarget === pb.RangeRequest.SortTarget.VALUE;
   const writer = new FieldWriter(bytes);
-  for (const [key, item] of entries) {
-    if (item.leaseId === 0) writeKeyValue(writer, tag, key, item);
-    else
-      writer.lengthDelimited(tag, mvccpb.KeyValue.encode(keyValueOf(bytesOf(key), item)).finish());
+  const item = entries.cursor();
+  for (let position = 0; position < entries.length; position += 1) {
+    item.moveTo(position);
+    if (item.leaseId === 0 || !hasLeases) {
+      writeKeyValue(writer, tag, item, keysOnly ? 0 : item.valueBytes);
+      continue;
+    }
+    const [key, leased] = item.entryAt();
+    const message = keyValueOf(bytesOf(key), leased);
+    if (keysOnly) message.value = null;
+    writer.lengthDelimited(tag, mvccpb.KeyValue.encode(message).finish());
   }
   return writer.finish();
 }
 
-function writeKeyValue(writer: FieldWriter, tag: number, key: ByteString, item: Item): void {
-  const { createRevision, modRevision, version, value } = item;
+function writeKeyValue(
+  writer: FieldWriter,
+  tag: number,
+  item: ItemCursor,
+  valueBytes: number,
+): void {
+  const { createRevision, modRevision, version, start, valueStart } = item;
+  const keyEnd = item.keyStart + item.keyBytes;
   const numbers = 3 + varintBytes(createRevision) + varintBytes(modRevision) + varintBytes(version);
-  const valueBytes = value === '' ? 0 : lengthDelimitedBytes(value.length);
-  const bytes = lengthDelimitedBytes(key.length) + numbers + valueBytes;
+  const bytes = keyEnd - start + numbers + (valueBytes && lengthDelimitedBytes(valueBytes));
   writer.reserve(lengthDelimitedBytes(bytes));
   writer.number(tag, bytes);
-  writer.byteString(tags.key, key);
+  // The key has the same tag in a packed item.
+  writer.copy(item.bytes, start, keyEnd);
   writer.number(tags.createRevision, createRevision);
   writer.number(tags.modRevision, modRevision);
   writer.number(tags.version, version);
-  if (value === '') return;
-  writer.byteString(tags.value, value);
+  if (valueBytes === 0) return;
+  writer.number(tags.value, valueBytes);
+  writer.copy(item.bytes, valueStart, valueStart + valueBytes);
 }

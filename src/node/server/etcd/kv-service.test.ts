@@ -1,10 +1,11 @@
 import type { Client } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeAudit } from '../../../../test/support/server/fake-ports.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { keysService, kvService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { Page } from '../../kv/tree/page.ts';
 import { kvMethods } from './kv-service.ts';
 import { leaseMethods } from './lease-service.ts';
 
@@ -41,6 +42,55 @@ describe("the keys of etcd's API", () => {
       { key: 'app/a', modRevision: 2 },
       { key: 'app/\ufffd', rawKey, modRevision: 3 },
     ]);
+  });
+
+  it('are not all read for a count, or for the first or last of many', async () => {
+    await call(client, kvMethods.put, { key });
+    server.node.putAll(Array.from({ length: 1999 }, (_, at) => [`app/${at}`, 'v']));
+    const { revision } = server.node;
+    await call(client, kvMethods.put, { key });
+    using copied = vi.spyOn(Page.prototype, 'at');
+    using read = vi.spyOn(Page.prototype, 'read');
+    const ranges = [
+      { limit: 1 },
+      { limit: 1, keysOnly: true },
+      { limit: 1, minModRevision: 1 },
+      { limit: 1, sortOrder: pb.RangeRequest.SortOrder.DESCEND },
+      { countOnly: true },
+    ].flatMap((options) => [
+      { ...app, ...options },
+      { ...app, ...options, revision },
+    ]);
+    for (const requestRange of ranges) {
+      const success = [{ requestRange }, { requestPut: { key } }];
+      const answers = [
+        (await call(client, kvMethods.txn, { success })).response?.responses[0]?.responseRange,
+        (await call(client, kvMethods.range, requestRange)).response,
+        (await readAll(client, kvMethods.rangeStream, requestRange)).response?.[0]?.rangeResponse,
+      ];
+      expect(answers.map((answer) => answer?.count)).toEqual([2000, 2000, 2000]);
+    }
+    expect(copied.mock.calls.length + read.mock.calls.length).toBeLessThan(1000);
+  });
+
+  it('are the same alone as in a range with room for one', async () => {
+    await call(client, kvMethods.put, { key, value: key });
+    for (const one of [key, Buffer.from('app/none')]) {
+      const rangeEnd = Buffer.from(`${one}\0`);
+      for (const options of [
+        {},
+        { keysOnly: true },
+        { countOnly: true },
+        { revision: 1 },
+        { minModRevision: 9 },
+      ]) {
+        const { response } = await call(client, kvMethods.range, { key: one, ...options });
+        expect(response?.header?.revision).toBe(2);
+        expect(response).toEqual(
+          (await call(client, kvMethods.range, { key: one, rangeEnd, ...options })).response,
+        );
+      }
+    }
   });
 
   it.each([7n, 2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])(

@@ -1,5 +1,4 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { bytesOf } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type {
   CommandOutcome,
@@ -19,9 +18,9 @@ import { keyValueOf } from './key-values.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 import { deletionOf, exact, rangeOf, setOf, transactionOf } from './operations.ts';
-import { select } from './range.ts';
+import { hasFilter, select } from './range.ts';
 import { ResponseRoom } from './response-room.ts';
-import { partsOf, ResponseEncoder, type Result } from './responses.ts';
+import { partAt, ResponseEncoder, type Result, streamedPart } from './responses.ts';
 
 const limits = {
   /** A streamed range of more keys counts as one of its user's lists. */
@@ -57,8 +56,15 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       relay,
       ...usesKeys('list'),
       awaitsLog: (requestRange) => !isSerializable(requestRange) || member.lacksRelayed,
-      handle: (requestRange, call) =>
-        answer(context, call, { requestRange }, rangeOf(requestRange)),
+      handle: (requestRange, call) => {
+        const range = rangeOf(requestRange);
+        if (!(isGet(requestRange) && member.isReady))
+          return answer(context, call, { requestRange }, range);
+        return store.lookUp(call, range.start).then(({ item, revision }) => {
+          const kvs = item ? [keyValueOf(requestRange.key, item)] : [];
+          return { header: member.header(revision), kvs, more: false, count: kvs.length };
+        });
+      },
     }),
     serverStream({
       method: kvMethods.rangeStream,
@@ -134,7 +140,7 @@ async function streamRange(
   context: EtcdContext,
   call: ServedCall,
   request: pb.RangeRequest,
-  stream: ResponseStream<pb.IRangeStreamResponse>,
+  stream: ResponseStream<Buffer>,
 ): Promise<void> {
   const result = await execute(context, call, { requestRange: request }, rangeOf(request));
   invariant(result.type === 'range', 'a range is answered with a range');
@@ -142,22 +148,20 @@ async function streamRange(
   const slices = context.node.pacer.slices('bulk');
   let place: Disposable | undefined;
   using _place = { [Symbol.dispose]: () => place?.[Symbol.dispose]() };
-  const { entries, length, more, count } = await select(request, result, slices, (held) => {
+  const { entries, more, count } = await select(request, result.entries(), slices, (held) => {
     if (held > limits.fewKeysMax) place ??= context.store.lists.take(call.user);
   });
   const summary = { header: context.member.header(result.revision), more, count };
-  let left = length;
-  if (left === 0) stream.write({ rangeResponse: summary }, 0);
-  for (const [part, bytes] of partsOf(entries, request)) {
-    await stream.room(bytes);
-    const kvs = part.map(([key, item]) => keyValueOf(bytesOf(key), item));
-    left -= kvs.length;
+  let sent = 0;
+  do {
+    const next = partAt(entries, sent, request);
+    await stream.room(next.bytes);
+    sent += next.part.length;
     // The summary comes with the last keys, because Kubernetes reads no further than its limit.
-    stream.write({ rangeResponse: left === 0 ? { ...summary, kvs } : { kvs } }, bytes);
+    stream.write(streamedPart(next, request, sent === entries.length ? summary : {}), next.bytes);
     await stream.drained();
     await slices.next();
-    if (stream.cancelled) return;
-  }
+  } while (sent < entries.length && !stream.cancelled);
 }
 
 async function execute(
@@ -183,6 +187,19 @@ async function execute(
   const outcome = accepted(await store.query(call, query, consistency), 'txn');
   const [first] = outcome.results;
   return operation.type === 'range' && first?.type === 'range' ? first : outcome;
+}
+
+/** Most ranges want all of one key as it is now. A transaction would cost half as much again as a get does. */
+function isGet(request: pb.RangeRequest): boolean {
+  const { rangeEnd, revision, serializable, keysOnly, countOnly } = request;
+  return !(
+    rangeEnd.length > 0 ||
+    revision ||
+    serializable ||
+    keysOnly ||
+    countOnly ||
+    hasFilter(request)
+  );
 }
 
 function isSerializable({ serializable }: pb.IRangeRequest): boolean {

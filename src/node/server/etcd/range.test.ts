@@ -1,48 +1,53 @@
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { itemsOf } from '../../../../test/support/kv/any-items.ts';
+import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
-import type { ItemEntry } from '../../kv/tree/items.ts';
+import type { ItemEntry } from '../../kv/tree/item-range.ts';
+import { noItem } from '../../kv/tree/packed-item.ts';
 import { Pacer } from '../../pacer/pacer.ts';
 import { select } from './range.ts';
 
-it.each([
-  [{ limit: 2 }, { visits: 2, keys: ['1', '2'], more: true }],
-  [
-    { limit: 1, minModRevision: 7 },
-    { visits: 8, keys: ['7'], more: true },
-  ],
-  [
-    { limit: 1, minModRevision: 100 },
-    { visits: 100, keys: ['100'], more: false },
-  ],
-  [{ countOnly: true }, { visits: 0, keys: [], more: false }],
-])('looks at no more keys than %j needs', async (request, expected) => {
-  let visits = 0;
-  function* all(): Iterable<ItemEntry> {
-    while (visits < 100) {
-      visits += 1;
-      const key = byteStringOfText(`${visits}`);
-      yield [
-        key,
-        {
-          value: key,
-          createRevision: 1,
-          modRevision: visits,
-          version: 1,
-          expiresAtMs: 0,
-          leaseId: 0,
-        },
-      ];
-    }
-  }
-  const range = { type: 'range', revision: 100, entries: all(), count: () => 100 } as const;
-  const { entries, more, count } = await select(
-    request,
-    range,
-    new Pacer().slices('call'),
-    () => {},
-  );
-  expect({ keys: [...entries].map(([key]) => key), visits, more, count }).toEqual({
-    ...expected,
-    count: 100,
+it('selects what filtering, sorting and cutting a list gives', async () => {
+  const all = Array.from({ length: 1200 }, (_, at): ItemEntry => {
+    const numbers = {
+      version: 1 + (at % 3),
+      createRevision: 1 + (at % 7),
+      modRevision: 1 + (at % 11),
+    };
+    return [
+      byteStringOfText(`${1000 + at}`),
+      { ...noItem, ...numbers, value: byteStringOfText(`${at % 5}`) },
+    ];
   });
+  const range = itemsOf(all).entries();
+  const requests = fc.record({
+    sortTarget: fc.nat(4),
+    sortOrder: fc.nat(2),
+    limit: fc.constantFrom(0, 1, 70, 1200),
+    minModRevision: fc.constantFrom(0, 5, 12),
+  });
+  await fc.assert(
+    fc.asyncProperty(requests, async (request) => {
+      const sign = request.sortOrder === pb.RangeRequest.SortOrder.DESCEND ? -1 : 1;
+      const targetOf = ([key, item]: ItemEntry): number =>
+        Number(
+          [key, item.version, item.createRevision, item.modRevision, item.value][
+            request.sortTarget
+          ],
+        );
+      const passed = all
+        .filter(([, item]) => item.modRevision >= request.minModRevision)
+        .sort((one, other) => sign * (targetOf(one) - targetOf(other)));
+      const keys = passed.slice(0, request.limit || undefined).map(([key]) => key);
+      const { entries, ...rest } = await select(
+        request,
+        range,
+        new Pacer().slices('call'),
+        () => {},
+      );
+      expect([...entries].map(([key]) => key).join()).toBe(keys.join());
+      expect(rest).toEqual({ more: passed.length > keys.length, count: all.length });
+    }),
+  );
 });

@@ -1,8 +1,6 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { compareStored } from '../../../shared/stored-bytes.ts';
-import type { TransactionResult } from '../../kv/commands/command.ts';
-import { byteOrder } from '../../kv/ordered-map.ts';
-import type { Item, ItemEntry } from '../../kv/tree/items.ts';
+import { compareStored, type StoredBytes } from '../../../shared/stored-bytes.ts';
+import type { ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
 import type { Slices } from '../../pacer/pacer.ts';
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
@@ -12,74 +10,65 @@ const limits = {
   unsortedMax: 1024,
 } as const;
 
-export type RangeResult = Extract<TransactionResult, { type: 'range' }>;
-
 export interface Selection {
-  /** To be gone through once. */
-  readonly entries: Iterable<ItemEntry>;
-  readonly length: number;
+  readonly entries: ItemRange;
   /** Whether the limit has left some out. */
   readonly more: boolean;
   /** The keys of the whole range, whatever filters and limit leave of it. */
   readonly count: number;
 }
 
-/** Filters, sorts and limits the entries of a range, with pauses for other calls. Each pause tells how many are held. */
-export async function select(
+/**
+ * Filters, sorts and limits the entries of a range. If it has to look at them, it pauses for other calls, and each pause
+ * tells how many are held.
+ */
+export function select(
   request: pb.IRangeRequest,
-  range: RangeResult,
+  range: ItemRange,
   slices: Slices,
   paused: (held: number) => Promise<void> | void,
-): Promise<Selection> {
-  const count = range.count();
-  if (request.countOnly) return { entries: [], length: 0, more: false, count };
+): Selection | Promise<Selection> {
+  const count = range.length;
+  if (request.countOnly) return { entries: range.slice(0, 0), more: false, count };
   const limit = Math.max(request.limit ?? 0, 0) || Number.POSITIVE_INFINITY;
-  if (orderOf(request) === undefined && !hasFilter(request)) {
-    // A list of the entries would take more memory than the response.
-    const entries = count > limit ? firstOf(range.entries, limit) : range.entries;
-    return { entries, length: Math.min(count, limit), more: count > limit, count };
-  }
-  return { ...(await collect({ ...request, limit }, range, slices, paused)), count };
+  const isReversed = !request.sortTarget && request.sortOrder === SortOrder.DESCEND;
+  const byKey = isReversed ? range.reversed() : range;
+  if (request.sortTarget || hasFilter(request))
+    return collect({ ...request, limit }, byKey, slices, paused);
+  return { entries: byKey.slice(0, limit), more: count > limit, count };
 }
 
 async function collect(
   request: pb.IRangeRequest & { readonly limit: number },
-  range: RangeResult,
+  range: ItemRange,
   slices: Slices,
   paused: (held: number) => Promise<void> | void,
-): Promise<Omit<Selection, 'count'>> {
-  const { limit } = request;
-  const order = orderOf(request);
-  let entries: ItemEntry[] = [];
+): Promise<Selection> {
+  const { limit, sortTarget, sortOrder } = request;
+  const targetOf = targets[sortTarget ?? SortTarget.KEY];
+  const order = sortOrder === SortOrder.DESCEND ? descending : ascending;
+  const item = range.cursor();
+  let held: Held[] = [];
   let passed = 0;
-  for (const entry of range.entries) {
-    if (slices.isOver()) await Promise.all([slices.next('call'), paused(entries.length)]);
-    if (!passes(request, entry[1])) continue;
+  for (let position = 0; position < range.length; position += 1) {
+    if (slices.isOver()) await Promise.all([slices.next('call'), paused(held.length)]);
+    if (!passes(request, item.moveTo(position))) continue;
     passed += 1;
-    if (order === undefined && passed > limit) break;
-    entries.push(entry);
-    if (entries.length > 2 * limit + limits.unsortedMax)
-      entries = entries.sort(order).slice(0, limit);
+    if (!sortTarget && passed > limit) break;
+    held.push({ position, target: targetOf(item) });
+    if (held.length > 2 * limit + limits.unsortedMax) held = held.sort(order).slice(0, limit);
   }
-  if (order !== undefined) entries = entries.sort(order).slice(0, limit);
-  return { entries, length: entries.length, more: passed > limit };
+  if (sortTarget) held = held.sort(order).slice(0, limit);
+  const entries = range.pick(held.map(({ position }) => position));
+  return { entries, more: passed > limit, count: range.length };
 }
 
-function* firstOf(entries: Iterable<ItemEntry>, limit: number): Generator<ItemEntry> {
-  let left = limit;
-  for (const entry of entries) {
-    yield entry;
-    left -= 1;
-    if (left === 0) return;
-  }
-}
-
-function hasFilter(request: pb.IRangeRequest): boolean {
+export function hasFilter(request: pb.IRangeRequest): boolean {
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
   return Boolean(minModRevision || maxModRevision || minCreateRevision || maxCreateRevision);
 }
 
-function passes(request: pb.IRangeRequest, { modRevision, createRevision }: Item): boolean {
+function passes(request: pb.IRangeRequest, { modRevision, createRevision }: ItemCursor): boolean {
   return (
     modRevision >= (request.minModRevision ?? 0) &&
     modRevision <= (request.maxModRevision || modRevision) &&
@@ -88,19 +77,26 @@ function passes(request: pb.IRangeRequest, { modRevision, createRevision }: Item
   );
 }
 
-type Order = (one: ItemEntry, other: ItemEntry) => number;
+/** An entry of a range, with what it is sorted by. Those that tie stay in the order of the range. */
+interface Held {
+  readonly position: number;
+  readonly target: number | StoredBytes;
+}
 
-const orders: Readonly<Record<pb.RangeRequest.SortTarget, Order>> = {
-  [SortTarget.KEY]: ([one], [other]) => byteOrder(one, other),
-  [SortTarget.VERSION]: ([, one], [, other]) => one.version - other.version,
-  [SortTarget.CREATE]: ([, one], [, other]) => one.createRevision - other.createRevision,
-  [SortTarget.MOD]: ([, one], [, other]) => one.modRevision - other.modRevision,
-  [SortTarget.VALUE]: ([, one], [, other]) => compareStored(one.value, other.value),
-};
+const targets: Readonly<Record<pb.RangeRequest.SortTarget, (item: ItemCursor) => Held['target']>> =
+  {
+    [SortTarget.KEY]: () => 0,
+    [SortTarget.VERSION]: (item) => item.version,
+    [SortTarget.CREATE]: (item) => item.createRevision,
+    [SortTarget.MOD]: (item) => item.modRevision,
+    [SortTarget.VALUE]: (item) => item.value(),
+  };
 
-/** Undefined for the order that the store has. Entries that tie stay in that one. */
-function orderOf({ sortOrder, sortTarget }: pb.IRangeRequest): Order | undefined {
-  const ascending = orders[sortTarget ?? SortTarget.KEY];
-  if (sortOrder === SortOrder.DESCEND) return (one, other) => ascending(other, one);
-  return sortTarget ? ascending : undefined;
+function ascending({ target: one }: Held, { target: other }: Held): number {
+  if (typeof one === 'number' || typeof other === 'number') return Number(one) - Number(other);
+  return compareStored(one, other);
+}
+
+function descending(one: Held, other: Held): number {
+  return ascending(other, one);
 }

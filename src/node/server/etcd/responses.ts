@@ -1,13 +1,13 @@
 import { type mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
 import { FieldWriter, lengthDelimitedBytes } from '../../../shared/protobuf-fields.ts';
 import type { TransactionOutcome, TransactionResult } from '../../kv/commands/command.ts';
-import type { Item, ItemEntry } from '../../kv/tree/items.ts';
-import { type Pacer, pacing, type Slices } from '../../pacer/pacer.ts';
+import type { ItemRange } from '../../kv/tree/item-range.ts';
+import type { Item } from '../../kv/tree/items.ts';
+import type { Pacer, Slices } from '../../pacer/pacer.ts';
 import { type MessageParts, sizeOfParts } from '../grpc/message-frames.ts';
 import { encodeKeyValues, keyValueOf } from './key-values.ts';
-import { type RangeResult, type Selection, select } from './range.ts';
+import { select } from './range.ts';
 import type { ResponseRoom } from './response-room.ts';
 
 // A response may have a million keys, so it is encoded in parts, with pauses for other calls. Protobuf reads messages
@@ -35,35 +35,41 @@ const tags = {
 /** The tags of RangeResponse.kvs and DeleteRangeResponse.prev_kvs. */
 const keyTags = { kvs: 0x12, prevKvs: 0x1a } as const;
 
-const noValue = byteStringOfText('');
+/** The tag of RangeStreamResponse.range_response. */
+const streamedRangeTag = 0x0a;
 
 export type Result = Extract<TransactionResult, { type: keyof typeof tags }>;
 
-/** What the request wants of the entries, in parts of a bounded size, each with that size. */
-export function* partsOf(
-  entries: Iterable<ItemEntry>,
-  { keysOnly, sortTarget }: pb.IRangeRequest,
-  firstBytesMin: number = limits.partBytesMin,
-): Generator<[ItemEntry[], number], void, undefined> {
-  // etcd reads keys alone from its index, which has no leases, unless it sorts by their values.
-  const omitted =
-    sortTarget === pb.RangeRequest.SortTarget.VALUE
-      ? { value: noValue }
-      : { value: noValue, leaseId: 0 };
-  let part: ItemEntry[] = [];
+/** The entries from a position on that make one part, and the size of what the request wants of them. */
+export function partAt(
+  entries: ItemRange,
+  from: number,
+  { keysOnly }: pb.IRangeRequest,
+): { readonly part: ItemRange; readonly bytes: number } {
+  const item = entries.cursor();
   let bytes = 0;
-  let bytesMin = firstBytesMin;
-  for (const entry of entries) {
-    const [key, item] = entry;
-    part.push(keysOnly ? [key, { ...item, ...omitted }] : entry);
-    bytes += limits.entryBytes + key.length + (keysOnly ? 0 : item.value.length);
-    if (bytes < bytesMin) continue;
-    yield [part, bytes];
-    part = [];
-    bytes = 0;
-    bytesMin = limits.partBytesMin;
+  let to = from;
+  for (; to < entries.length && bytes < limits.partBytesMin; to += 1) {
+    item.moveTo(to);
+    bytes += limits.entryBytes + item.keyBytes + (keysOnly ? 0 : item.valueBytes);
   }
-  if (part.length > 0) yield [part, bytes];
+  return { part: entries.slice(from, to), bytes };
+}
+
+/** A RangeStreamResponse with these keys, and with the other fields of a range. */
+export function streamedPart(
+  { part, bytes }: ReturnType<typeof partAt>,
+  request: pb.IRangeRequest,
+  rest: pb.IRangeResponse,
+): Buffer {
+  const fields = [
+    pb.RangeResponse.encode(rest).finish(),
+    encodeKeyValues(keyTags.kvs, part, bytes, request),
+  ];
+  const size = sizeOfParts(fields);
+  const head = new FieldWriter(lengthDelimitedBytes(size) - size);
+  head.number(streamedRangeTag, size);
+  return Buffer.concat([head.finish(), ...fields]);
 }
 
 /** Encodes the response to one call of the service KV. */
@@ -102,14 +108,20 @@ export class ResponseEncoder {
       }
       case 'deleteRange': {
         const head = pb.DeleteRangeResponse.encode({ header, deleted: result.deleted }).finish();
-        return this.#withKeys(head, keyTags.prevKvs, partsOf(result.previous ?? [], {}));
+        return result.previous
+          ? this.#withKeys(head, keyTags.prevKvs, result.previous, {})
+          : [head];
       }
       case 'range': {
         const range = request.requestRange ?? {};
-        const { entries, more, count } = await this.#select(range, result);
+        const { entries, more, count } = await select(
+          range,
+          result.entries(),
+          this.#slices,
+          (held) => this.#room?.expect(held * limits.heldEntryBytes),
+        );
         const head = pb.RangeResponse.encode({ header, more, count }).finish();
-        // The response may have to wait with its first part in hand.
-        return this.#withKeys(head, keyTags.kvs, partsOf(entries, range, pacing.smallBytesMax + 1));
+        return await this.#withKeys(head, keyTags.kvs, entries, range);
       }
       case 'txn':
         return this.#transaction(request.requestTxn ?? {}, result, header);
@@ -149,22 +161,19 @@ export class ResponseEncoder {
   async #withKeys(
     head: Uint8Array,
     tag: number,
-    parts: ReturnType<typeof partsOf>,
+    entries: ItemRange,
+    request: pb.IRangeRequest,
   ): Promise<MessageParts> {
     const encoded = [head];
-    for (const [keys, bytes] of parts) {
+    for (let from = 0; from < entries.length; ) {
+      const { part, bytes } = partAt(entries, from, request);
+      from += part.length;
       const wait = this.#room?.grow(bytes);
       if (wait !== undefined) await wait;
-      encoded.push(encodeKeyValues(tag, keys, bytes));
+      encoded.push(encodeKeyValues(tag, part, bytes, request));
       if (bytes >= limits.partBytesMin) await this.#slices.next();
     }
     return encoded;
-  }
-
-  #select(request: pb.IRangeRequest, range: RangeResult): Promise<Selection> {
-    return select(request, range, this.#slices, (held) =>
-      this.#room?.expect(held * limits.heldEntryBytes),
-    );
   }
 }
 

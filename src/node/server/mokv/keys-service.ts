@@ -39,7 +39,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
   const { node } = store;
   return [
     serverStream({
-      method: { ...keysService.range, responseSerialize: (message: Buffer) => message },
+      method: { ...keysService.range, responseSerialize: (frame: Buffer) => frame, isFramed: true },
       awaitsLog: isPlainRead,
       ...rangeRules('list'),
       handle: (request, stream, call) =>

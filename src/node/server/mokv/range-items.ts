@@ -1,16 +1,15 @@
 import { api, type mokv } from '../../../api/gen/messages.js';
-import { type ByteString, isText } from '../../../shared/byte-string.ts';
+import { isText } from '../../../shared/byte-string.ts';
 import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
 import { partOf } from '../../../shared/stored-bytes.ts';
-import type { Item } from '../../kv/tree/items.ts';
+import type { ItemCursor } from '../../kv/tree/item-range.ts';
+import { answerFrameOf } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';
 import { entryMessage, keyMessage } from './response-of-outcome.ts';
 
 /** The tag of mokv.v1.RangeResponse.items, and those of an api.Item. */
 const tags = {
   items: 0x0a,
-  key: 0x0a,
-  value: 0x12,
   createRevision: 0x18,
   modRevision: 0x20,
   version: 0x28,
@@ -18,14 +17,14 @@ const tags = {
 
 /**
  * Encodes the items of the answer to a Range. Generated code needs an object and a buffer for each, so it gets only
- * those that expire, are cut, have their author, or whose key is not UTF-8. That saves 40 % of the CPU of a Range of
- * 1,000 keys.
+ * those that expire, are cut, have their author, or whose key is not UTF-8. That saves over half of the CPU of a
+ * Range of 1,000 keys.
  */
 export class RangeItems {
   readonly #keysOnly: boolean;
   readonly #authors: boolean;
   readonly #clock: StoreClock;
-  #writer = new FieldWriter(1024);
+  readonly #writer = new FieldWriter(1024);
 
   constructor({ keysOnly, authors }: mokv.v1.IRangeRequest, clock: StoreClock) {
     this.#keysOnly = keysOnly ?? false;
@@ -33,25 +32,32 @@ export class RangeItems {
     this.#clock = clock;
   }
 
-  add(key: ByteString, item: Item): void {
-    const isPlain = item.expiresAtMs === 0 && item.leaseId === 0 && !this.#authors && isText(key);
-    if (isPlain) this.#addPlain(key, item);
-    else this.#addMessage((this.#keysOnly ? keyMessage : entryMessage)(key, item, this.#clock));
+  add(item: ItemCursor): void {
+    const isPlain =
+      item.expiresAtMs === 0 && item.leaseId === 0 && !this.#authors && hasTextKey(item);
+    if (isPlain) this.#addPlain(item);
+    else
+      this.#addMessage(
+        (this.#keysOnly ? keyMessage : entryMessage)(...item.entryAt(), this.#clock),
+      );
   }
 
   /** Adds an item with only the first bytes of its value. */
-  addCut(key: ByteString, item: Item, bytes: number): void {
+  addCut(cursor: ItemCursor, bytes: number): void {
+    const [key, item] = cursor.entryAt();
     const value = partOf(item.value, 0, bytes);
     const message = entryMessage(key, { ...item, value }, this.#clock);
     message.valueBytes = item.value.length;
     this.#addMessage(message);
   }
 
-  /** Returns the items that were added since the last call. */
-  take(): Buffer {
-    const items = this.#writer.finish();
-    this.#writer = new FieldWriter(items.length);
-    return items;
+  /** Returns a framed message of the items that were added since the last call, and of these other fields. */
+  take(rest: Buffer): Buffer {
+    this.#writer.reserve(rest.length);
+    this.#writer.copy(rest, 0, rest.length);
+    const frame = answerFrameOf(this.#writer.finish());
+    this.#writer.clear();
+    return frame;
   }
 
   #addMessage(message: api.IItem): void {
@@ -59,20 +65,27 @@ export class RangeItems {
     this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());
   }
 
-  #addPlain(key: ByteString, { value, createRevision, modRevision, version }: Item): void {
+  #addPlain(item: ItemCursor): void {
+    const { createRevision, modRevision, version, start } = item;
     const writer = this.#writer;
     const numbers =
       3 + varintBytes(createRevision) + varintBytes(modRevision) + varintBytes(version);
-    const valueBytes = this.#keysOnly ? 0 : lengthDelimitedBytes(value.length);
-    const bytes = lengthDelimitedBytes(key.length) + valueBytes + numbers;
+    const end = this.#keysOnly ? item.keyStart + item.keyBytes : item.valueStart + item.valueBytes;
+    const bytes = end - start + numbers;
     writer.reserve(lengthDelimitedBytes(bytes));
     writer.number(tags.items, bytes);
-    writer.byteString(tags.key, key);
-    if (!this.#keysOnly) {
-      writer.byteString(tags.value, value);
-    }
+    // The key and the value have the same tags in a packed item.
+    writer.copy(item.bytes, start, end);
     writer.number(tags.createRevision, createRevision);
     writer.number(tags.modRevision, modRevision);
     writer.number(tags.version, version);
   }
+}
+
+function hasTextKey(item: ItemCursor): boolean {
+  const { bytes, keyStart, keyBytes } = item;
+  for (let at = keyStart; at < keyStart + keyBytes; at += 1) {
+    if ((bytes[at] as number) > 127) return isText(item.key());
+  }
+  return true;
 }

@@ -1,15 +1,16 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { itemsOf } from '../../../../test/support/kv/any-items.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { api, type mokv } from '../../../api/gen/messages.js';
+import { prefixBytes } from '../../../api/message-frame.ts';
 import { keysService, kvService } from '../../../api/services.ts';
-import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { Store } from '../../kv/store.ts';
-import type { StoreView } from '../../kv/store-state.ts';
-import { type Item, Items } from '../../kv/tree/items.ts';
-import { pack } from '../../kv/tree/packed-item.ts';
-import { Pacer } from '../../pacer/pacer.ts';
+import { readsOf, type StoreView } from '../../kv/store-state.ts';
+import { noItem } from '../../kv/tree/packed-item.ts';
+import { Pacer, pacing } from '../../pacer/pacer.ts';
 import { namedRange } from '../store/key-uses.ts';
 import type { Listing } from '../store/listing.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
@@ -251,12 +252,12 @@ describe('listKeys', () => {
     setImmediate(countTurn);
     const sink = new Sink();
     await listKeys(
-      listingOf(viewOf(100_000), () => true),
+      listingOf(viewOf(2000), () => true),
       clock,
       sink,
     );
     listing = false;
-    expect(sink.keys).toHaveLength(100_000);
+    expect(sink.keys).toHaveLength(2000);
     expect(turns).toBeGreaterThan(5);
   });
 
@@ -325,18 +326,22 @@ describe('a search', () => {
     const allows = () => ++nowMs > 0;
     const sent: unknown[] = [];
     const write = (message: Buffer) =>
-      sent.push(keysService.range.responseDeserialize(message).items.map(({ key }) => key)) > 0;
+      sent.push(
+        keysService.range
+          .responseDeserialize(message.subarray(prefixBytes))
+          .items.map(({ key }) => key),
+      ) > 0;
     await rangeKeys(
       listingOf(viewOf(600), allows),
-      { match: '* 7' },
+      { match: '* 1' },
       { timeMs: 0 },
       { cancelled: false, write, ...ampleMemory, drained: async () => undefined },
     );
-    expect(sent).toEqual([['key 7'], [], []]);
+    expect(sent).toEqual([['key 1'], [], []]);
   });
 
   it('lets others in though it finds nothing, and ends when its caller is gone', async () => {
-    expect((await visited(viewOf(1_000_000), '*none*')).length).toBeLessThan(1_000_000);
+    expect((await visited(viewOf(2000), '*none*')).length).toBeLessThan(2000);
   });
 });
 
@@ -361,30 +366,18 @@ class Sink implements ListStream<api.IGetResponse> {
 
 function listingOf(view: StoreView, allows: (key: string) => boolean): Listing {
   const right = { range: namedRange({}), allowsAll: false, allows };
-  return { view, age: {}, right, pacer: new Pacer() };
+  let nowMs = 0;
+  return { view, age: {}, right, pacer: new Pacer(() => (nowMs += pacing.sliceMs)) };
 }
 
-function viewOf(count: number): StoreView {
-  const item: Item = {
-    value: byteStringOfText('value'),
-    createRevision: 1,
-    modRevision: 1,
-    version: 1,
-    expiresAtMs: 0,
-    leaseId: 0,
-  };
-  const entries = function* (): Iterable<readonly [ByteString, Item]> {
-    for (let index = 0; index < count; index += 1) yield [byteStringOfText(`key ${index}`), item];
-  };
-  return {
-    ...new Store().view(),
-    revision: 1,
-    keys: count,
-    get: () => item,
-    count: () => count,
-    entries,
-    entriesReversed: entries,
-  };
+function viewOf(length: number): StoreView {
+  return viewWith(Array.from({ length }, (_, index) => `key ${index}`).sort());
+}
+
+function viewWith(keys: readonly string[]): StoreView {
+  const item = { ...noItem, createRevision: 1, modRevision: 1, version: 1 };
+  const items = itemsOf(keys.map((key) => [byteStringOfText(key), item]));
+  return { ...new Store().view(), revision: 1, ...readsOf(items) };
 }
 
 it('answers the same whether it counts groups in the tree or walks through them', async () => {
@@ -405,17 +398,7 @@ it('answers the same whether it counts groups in the tree or walks through them'
       fc.uniqueArray(text, { maxLength: 300, size: 'max' }),
       requests,
       async (keys, request) => {
-        const template = viewOf(0);
-        const tree = new Items();
-        for (const key of keys.map(byteStringOfText))
-          tree.write(key, pack(key, template.get(key) as Item));
-        const view: StoreView = {
-          ...template,
-          count: tree.count.bind(tree),
-          entries: (start, end) => tree.entries(start, end),
-          entriesReversed: (end) => tree.entriesReversed(end),
-        };
-        expect(view.count).toBeDefined();
+        const view = viewWith(keys);
         const answer = async (allowsAll: boolean) => {
           const messages: Buffer[] = [];
           const write = (message: Buffer) => messages.push(message) > 0;

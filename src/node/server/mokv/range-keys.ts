@@ -34,7 +34,8 @@ export async function listKeys(
     {},
     {
       room: (bytes) => stream.drained().then(() => stream.room(bytes)),
-      item: (key, item) => {
+      item: (cursor) => {
+        const [key, item] = cursor.entryAt();
         const response = { ...itemMessage(textOf(key), item, clock), author: null, ...listing.age };
         hasRoom = stream.write(response, key.length + item.value.length);
       },
@@ -44,7 +45,7 @@ export async function listKeys(
   );
 }
 
-/** Answers a Range request, in encoded messages. */
+/** Answers a Range request, in messages that are encoded and framed. */
 export async function rangeKeys(
   listing: Listing,
   request: mokv.v1.IRangeRequest,
@@ -67,7 +68,7 @@ export async function rangeKeys(
       groups: groups.splice(0),
       ...summary,
     });
-    const hasRoom = stream.write(Buffer.concat([items.take(), rest]), bytes);
+    const hasRoom = stream.write(items.take(rest), bytes);
     bytes = 0;
     sentAtMs = performance.now();
     return hasRoom;
@@ -80,13 +81,13 @@ export async function rangeKeys(
 
   const summary = await walk(listing, request, {
     room: (valueBytes) => stream.drained().then(() => stream.room(sentOf(valueBytes))),
-    item: (key, item) => {
-      const whole = request.keysOnly ? 0 : item.value.length;
+    item: (item) => {
+      const whole = request.keysOnly ? 0 : item.valueBytes;
       const sent = sentOf(whole);
-      if (sent < whole) items.addCut(key, item, sent);
-      else items.add(key, item);
-      bytes += key.length + sent + limits.itemBytes;
-      if (request.authors) bytes += item.stamp?.length ?? 0;
+      if (sent < whole) items.addCut(item, sent);
+      else items.add(item);
+      bytes += item.keyBytes + sent + limits.itemBytes;
+      if (request.authors) bytes += item.stampBytes;
     },
     group: (prefix, keys) => {
       groups.push({ prefix: textOf(prefix), keys });

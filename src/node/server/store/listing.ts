@@ -3,8 +3,7 @@ import { compileContains, compilePattern, literalPrefix } from '../../../shared/
 import { stringOf } from '../../../shared/stored-bytes.ts';
 import { intersection, type KeyRange, rangeOfName, rangeOfPrefix } from '../../kv/key-range.ts';
 import type { StoreView } from '../../kv/store-state.ts';
-import type { ItemEntry } from '../../kv/tree/items.ts';
-import type { Item } from '../../kv/tree/packed-item.ts';
+import { type ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
 import { type Pacer, pacing } from '../../pacer/pacer.ts';
 import { invalid } from '../refusals.ts';
 import type { ReadRight } from './key-rights.ts';
@@ -43,7 +42,8 @@ export interface ListOptions {
 export interface ListEncoder {
   /** Is called before an item with a large value. The list waits for the promise, if there is one. */
   room(bytes: number): Promise<void> | undefined;
-  item(key: ByteString, item: Item): void;
+  /** The cursor moves on after the call. */
+  item(item: ItemCursor): void;
   group?(prefix: ByteString, keys: number): void;
   /** Is called after each key that was looked at. The list waits for the promise, if there is one. */
   flush(isSliceOver: boolean): Promise<void> | undefined;
@@ -63,20 +63,19 @@ export async function walk(
   options: ListOptions,
   encoder: ListEncoder,
 ): Promise<ListSummary | undefined> {
-  const { right, pacer } = listing;
-  const groups = new Groups(right.range, options, encoder);
-  const slices = pacer.slices('bulk');
-  const { entries, matches } = searchOf(listing, options, groups);
-  const contains = valueTestOf(options);
-  const stepsOf = (key: ByteString, item: Item): number =>
-    (key.length * (options.match?.length ?? 0) + (options.valueContains ? item.value.length : 0)) /
+  const { entries, isWanted, countOf } = searchOf(listing, options);
+  const groups = new Groups(listing.right.range, entries, options, encoder);
+  const slices = listing.pacer.slices('bulk');
+  const stepsOf = ({ keyBytes, valueBytes }: ItemCursor): number =>
+    (keyBytes * (options.match?.length ?? 0) + (options.valueContains ? valueBytes : 0)) /
     limits.comparisonsPerStep;
-  for (const [key, item, keys = 1] of entries) {
-    // The right comes first: the time that a pattern takes would tell something about the name of a forbidden key.
-    const isWanted = right.allows(key) && matches(key) && contains(item);
-    if (isWanted && item.value.length > pacing.smallBytesMax) await encoder.room(item.value.length);
-    if (isWanted && !groups.add(key, item, keys)) return { count: groups.finish(), more: true };
-    const isOver = slices.isOver(keys + stepsOf(key, item));
+  const item = entries.cursor();
+  for (let position = 0, keys = 0; position < entries.length; position += keys) {
+    keys = countOf(groups.countedPrefixOf(item.moveTo(position)));
+    const isListed = isWanted(item);
+    if (isListed && item.valueBytes > pacing.smallBytesMax) await encoder.room(item.valueBytes);
+    if (isListed && !groups.add(item, keys)) return { count: groups.finish(), more: true };
+    const isOver = slices.isOver(keys + stepsOf(item));
     const flushed = encoder.flush(isOver);
     if (flushed !== undefined) await flushed;
     if (isOver) await slices.next();
@@ -85,40 +84,50 @@ export async function walk(
   return { count: groups.finish(), more: false };
 }
 
-/** With `keys`, the entry stands for so many keys, of which it is the first. */
-type CountedEntry = readonly [key: ByteString, item: Item, keys?: number];
+type ItemTest = (item: ItemCursor) => boolean;
+
+const anyItem: ItemTest = () => true;
 
 interface Search {
-  /** The entries of the range that begin as the pattern does. */
-  readonly entries: Iterable<CountedEntry>;
-  readonly matches: (key: ByteString) => boolean;
+  /** The entries of the range that begin as the pattern does, in the order of the list. */
+  readonly entries: ItemRange;
+  readonly isWanted: ItemTest;
+  /** How many keys the first one with this prefix stands for. The others need no look if all are wanted. */
+  readonly countOf: (prefix: ByteString | undefined) => number;
 }
 
-function searchOf({ view, right }: Listing, options: ListOptions, groups: Groups): Search {
-  const { match, valueContains } = options;
-  const reverse = options.reverse ?? false;
-  if (typeof match !== 'string') {
-    const entries =
-      right.allowsAll && !valueContains
-        ? countedEntries(view, right.range, reverse, groups)
-        : entriesOf(view, right.range, reverse);
-    return { entries, matches: () => true };
-  }
-  checkLength('the pattern', match, limits.patternBytesMax);
-  const flags = { ignoreCase: options.ignoreCase ?? false };
-  const range = intersection(right.range, rangeOfName({ prefix: literalPrefix(match, flags) }));
-  const matches = compilePattern(match, flags);
+function searchOf({ view, right }: Listing, options: ListOptions): Search {
+  const [literal, matches] = keyTestOf(options);
+  const contains = valueTestOf(options);
+  const entriesIn = (range: KeyRange): ItemRange => {
+    const common = intersection(right.range, range);
+    return common ? view.entries(common.start, common.end) : ItemRange.of([]);
+  };
+  const entries = entriesIn(rangeOfName({ prefix: literal }));
+  const wantsAll = right.allowsAll && matches === anyItem && contains === anyItem;
   return {
-    entries: range ? entriesOf(view, range, reverse) : [],
-    matches: (key) => matches(textOf(key)),
+    entries: options.reverse ? entries.reversed() : entries,
+    // The right comes first: the time that a pattern takes would tell something about the name of a forbidden key.
+    isWanted: (item) =>
+      (right.allowsAll || right.allows(item.key())) && matches(item) && contains(item),
+    countOf: (prefix) =>
+      wantsAll && prefix !== undefined ? entriesIn(rangeOfPrefix(prefix)).length : 1,
   };
 }
 
-function valueTestOf({ valueContains, ignoreCase }: ListOptions): (item: Item) => boolean {
-  if (!valueContains) return () => true;
+function keyTestOf({ match, ignoreCase }: ListOptions): [literal: string, matches: ItemTest] {
+  if (typeof match !== 'string') return ['', anyItem];
+  checkLength('the pattern', match, limits.patternBytesMax);
+  const flags = { ignoreCase: ignoreCase ?? false };
+  const matches = compilePattern(match, flags);
+  return [literalPrefix(match, flags), (item) => matches(textOf(item.key()))];
+}
+
+function valueTestOf({ valueContains, ignoreCase }: ListOptions): ItemTest {
+  if (!valueContains) return anyItem;
   checkLength('the text to find', valueContains, limits.containedBytesMax);
   const contains = compileContains(valueContains, { ignoreCase: ignoreCase ?? false });
-  return ({ value }) => contains(textOf(stringOf(value)));
+  return (item) => contains(textOf(stringOf(item.value())));
 }
 
 function checkLength(what: string, text: string, bytesMax: number): void {
@@ -127,65 +136,27 @@ function checkLength(what: string, text: string, bytesMax: number): void {
   throw invalid(`${what} has ${bytes} bytes, at most ${bytesMax} are allowed`);
 }
 
-/**
- * Skips the keys that are only counted, if the user may read all of them. To walk through a million keys takes a
- * second, and a tree of keys asks for that again and again.
- */
-function* countedEntries(
-  view: StoreView,
-  whole: KeyRange,
-  reverse: boolean,
-  groups: Groups,
-): Generator<CountedEntry> {
-  let rest: KeyRange | undefined = whole;
-  while (rest !== undefined) {
-    const range: KeyRange = rest;
-    rest = undefined;
-    for (const [key, item] of entriesOf(view, range, reverse)) {
-      const prefix = groups.countedPrefixOf(key);
-      const group = prefix === undefined ? undefined : intersection(range, rangeOfPrefix(prefix));
-      yield [key, item, group ? view.count(group.start, group.end) : 1];
-      if (group === undefined) continue;
-      rest = beyond(range, group, reverse);
-      break;
-    }
-  }
-}
-
-/** What comes after a group in the direction of the walk; undefined when nothing can. */
-function beyond(range: KeyRange, group: KeyRange, reverse: boolean): KeyRange | undefined {
-  if (reverse) return intersection(range, { start: range.start, end: group.start });
-  return group.end === undefined
-    ? undefined
-    : intersection(range, { start: group.end, end: undefined });
-}
-
-/** The items of a range, in byte order of their keys or against it. */
-function entriesOf(view: StoreView, range: KeyRange, reverse: boolean): Iterable<ItemEntry> {
-  return reverse ? reversedEntries(view, range) : view.entries(range.start, range.end);
-}
-
-function* reversedEntries(view: StoreView, { start, end }: KeyRange): Generator<ItemEntry> {
-  for (const entry of view.entriesReversed(end)) {
-    if (entry[0] < start) return;
-    yield entry;
-  }
-}
-
 /** Joins the keys that are equal up to a delimiter, and counts items and groups against the limit. */
 class Groups {
+  readonly #first: ItemCursor;
   readonly #options: ListOptions;
   readonly #encoder: ListEncoder;
   readonly #delimiter: ByteString;
   readonly #softDelimiter: ByteString;
   readonly #prefixLength: number;
-  /** The group that is being counted. */
-  #open: { readonly prefix: ByteString; readonly first: ItemEntry; keys: number } | undefined;
+  /** The group that is being counted, with the position of its first key. */
+  #open: { readonly prefix: ByteString; readonly first: number; keys: number } | undefined;
   /** How many more items and groups the limit allows. */
   #left: number;
   #count = 0;
 
-  constructor({ name }: NamedRange, options: ListOptions, encoder: ListEncoder) {
+  constructor(
+    { name }: NamedRange,
+    entries: ItemRange,
+    options: ListOptions,
+    encoder: ListEncoder,
+  ) {
+    this.#first = entries.cursor();
     this.#options = options;
     this.#encoder = encoder;
     this.#delimiter = byteStringOfText(options.delimiter ?? '');
@@ -195,8 +166,8 @@ class Groups {
   }
 
   /** Returns false when the limit was reached before this key. */
-  add(key: ByteString, item: Item, keys: number): boolean {
-    if (this.#open !== undefined && key.startsWith(this.#open.prefix)) {
+  add(item: ItemCursor, keys: number): boolean {
+    if (this.#open !== undefined && item.key().startsWith(this.#open.prefix)) {
       this.#open.keys += 1;
       this.#count += 1;
       return true;
@@ -205,16 +176,16 @@ class Groups {
     if (this.#left === 0) return false;
     this.#left -= 1;
     this.#count += keys;
-    const group = this.#groupOf(key);
-    if (group !== undefined) this.#open = { prefix: group, first: [key, item], keys };
-    else if (!this.#options.countOnly) this.#encoder.item(key, item);
+    const group = this.#groupOf(item);
+    if (group !== undefined) this.#open = { prefix: group, first: item.position, keys };
+    else if (!this.#options.countOnly) this.#encoder.item(item);
     return true;
   }
 
   /** The prefix of the keys that are only counted together with this one; undefined for a key on its own. */
-  countedPrefixOf(key: ByteString): ByteString | undefined {
+  countedPrefixOf(item: ItemCursor): ByteString | undefined {
     const isOneCount = this.#options.countOnly && !this.#options.limit;
-    return isOneCount ? ('' as ByteString) : this.#groupOf(key);
+    return isOneCount ? ('' as ByteString) : this.#groupOf(item);
   }
 
   /** Returns how many keys were added. */
@@ -223,7 +194,9 @@ class Groups {
     return this.#count;
   }
 
-  #groupOf(key: ByteString): ByteString | undefined {
+  #groupOf(item: ItemCursor): ByteString | undefined {
+    if (this.#delimiter === '' && this.#softDelimiter === '') return undefined;
+    const key = item.key();
     const group = this.#upTo(this.#delimiter, key);
     return this.#upTo(this.#softDelimiter, group ?? key) ?? group;
   }
@@ -238,7 +211,8 @@ class Groups {
     const { prefix, first, keys } = this.#open;
     this.#open = undefined;
     if (this.#options.countOnly) return;
-    if (keys === 1 && this.#upTo(this.#softDelimiter, prefix)) this.#encoder.item(...first);
+    if (keys === 1 && this.#upTo(this.#softDelimiter, prefix))
+      this.#encoder.item(this.#first.moveTo(first));
     else this.#encoder.group?.(prefix, keys);
   }
 }

@@ -41,6 +41,11 @@ export interface Found extends Age {
   readonly revision: number;
 }
 
+/** What a read of one key sees, whether the key exists or not. */
+export interface Seen extends Pick<Found, 'revision'> {
+  readonly item: Item | undefined;
+}
+
 /** The age in an answer, which only stale reads have. */
 export interface Age {
   readonly ageMs?: number;
@@ -89,25 +94,30 @@ export class StoreReads {
     const { view, age } = consistency.revision
       ? await this.view(consistency, rangeOfKey(key))
       : { view: this.#node, age: this.#staleAge(consistency) };
-    return { ...(await this.#found(key, view, reader)), ...age };
+    return { ...existing(key, await this.#seen(key, view, reader)), ...age };
   }
 
-  /** Reads a key after a barrier, mostly at once. An overdue key waits to be deleted. @throws NOT_FOUND */
+  /** Like `lookUp`. @throws NOT_FOUND */
   getPresent(key: ByteString, reader: Reader): Found | Promise<Found> {
+    const seen = this.lookUp(key, reader);
+    return seen instanceof Promise ? seen.then((late) => existing(key, late)) : existing(key, seen);
+  }
+
+  /** Reads a key after a barrier, mostly at once. An overdue key waits to be deleted. */
+  lookUp(key: ByteString, reader: Reader): Seen | Promise<Seen> {
     const node = this.#node;
     const item = node.get(key);
     const isOverdue =
       item !== undefined && item.expiresAtMs > 0 && item.expiresAtMs <= node.barrierTimeMs;
     if (isOverdue)
-      return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#found(key, node, reader));
-    if (item === undefined) throw keyNotFound(textOf(key), node.revision);
-    const turn = this.#turnFor(item.value.length, reader);
-    return turn?.then(() => foundIn(node, key)) ?? { item, revision: node.revision };
+      return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#seen(key, node, reader));
+    const turn = item && this.#turnFor(item.value.length, reader);
+    return turn?.then(() => seenIn(node, key)) ?? { item, revision: node.revision };
   }
 
-  async #found(key: ByteString, view: KeysView, reader: Reader): Promise<Found> {
+  async #seen(key: ByteString, view: KeysView, reader: Reader): Promise<Seen> {
     await this.#turnFor(view.get(key)?.value.length ?? 0, reader);
-    return foundIn(view, key);
+    return seenIn(view, key);
   }
 
   /**
@@ -302,11 +312,14 @@ export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
   return only.revision === 0 && isOneKey(only) ? only.start : undefined;
 }
 
+function seenIn(view: KeysView, key: ByteString): Seen {
+  return { item: view.get(key), revision: view.revision };
+}
+
 /** @throws NOT_FOUND */
-function foundIn(view: KeysView, key: ByteString): Found {
-  const item = view.get(key);
-  if (item === undefined) throw keyNotFound(textOf(key), view.revision);
-  return { item, revision: view.revision };
+function existing(key: ByteString, { item, revision }: Seen): Found {
+  if (item === undefined) throw keyNotFound(textOf(key), revision);
+  return { item, revision };
 }
 
 function notExpired(): MokvError {

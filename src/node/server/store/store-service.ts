@@ -31,7 +31,7 @@ import {
 } from './sessions.ts';
 import { StoreLeases } from './store-leases.ts';
 import { checkOperation, type ServiceLimits, UserSemaphore } from './store-limits.ts';
-import { type Consistency, type Found, StoreReads } from './store-reads.ts';
+import { type Consistency, type Found, type Seen, StoreReads } from './store-reads.ts';
 import { StoreRetention } from './store-retention.ts';
 import { StoreWrites, type WriteListener } from './store-writes.ts';
 
@@ -145,6 +145,12 @@ export class StoreService {
   /** Throws like `admit`. Rejects with NOT_FOUND, and when this node cannot answer with that consistency. */
   get(caller: Caller, key: ByteString, consistency: Consistency): Promise<Found> {
     return this.#get(caller, key, () => this.#reads.get(key, consistency, caller));
+  }
+
+  /** A linearizable `get` to which a missing key is no failure. */
+  lookUp(caller: Caller, key: ByteString): Promise<Seen> {
+    const reads = this.#reads;
+    return this.#get(caller, key, () => reads.barrier().then(() => reads.lookUp(key, caller)));
   }
 
   /** Passes one barrier for many linearizable gets. If that fails, each of them does. */
@@ -267,15 +273,15 @@ export class StoreService {
     this.#writes.close();
   }
 
-  #get<Answer extends Found | Promise<Found>>(
+  #get<Answer extends Seen | Promise<Seen>>(
     caller: Caller,
     key: ByteString,
     read: () => Answer,
-  ): Answer | Promise<Found> {
+  ): Answer | Promise<Awaited<Answer>> {
     const get = { type: 'get', key } as const;
     this.admit(caller, get);
     if (!this.#audit.reads?.meets(key)) return read();
-    const found = new Promise<Found>((resolve) => resolve(read()));
+    const found = (async (): Promise<Awaited<Answer>> => await read())();
     const record = (ending: Ending): void => recordUses(this.#audit, caller, usesOf(get), ending);
     found.then(record, (error: unknown) => record({ error }));
     return found;

@@ -49,7 +49,8 @@ export class ClusterUsers {
    * users keep theirs for the calls under way, and `check` sends their new ones to another node.
    */
   get policy(): Policy {
-    const [{ policy: file }, { subjects }] = [this.#files, this.#node];
+    const file = this.#files.policy;
+    const { subjects } = this.#node;
     if (subjects.byName.size === 0) return file;
     const isWhole = this.#wasInTouch || this.#noteIfInTouch();
     const last = this.#merged;

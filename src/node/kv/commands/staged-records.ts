@@ -1,0 +1,56 @@
+import { lengthBytes, RecordSplitter, writeLength } from '../../../api/record-splitter.ts';
+import { limits } from '../../../shared/size-limits.ts';
+import { KeyRecord } from '../tree/key-record.ts';
+
+// StageRestoreCommand.records has keys as they will lie in the pages of the store, so that a node only copies them.
+
+export class StagedRecordsWriter {
+  #bytes = Buffer.alloc(0);
+  #used = 0;
+
+  /** Changes the record of a backup to what a restore keeps of it, and adds that. */
+  add(record: KeyRecord): void {
+    record.dropLease();
+    record.modRevision = 0;
+    if (record.createRevision === 0 || record.version === 0) {
+      record.createRevision = 0;
+      record.version = 1;
+    }
+    const start = this.#used + lengthBytes;
+    const needed = start + record.writtenBytesMax;
+    if (needed > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], start + needed);
+    this.#used = record.write(this.#bytes, start);
+    writeLength(this.#bytes, start, this.#used);
+  }
+
+  /** The records since the last call. */
+  take(): Buffer {
+    const records = Buffer.from(this.#bytes.subarray(0, this.#used));
+    this.#used = 0;
+    return records;
+  }
+}
+
+/** Throws a RangeError for bytes that no restore stages. */
+export function readStagedRecords(records: Uint8Array, take?: (record: KeyRecord) => void): void {
+  const record = new KeyRecord();
+  const splitter = new RecordSplitter((bytes, start, end) => {
+    const isRead = record.read(bytes, start, end);
+    if (!isRead || record.modRevision !== 0 || record.version === 0 || record.hasLease)
+      throw new RangeError('a record is no staged key');
+    checkSizes(record);
+    take?.(record);
+  });
+  splitter.push(records);
+  if (!splitter.isBetweenRecords) throw new RangeError('a record is cut short');
+}
+
+/** Throws a RangeError. */
+export function checkSizes({
+  keyBytes,
+  valueBytes,
+}: Pick<KeyRecord, 'keyBytes' | 'valueBytes'>): void {
+  if (keyBytes === 0) throw new RangeError('a key is empty');
+  if (keyBytes > limits.keyBytesMax) throw new RangeError('a key is too long');
+  if (valueBytes > limits.valueBytesMax) throw new RangeError('a value is too large');
+}

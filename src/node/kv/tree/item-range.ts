@@ -1,0 +1,149 @@
+import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
+import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
+import { KeyRecord } from './key-record.ts';
+import { type Item, keyOf, type PackedItem, unpack } from './packed-item.ts';
+import { noPage, type Slot } from './page.ts';
+import { childAt, emptyLeaf, isLeaf, leafOf, nothing, type TreeNode } from './tree-node.ts';
+
+export type ItemEntry = readonly [ByteString, Item];
+
+/** A tree that no longer changes, and the revision of its items that have none of their own. */
+interface Tree {
+  readonly root: TreeNode;
+  readonly restoredRevision: number;
+}
+
+/** How many keys of the tree come before the item at this position of a range. */
+type RankAt = (position: number) => number;
+
+const noLeaf = emptyLeaf(Symbol());
+
+/** Some items of a tree, in some order. To count, cut or reverse them reads none. */
+export class ItemRange implements Iterable<ItemEntry> {
+  readonly length: number;
+  readonly #tree: Tree;
+  readonly #rankAt: RankAt;
+
+  constructor(tree: Tree, length: number, rankAt: RankAt) {
+    this.length = length;
+    this.#tree = tree;
+    this.#rankAt = rankAt;
+  }
+
+  /** Of items that are in no tree. */
+  static of(items: readonly PackedItem[]): ItemRange {
+    const slots = items.map((packed) => bytesOf(packed) as PackedItem);
+    const root = leafOf({ owner: noLeaf.owner, page: noPage, slots, fingerprints: '' }, nothing);
+    return new ItemRange({ root, restoredRevision: 0 }, slots.length, (position) => position);
+  }
+
+  /** From one position to before another, which may be beyond the end. */
+  slice(from: number, to: number): ItemRange {
+    const rankAt = this.#rankAt;
+    const length = Math.min(to, this.length) - from;
+    return new ItemRange(this.#tree, length, from === 0 ? rankAt : (at) => rankAt(from + at));
+  }
+
+  reversed(): ItemRange {
+    return new ItemRange(this.#tree, this.length, (at) => this.#rankAt(this.length - 1 - at));
+  }
+
+  pick(positions: readonly number[]): ItemRange {
+    const rankAt: RankAt = (at) => this.#rankAt(positions[at] as number);
+    return new ItemRange(this.#tree, positions.length, rankAt);
+  }
+
+  cursor(): ItemCursor {
+    return new ItemCursor(this.#tree, this.#rankAt);
+  }
+
+  *[Symbol.iterator](): Generator<ItemEntry, void, undefined> {
+    const cursor = this.cursor();
+    for (let position = 0; position < this.length; position += 1) yield cursor.entryAt(position);
+  }
+}
+
+/**
+ * Reads one item of a range after the other where it lies, so that an answer can copy its bytes from there. A string and
+ * an object for each item would take most of the time of a list.
+ */
+export class ItemCursor extends KeyRecord {
+  position = 0;
+  readonly #tree: Tree;
+  readonly #rankAt: RankAt;
+  #leaf = noLeaf;
+  /** The rank of the first item of that leaf. */
+  #leafRank = 0;
+  #key: ByteString | undefined;
+
+  constructor(tree: Tree, rankAt: RankAt) {
+    super();
+    this.#tree = tree;
+    this.#rankAt = rankAt;
+  }
+
+  /** The position must be in the range. */
+  moveTo(position: number): this {
+    const slot = this.#slotAt(position);
+    this.#leaf.page.read(slot, this);
+    if (this.modRevision === 0) completeRevisions(this, this.#tree.restoredRevision);
+    this.position = position;
+    this.#key = undefined;
+    return this;
+  }
+
+  key(): ByteString {
+    const { bytes, keyStart, keyBytes } = this;
+    this.#key ??= bytes.toString('latin1', keyStart, keyStart + keyBytes) as ByteString;
+    return this.#key;
+  }
+
+  value(): StoredBytes {
+    return partOf(this.bytes, this.valueStart, this.valueStart + this.valueBytes);
+  }
+
+  entryAt(position: number = this.position): ItemEntry {
+    const slot = this.#slotAt(position);
+    const packed = this.#leaf.page.at(slot);
+    return [keyOf(packed), itemOf(packed, this.#tree.restoredRevision)];
+  }
+
+  #slotAt(position: number): Slot {
+    const rank = this.#rankAt(position);
+    if (rank < this.#leafRank || rank >= this.#leafRank + this.#leaf.slots.length) this.#seek(rank);
+    return this.#leaf.slots[rank - this.#leafRank] as Slot;
+  }
+
+  #seek(rank: number): void {
+    let node = this.#tree.root;
+    let before = 0;
+    while (!isLeaf(node)) {
+      const branch = node;
+      node = childAt(branch, 0);
+      for (let place = 1; before + node.size <= rank; place += 1) {
+        before += node.size;
+        node = childAt(branch, place);
+      }
+    }
+    this.#leaf = node;
+    this.#leafRank = before;
+  }
+}
+
+/** An item that a restore has brought gets the revision of that. */
+export function itemOf(packed: PackedItem, restoredRevision: number): Item {
+  const item = unpack(packed);
+  if (item.modRevision === 0) completeRevisions(item, restoredRevision);
+  return item;
+}
+
+function completeRevisions(
+  item: Pick<KeyRecord, 'createRevision' | 'modRevision' | 'version'>,
+  revision: number,
+): void {
+  item.modRevision = revision;
+  // Numbers that no store can have would make the next snapshot unreadable.
+  if (item.createRevision > 0 && item.version <= revision - item.createRevision + 1) return;
+  item.createRevision = revision;
+  item.version = 1;
+}
