@@ -55,7 +55,7 @@ describe('a client that knows nothing of leaders', () => {
     expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
   });
 
-  it('has batches, pipelines and imports applied once and in order meanwhile', async () => {
+  it('has batches, pipelines and imports applied once and in order meanwhile', async ({ task }) => {
     const clients = cluster.nodes.map(({ endpoint }) => new RawClient(endpoint, cluster.home));
     let isMoving = true;
     const move = async () => {
@@ -65,11 +65,14 @@ describe('a client that knows nothing of leaders', () => {
     const counting = clients.flatMap((client, index) =>
       [countInBatch, countInPipeline, countInImport].map(async (count) => {
         for (let round = 0; isMoving; round += 1)
-          await count(client, `${count.name}/${index}/${round}`);
+          await count(client, `${task.result?.retryCount}/${count.name}/${index}/${round}`);
       }),
     );
-    await Promise.all([move(), ...counting]);
+    const work = [move(), ...counting];
+    // What has not failed must not go on beside the next test.
+    await Promise.allSettled(work);
     for (const client of clients) client.close();
+    await Promise.all(work);
   });
 
   it('streams more through a follower than one message can hold', async () => {

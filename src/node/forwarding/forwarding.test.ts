@@ -102,6 +102,25 @@ describe('a call for the leader', () => {
     expect(ended.mock.calls).toMatchObject([[{ code: 'OUTCOME_UNKNOWN' }]]);
   });
 
+  it('gets five seconds from a former leader, however briefly that has led', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { n1, n2 } = await nodes();
+    await write(n1);
+    n1.leader = undefined;
+    await vi.advanceTimersByTimeAsync(5000);
+    n1.leader = n2.self;
+    n2.fails = 'never';
+    const ended = vi.fn();
+    write(n1).catch(ended);
+    await until('the call', () => n2.executed[1]);
+    n1.leader = undefined;
+    await vi.advanceTimersByTimeAsync(5000);
+    expect(ended).not.toHaveBeenCalled();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(ended.mock.calls).toMatchObject([[{ code: 'OUTCOME_UNKNOWN' }]]);
+  });
+
   it('brings back an answer that is larger than any request', async () => {
     const { n1, n2 } = await nodes();
     n2.previous = Buffer.alloc(6 * 1024 * 1024);

@@ -42,7 +42,10 @@ export class LeaderConnections {
     if (this.#refusal?.leaderId === leader.id && performance.now() < this.#refusal.untilMs) {
       return 'refused';
     }
-    const ending = await this.#connectionTo(leader).call(call);
+    const connection = this.#connectionTo(leader);
+    // A node may come to lead and hand over again between two looks.
+    this.#used.set(leader.id, { connection, ledMs: performance.now() });
+    const ending = await connection.call(call);
     if (ending === 'refused') {
       this.#refusal = { leaderId: leader.id, untilMs: performance.now() + limits.refusedMs };
     }
@@ -59,15 +62,13 @@ export class LeaderConnections {
     const known = this.#used.get(leader.id)?.connection;
     if (known?.isRetired) this.#retired.add(known);
     else if (known?.isClosed === false) return known;
+    this.#looking ??= setInterval(() => this.#look(), limits.lookMs).unref();
     const { node, dial } = this.#options;
-    const connection = new LeaderConnection({
+    return new LeaderConnection({
       peer: leader.id,
       dial: (signal) => dial(leader, signal),
       clusterId: () => node.clusterId,
     });
-    this.#used.set(leader.id, { connection, ledMs: performance.now() });
-    this.#looking ??= setInterval(() => this.#look(), limits.lookMs).unref();
-    return connection;
   }
 
   #look(): void {
