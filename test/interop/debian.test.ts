@@ -31,8 +31,10 @@ it.runIf(runsPackages(what) && hasProgram('lintian', 'the checks of the package'
   { timeout: 400_000 },
   async () => {
     const { deb } = await packagedRelease();
+    // The spelling of Node's strings takes almost half of the time, and is never an error.
+    const args = ['--allow-root', '--dont-check-part', 'binaries/spelling', deb];
     // It rejects if there is an error.
-    const { stdout } = await promisify(execFile)('lintian', ['--allow-root', deb]);
+    const { stdout } = await promisify(execFile)('lintian', args);
     expect(stdout).not.toMatch(/^E:/m);
   },
 );
@@ -94,6 +96,8 @@ describe.skipIf(!isPossible)(
       const setting = `
       mount --bind ${at('hosts')} /etc/hosts
       export HOME=${at('home')} PATH=${release.directory}/bin:/usr/sbin:/usr/bin; cd
+      # A loop of the manual that gives up has failed, although its exit code is 0.
+      break() { exit 1; }
       ssh() { case $1 in ${entries.join(' ')} esac; }
       scp() { local to=\${*: -1}; cp "\${@:1:$#-1}" ${directory}/\${to%:}/root; }`;
       const network = ['nsenter', '--net', '--target', `${workstation.holder.pid}`];

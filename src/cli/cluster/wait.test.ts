@@ -83,14 +83,28 @@ it('--nodes ends when so many voters are in contact and alive in gossip', async 
   expect(await waiting).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
 });
 
-it('--nodes does not count a voter that answers but cannot vote yet', async () => {
+it.each([
+  ['answers but cannot vote yet', { withholdsVote: true }],
+  ['answers but takes no entries yet', { state: 'probe' }],
+  ['was last current before its restart', { state: 'probe', lagMs: 2900, behind: false }],
+  ['last answered an older leader before its restart', { state: 'probe', lastContactMs: 1900 }],
+])('--nodes does not count a voter that %s', async (_, flaw) => {
   const servers = ['n1', 'n2'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
-  const peers = [{ id: 'n2', state: 'pipeline', lastContactMs: 5, withholdsVote: true }];
+  const peer = { id: 'n2', state: 'pipeline', lastContactMs: 5 };
+  const peers = [{ ...peer, ...flaw }];
   server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', servers, peers };
   server.pool = { members: servers.map(({ id }) => ({ name: id, status: 'alive' })) };
   expect(await mokv('wait --nodes 2 --timeout 300ms')).toMatchObject({ exit: 8 });
-  server.status = { ...server.status, peers: [{ ...peers[0], withholdsVote: false }] };
+  server.status = { ...server.status, peers: [peer] };
   expect(await mokv('wait --nodes 2')).toMatchObject({ exit: 0 });
+});
+
+it('--nodes counts a voter with a slow disk at once, as long as it is current', async () => {
+  const servers = ['n1', 'n2'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
+  const peers = [{ id: 'n2', state: 'pipeline', lastContactMs: 5, lagMs: 2500, behind: false }];
+  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', servers, peers };
+  server.pool = { members: servers.map(({ id }) => ({ name: id, status: 'alive' })) };
+  expect(await mokv('wait --nodes 2 --timeout 1s')).toMatchObject({ exit: 0 });
 });
 
 it('--applied ends when each endpoint has applied the revision', async () => {
@@ -125,6 +139,16 @@ it('ends with exit code 8 and the reason when the time is over', async () => {
     exit: 8,
     line: `mokv: gave up after 0.3s of waiting for --ready: ${server.endpoint} is not ready`,
   });
+});
+
+it('keeps the reason when the time ends during the last attempt', async () => {
+  server.status = { nodeId: 'n1', revision: 4 };
+  let attempts = 0;
+  server.behaviour = () => {
+    attempts += 1;
+    return attempts > 1 ? new MokvError('DEADLINE_EXCEEDED', 'too late') : 'answer';
+  };
+  expect((await mokv('wait --applied 5 --timeout 1s')).stderr).toContain('at revision 4 of 5');
 });
 
 it('does not wait for what never passes', async () => {

@@ -148,8 +148,10 @@ async function checkNodes(
   const status = await cluster.leaderStatus(call);
   const pool = await gossip.members(call);
   const view = { status, pool, nodes: new Map(), now: Date.now() };
+  // As for ok-to-stop: a voter that restarts is current for some seconds more, but has no pipeline until it is back.
+  const lost = status.peers.filter(({ state }) => state !== 'pipeline').map(({ id }) => id);
   const alive = memberRecords(view).filter(
-    (one) => canVote(view, one) && !one.behind && one.gossip === 'alive',
+    (one) => canVote(view, one) && !one.behind && !lost.includes(one.id) && one.gossip === 'alive',
   );
   if (alive.length >= nodes) return;
   const names = alive.map(({ id }) => id).join(', ');
@@ -170,16 +172,19 @@ async function repeat(
   probe: (call: CallLimits) => Promise<unknown>,
 ): Promise<void> {
   let attemptMs: number = limits.attemptMsMin;
+  let cause: MokvError | undefined;
   for (;;) {
     const attempt = { deadline: Math.min(deadline, Date.now() + attemptMs), signal };
     const failure = await orFailure(probe(attempt), passing);
     if (!(failure instanceof MokvError)) return;
     const isLate = failure.code === 'DEADLINE_EXCEEDED';
     if (isLate) attemptMs = Math.min(2 * attemptMs, limits.attemptMsMax);
+    // An attempt that the end of the wait has cut short says less than the one before.
+    if (cause === undefined || !isLate || attempt.deadline < deadline) cause = failure;
     if (Date.now() + limits.pollMs >= deadline) {
-      throw new MokvError('UNHEALTHY', `gave up after ${text}: ${failure.message}`, {
-        hint: failure.hint,
-        cause: failure,
+      throw new MokvError('UNHEALTHY', `gave up after ${text}: ${cause.message}`, {
+        hint: cause.hint,
+        cause,
       });
     }
     await delay(limits.pollMs, undefined, { signal });

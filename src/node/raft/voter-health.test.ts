@@ -60,6 +60,12 @@ describe('whether nodes may stop', () => {
       ['n2'],
       { ok: false, healthy: 1 },
     ],
+    [
+      'one while another has just stopped',
+      [{}, { state: 'probe' }],
+      ['n2'],
+      { ok: false, healthy: 1 },
+    ],
     ['one while another is behind', [{}, { isCurrent: false }], ['n2'], { ok: false, healthy: 1 }],
     [
       'one while many entries are under way',

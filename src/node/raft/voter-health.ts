@@ -31,8 +31,10 @@ export function okToStop(status: RaftStatus, stopping: readonly ServerId[]): Sto
 function isHealthy({ leader, peers, isCurrent }: RaftStatus, id: ServerId): boolean {
   if (id === leader?.id) return isCurrent;
   const peer = peers.find((one) => one.id === id);
+  // A voter that has stopped is current for some seconds more, but its pipeline ends with its connection.
+  if (peer?.state !== 'pipeline') return false;
   // A voter that has lost its disk or has moved answers, but does not count for a quorum yet.
-  return peer !== undefined && isReachable(peer) && peer.acceptsHeartbeats && peer.isCurrent;
+  return isReachable(peer) && peer.acceptsHeartbeats && peer.isCurrent;
 }
 
 export function isReachable({ lastContactMs }: PeerStatus): boolean {

@@ -15,6 +15,7 @@ export const clusterFaults: readonly Fault[] = [
       {
         act: async (cluster) => {
           await cluster.node('n5').end('SIGKILL');
+          await untilLeaderHas(cluster, 'mokv_raft_peer_reachable{peer="n5"}', 0);
           await untilTolerance(cluster, 1);
         },
         minutes: 12,
@@ -74,6 +75,7 @@ export const clusterFaults: readonly Fault[] = [
       {
         act: async (cluster) => {
           cluster.signal('n3', 'SIGSTOP');
+          await untilLeaderHas(cluster, 'mokv_raft_peer_reachable{peer="n3"}', 0);
           await untilTolerance(cluster, 0);
         },
         minutes: 12,
@@ -125,12 +127,18 @@ export const clusterFaults: readonly Fault[] = [
   slowFollower(),
 ];
 
+function untilTolerance(cluster: WatchedCluster, voters: number): Promise<void> {
+  return untilLeaderHas(cluster, 'mokv_raft_failure_tolerance', voters);
+}
+
 /** Asks all nodes, because on a busy machine leadership moves. */
-async function untilTolerance(cluster: WatchedCluster, voters: number): Promise<void> {
-  await until(`a leader that can lose ${voters} voters`, async () =>
-    [...(await cluster.scrapeAll()).values()].find(
-      (samples) => samples?.get('mokv_raft_failure_tolerance') === voters,
-    ),
+async function untilLeaderHas(
+  cluster: WatchedCluster,
+  metric: string,
+  value: number,
+): Promise<void> {
+  await until(`a leader with ${metric} ${value}`, async () =>
+    [...(await cluster.scrapeAll()).values()].find((samples) => samples?.get(metric) === value),
   );
 }
 
