@@ -305,13 +305,16 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.type('set way before\r');
     expect(await setAt('before')).toBe(name);
     await old.end('SIGKILL');
-    await at.type('set way after --timeout 30s\r');
+    await at.type('set way between --timeout 30s\r');
     const next = await until('the new leader', async () => {
       const found = /leader (n\d)/.exec(await at.screen());
       return found !== null && found[1] !== name ? found[1] : undefined;
     });
     expect(`n${nodes.indexOf(await leader()) + 1}`).toBe(next);
     await at.shows('quorum 2/3, can lose 0');
+    // A follower may have passed on the set that met the election.
+    await expect.poll(() => at.screen()).toMatch(/set way between .*\n.*OK/);
+    await at.type('set way after\r');
     expect(await setAt('after')).toBe(next);
     await at.shows(`${next} leads since`);
   });

@@ -5,6 +5,7 @@ import { errorOfStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
 import { leaseMethods } from '../../src/node/server/etcd/lease-service.ts';
+import { electionTimeouts } from '../../src/shared/election-timeout.ts';
 import { seededRandom } from '../../src/shared/random.ts';
 import { until } from '../support/poll.ts';
 import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
@@ -84,7 +85,8 @@ function upgradesFrom(commit: string): void {
           await restart(node, presentProgram);
         }
       });
-      expect(upgradeMs / stopMs).toBeLessThan(electionSpread);
+      // A leader that hands over needs no election, and then the machine's own pauses are the longest.
+      expect(upgradeMs / Math.max(stopMs, electionTimeouts.defaultMs)).toBeLessThan(electionSpread);
       await untilOneCluster();
       expect(await cluster.states()).toSatisfy(isOneState);
       await cluster.restartAll();
