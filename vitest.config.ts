@@ -10,6 +10,8 @@ const realProcesses = {
   retry: 1,
   testTimeout: 120_000,
   hookTimeout: 180_000,
+  // A rare failure may be known only by its message, which .ci/run repeats at its end.
+  chaiConfig: { truncateThreshold: 4000 },
   globalSetup: 'test/support/processes/build-once.ts',
 };
 
