@@ -260,6 +260,7 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
     for (const { container } of cluster.kubelet.nodes()) {
       expect(container?.log).not.toContain('cluster founded');
     }
+    expect(cluster.kubelet.problems).toEqual([]);
   });
 
   it('has lost no acknowledged write, on any node', async () => {

@@ -92,7 +92,10 @@ export class Kubelet {
 
   async #run(): Promise<void> {
     while (!this.#isClosed) {
-      await this.#sync().catch((error: unknown) => this.problems.push(String(error)));
+      // As for a real kubelet, an object may go between two calls of a pass. Only a failure that stays is a problem.
+      await this.#sync()
+        .catch(() => this.#sync())
+        .catch((error: unknown) => this.problems.push(String(error)));
       await delay(limits.syncMs);
     }
   }
