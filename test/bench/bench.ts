@@ -3,8 +3,9 @@
 // Rates of one run can be compared with each other and with nothing else; see docs/benchmarks.
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { measureCommands } from './measure/measure-commands.ts';
+import { measureIdle } from './measure/measure-idle.ts';
 import { measureLoads } from './measure/measure-loads.ts';
-import type { CommandResult, Results } from './measure/results.ts';
+import type { CommandResult, IdleResult, Results } from './measure/results.ts';
 import { type BenchRun, contendersOf, remarking } from './measure/start-systems.ts';
 import { profileReport } from './profile/profile-report.ts';
 import { markdownOf } from './report/markdown.ts';
@@ -33,13 +34,17 @@ async function bench(settings: BenchSettings): Promise<void> {
 }
 
 async function measure(run: Required<BenchRun>): Promise<Results> {
-  const { rounds, measuredMs, commandRuns } = run.settings;
+  const { rounds, measuredMs, commandRuns, idleMs } = run.settings;
   const contenders = await contendersOf(run, run.settings.systems);
   const systems = contenders.map(({ name, description }) => ({ name, description }));
   const cells = await measureLoads(run, contenders);
   const commands: CommandResult[] = [];
   await remarking(run, 'the commands are left out', async () => {
     if (commandRuns > 0) commands.push(...(await measureCommands(run, commandRuns, contenders)));
+  });
+  const idle: IdleResult[] = [];
+  await remarking(run, 'the idle nodes are left out', async () => {
+    if (idleMs > 0) idle.push(...(await measureIdle(run, contenders)));
   });
   return {
     machine: describeMachine(),
@@ -49,5 +54,6 @@ async function measure(run: Required<BenchRun>): Promise<Results> {
     remarks: run.remarks,
     cells,
     commands,
+    idle,
   };
 }

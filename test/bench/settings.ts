@@ -18,11 +18,13 @@ export interface BenchSettings extends MokvOptions {
   readonly largeKeys: number;
   /** Runs of each command line; 0: they are left out. */
   readonly commandRuns: number;
+  /** Idle nodes settle for so long, and are then watched for as long; 0: they are left out. */
+  readonly idleMs: number;
   /** Where the table, the numbers and the chart go; undefined: the table is only printed. */
   readonly outDirectory: string | undefined;
 }
 
-const parts = [...new Set(cells.map(({ scenario }) => scenario)), 'commands'];
+const parts = [...new Set(cells.map(({ scenario }) => scenario)), 'commands', 'idle'];
 
 export const usage = `Measures mokv and the other systems that this machine has or can build: the same work in turns.
   --only NAMES      with commas between them: ${parts.join(', ')}
@@ -44,6 +46,7 @@ const full = {
   keys: 100_000,
   largeKeys: 10_000,
   commandRuns: 21,
+  idleMs: 20_000,
 };
 const quick = {
   rounds: 1,
@@ -52,6 +55,7 @@ const quick = {
   keys: 2000,
   largeKeys: 200,
   commandRuns: 3,
+  idleMs: 500,
 };
 
 /** Undefined when the user asks for help. */
@@ -91,6 +95,7 @@ export function settingsOf(args: readonly string[]): BenchSettings | undefined {
     systems: chosen('--systems', values.systems, systemNames),
     rounds: values.rounds === undefined ? base.rounds : countOf('--rounds', values.rounds),
     commandRuns: only.includes('commands') ? base.commandRuns : 0,
+    idleMs: only.includes('idle') ? base.idleMs : 0,
     program: values.program,
     profileDirectory: values.profile ? mkdtempSync(join(tmpdir(), 'mokv-profiles-')) : undefined,
     outDirectory: values.out ?? (args.length === 0 ? 'docs/benchmarks' : undefined),

@@ -77,7 +77,9 @@ export class LoadGenerator implements Disposable {
     const leader = await this.system.leader();
     const follower = { ...leader, port: ports.find((port) => port !== leader.port) ?? leader.port };
     const target = scenarioOf(load.scenario).isAtFollower ? follower : leader;
-    const plan = { ...load, system, nodes, target, pids: pidsOf(this.system) };
+    const pids = pidsOf(this.system);
+    pids.unshift(...pids.splice(ports.indexOf(leader.port), 1));
+    const plan = { ...load, system, nodes, target, pids };
     await this.#ask({ type: 'begin', plan });
   }
 

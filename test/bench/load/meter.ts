@@ -21,9 +21,9 @@ export class Meter {
   #operations = 0;
   #failures = 0;
   #longWaits: LongWait[] = [];
-  #began = { atMs: 0, serverCpuSeconds: 0, clientCpu: process.cpuUsage() };
+  #began = { atMs: 0, serverCpuSeconds: 0, leaderCpuSeconds: 0, clientCpu: process.cpuUsage() };
 
-  /** @param pids the processes of the servers */
+  /** @param pids the processes of the servers, the leader first */
   constructor(pids: readonly number[]) {
     this.#pids = pids;
     this.restart();
@@ -35,8 +35,12 @@ export class Meter {
     this.#operations = 0;
     this.#failures = 0;
     this.#longWaits = [];
-    const serverCpuSeconds = cpuSecondsOf(this.#pids);
-    this.#began = { atMs: performance.now(), serverCpuSeconds, clientCpu: process.cpuUsage() };
+    this.#began = {
+      atMs: performance.now(),
+      serverCpuSeconds: cpuSecondsOf(this.#pids),
+      leaderCpuSeconds: cpuSecondsOf(this.#pids.slice(0, 1)),
+      clientCpu: process.cpuUsage(),
+    };
   }
 
   /** One call has ended. */
@@ -58,6 +62,7 @@ export class Meter {
       operations: this.#operations,
       seconds: (performance.now() - this.#began.atMs) / 1000,
       serverCpuSeconds: cpuSecondsOf(this.#pids) - this.#began.serverCpuSeconds,
+      leaderCpuSeconds: cpuSecondsOf(this.#pids.slice(0, 1)) - this.#began.leaderCpuSeconds,
       clientCpuSeconds: (user + system) / 1e6,
     };
   }

@@ -8,7 +8,7 @@ export interface LoadPlan {
   readonly nodes: number;
   readonly scenario: string;
   readonly target: Target;
-  /** Processes whose CPU is counted: all nodes of the system. */
+  /** Processes whose CPU is counted: all nodes of the system, the leader first. */
   readonly pids: readonly number[];
   /** So many callers each wait for their answer before they call again. */
   readonly inFlight: number;
@@ -42,6 +42,7 @@ export interface Measured {
   readonly seconds: number;
   /** Of all nodes and all their threads. */
   readonly serverCpuSeconds: number;
+  readonly leaderCpuSeconds: number;
   readonly clientCpuSeconds: number;
   /** Of a call, however many operations it carries. */
   readonly latencyMs: { readonly p50: number; readonly p99: number; readonly longest: number };

@@ -44,10 +44,14 @@ export async function untilQuiet(
   }
 }
 
-/** Of all the processes together. */
-export function residentBytesOf(pids: readonly number[]): number {
+/** Of all the processes together. `RssAnon` leaves out the pages of files, which processes share. */
+export function residentBytesOf(
+  pids: readonly number[],
+  part: 'VmRSS' | 'RssAnon' = 'VmRSS',
+): number {
+  const line = new RegExp(`^${part}:\\s+(\\d+) kB$`, 'm');
   return pids.reduce((sum, pid) => {
-    const kib = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1];
+    const kib = line.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1];
     return sum + Number(kib) * 1024;
   }, 0);
 }

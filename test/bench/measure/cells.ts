@@ -24,6 +24,8 @@ export const cells: readonly Cell[] = [
   ...row('watch', [tls], 128, [1]),
   ...row('etcd-put', [tls], 128, [1, 128]),
   ...row('etcd-range', [tls], 128, [128]),
+  ...row('etcd-pages', [tls], 128, [4]),
+  ...row('etcd-pages-puts', [tls], 128, [4]),
   ...row('etcd-txn', [tls], 128, [128]),
 ];
 

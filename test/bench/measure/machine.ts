@@ -1,14 +1,26 @@
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { cpus, release, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 
-/** With the date. */
+const stolenAtStartMs = stolenMs();
+
+/** With the date, and with how much a virtual machine has had to wait for its host since this program began. */
 export function describeMachine(): string {
   const processors = cpus();
   const memory = `${Math.round(totalmem() / 1024 ** 3)} GiB`;
   const date = new Date().toISOString().slice(0, 10);
-  return `${date}, ${processors.length} cores of ${processors[0]?.model.trim()}, ${memory}, Linux ${release()}`;
+  const machine = `${date}, ${processors.length} cores of ${processors[0]?.model.trim()}, ${memory}, Linux ${release()}`;
+  const percent = Math.floor(
+    (100 * (stolenMs() - stolenAtStartMs)) / (performance.now() * processors.length),
+  );
+  return percent > 0 ? `${machine}, with ${percent} % of steal time` : machine;
+}
+
+/** Of all cores together. It is the eighth number of /proc/stat, in hundredths of a second. */
+function stolenMs(): number {
+  if (process.platform !== 'linux') return 0;
+  return 10 * Number(readFileSync('/proc/stat', 'latin1').split(/\s+/)[8]);
 }
 
 /** A directory that goes with this process, also when that is interrupted. */

@@ -6,7 +6,7 @@ import { cpuSecondsOfEndedChildren } from '../load/process-cpu.ts';
 import { etcdCommand } from '../systems/etcd-system.ts';
 import { mokvBinary } from '../systems/mokv-system.ts';
 import type { Contender, System } from '../systems/system.ts';
-import { type CommandResult, median } from './results.ts';
+import { bareCallTitle, type CommandResult, median } from './results.ts';
 import { type BenchRun, contendersOf, withSystems } from './start-systems.ts';
 
 const key = keyAt(0);
@@ -16,6 +16,7 @@ interface Command {
   readonly program: string;
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
+  readonly input?: string;
 }
 
 const nothing: Command = {
@@ -25,7 +26,7 @@ const nothing: Command = {
   env: {},
 };
 
-/** Whole processes, from their start to their end, that read one key of one node. */
+/** Whole processes, from their start to their end, that call one node. */
 export async function measureCommands(
   run: BenchRun,
   runs: number,
@@ -39,7 +40,7 @@ export async function measureCommands(
       using generator = new LoadGenerator(system);
       await generator.fill(1, 1024);
       if (system.name === 'mokv') commands.push(bareCall(await system.leader()));
-      commands.push(await getOf(system, run));
+      commands.push(...(await commandsOf(system, run)));
     }
     const samples = commands.map((command) => ({ command, wallMs: [], cpuMs: [] }) as Samples);
     for (const { command } of [...samples, ...samples]) runOnce(command); // fills caches of files and code
@@ -79,16 +80,17 @@ function bareCall({ host, port, tls }: Target): Command {
       .end(Buffer.alloc(5));
     process.exitCode = 1;`;
   const args = ['-e', script, `${tls?.ca}`, `${tls?.cert}`, `${tls?.key}`];
-  return { title: 'node -e CALL', program: process.execPath, args, env: {} };
+  return { title: bareCallTitle, program: process.execPath, args, env: {} };
 }
 
-async function getOf(system: System, { directory, settings }: BenchRun): Promise<Command> {
+async function commandsOf(system: System, { directory, settings }: BenchRun): Promise<Command[]> {
   const target = await system.leader();
   if (system.name === 'etcd') {
     const { port, tls } = target;
     const files = [`--cacert=${tls?.ca}`, `--cert=${tls?.cert}`, `--key=${tls?.key}`];
-    const args = [`--endpoints=https://127.0.0.1:${port}`, ...files, 'get', key];
-    return { title: 'etcdctl get', program: await etcdCommand('etcdctl'), args, env: {} };
+    const args = [`--endpoints=https://127.0.0.1:${port}`, ...files];
+    const program = await etcdCommand('etcdctl');
+    return [{ title: 'etcdctl get', program, args: [...args, 'get', key], env: {} }];
   }
   const env = {
     // mokv keeps compiled code there.
@@ -98,16 +100,26 @@ async function getOf(system: System, { directory, settings }: BenchRun): Promise
     MOKV_CERT: target.tls?.cert,
     MOKV_KEY: target.tls?.key,
   };
-  return {
-    title: 'mokv get',
+  const mokv = (title: string, ...args: string[]): Command => ({
+    title,
     program: process.execPath,
-    args: [settings.program ?? mokvBinary, 'get', key],
+    args: [settings.program ?? mokvBinary, ...args],
     env,
-  };
+  });
+  const sets = Array.from({ length: 1000 }, (_, at) => `set ${keyAt(at + 1)} value\n`);
+  return [
+    mokv('mokv get', 'get', key),
+    mokv('mokv set', 'set', keyAt(1), 'value'),
+    { ...mokv('mokv batch < 1000-sets', 'batch'), input: sets.join('') },
+  ];
 }
 
-function runOnce({ title, program, args, env }: Command): void {
+function runOnce({ title, program, args, env, input }: Command): void {
   const { PATH } = process.env;
-  const { status, stderr } = spawnSync(program, args, { env: { PATH, ...env }, timeout: 10_000 });
+  const { status, stderr } = spawnSync(program, args, {
+    env: { PATH, ...env },
+    input,
+    timeout: 10_000,
+  });
   if (status !== 0) throw new Error(`${title} failed: ${stderr}`);
 }

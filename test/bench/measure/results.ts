@@ -8,6 +8,7 @@ export interface Summary {
   /** The same, of each round. */
   readonly rates: readonly number[];
   readonly serverCpuMicrosPerOperation: number;
+  readonly leaderCpuMicrosPerOperation: number;
   readonly clientCpuMicrosPerOperation: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -19,10 +20,21 @@ export interface CellResult extends Cell {
   readonly systems: Partial<Record<SystemName, Summary>>;
 }
 
+/** The command with which the others are compared. */
+export const bareCallTitle = 'node -e CALL';
+
 export interface CommandResult {
   readonly command: string;
   readonly medianMs: number;
   readonly cpuMs: number;
+}
+
+/** The mean of the nodes of one system. */
+export interface IdleResult {
+  readonly title: string;
+  readonly coreShare: number;
+  readonly residentBytes: number;
+  readonly anonymousBytes: number;
 }
 
 export interface Results {
@@ -33,6 +45,7 @@ export interface Results {
   readonly remarks: readonly string[];
   readonly cells: readonly CellResult[];
   readonly commands: readonly CommandResult[];
+  readonly idle: readonly IdleResult[];
 }
 
 export function summarised(rounds: readonly Measured[]): Summary {
@@ -45,6 +58,9 @@ export function summarised(rounds: readonly Measured[]): Summary {
     rates,
     serverCpuMicrosPerOperation: of(
       ({ serverCpuSeconds, operations }) => (serverCpuSeconds / operations) * 1e6,
+    ),
+    leaderCpuMicrosPerOperation: of(
+      ({ leaderCpuSeconds, operations }) => (leaderCpuSeconds / operations) * 1e6,
     ),
     clientCpuMicrosPerOperation: of(
       ({ clientCpuSeconds, operations }) => (clientCpuSeconds / operations) * 1e6,

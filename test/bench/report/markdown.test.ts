@@ -3,7 +3,7 @@ import type { CellResult, Results, Summary } from '../measure/results.ts';
 import { markdownOf } from './markdown.ts';
 
 describe('the report', () => {
-  it('compares mokv with etcd, and a command with bare Node', () => {
+  it('compares mokv with etcd, and a command with the bare call', () => {
     const lines = linesOf({
       cells: [
         cell(1, { mokv: summary(3000, 2), etcd: summary(1000, 4) }),
@@ -11,12 +11,18 @@ describe('the report', () => {
       ],
       commands: [
         { command: 'node -e 0', medianMs: 40, cpuMs: 30 },
+        { command: 'node -e CALL', medianMs: 80, cpuMs: 70 },
         { command: 'mokv get', medianMs: 100, cpuMs: 90 },
       ],
     });
     expect(lines).toContain('| Set, 3 nodes, plain | 3.00 | 2.00 |');
     expect(lines).toContain('| Set, 3 nodes, plain | 0.50 | 1.25 |');
-    expect(lines).toContain('| `mokv get` | 100 | 90 | 2.50 |');
+    expect(lines).toContain('| `mokv get` | 100 | 90 | 1.25 |');
+  });
+
+  it('divides the CPU of a pipeline between the leader and two followers', () => {
+    const cells = [{ ...cell(16, { mokv: summary(3000, 2) }), scenario: 'pipeline' }];
+    expect(linesOf({ cells }).join('\n')).toContain('| mokv | 12 | 4.0 |');
   });
 
   it('says where operations failed or a system is missing', () => {
@@ -45,6 +51,7 @@ function linesOf(results: Partial<Results>): string[] {
     remarks: [],
     cells: [],
     commands: [],
+    idle: [],
   };
   return markdownOf({ ...empty, ...results }).split('\n');
 }
@@ -61,6 +68,10 @@ function cell(inFlight: number, systems: CellResult['systems']): CellResult {
 }
 
 function summary(rate: number, p99Ms: number): Summary {
-  const cpu = { serverCpuMicrosPerOperation: 20, clientCpuMicrosPerOperation: 1.5 };
+  const cpu = {
+    serverCpuMicrosPerOperation: 20,
+    leaderCpuMicrosPerOperation: 12,
+    clientCpuMicrosPerOperation: 1.5,
+  };
   return { operationsPerSecond: rate, rates: [rate], ...cpu, p50Ms: 1, p99Ms, failures: 0 };
 }

@@ -1,11 +1,18 @@
 import type { SystemName } from '../load/plan.ts';
-import type { CellResult, CommandResult, Results, Summary } from '../measure/results.ts';
+import {
+  bareCallTitle,
+  type CellResult,
+  type CommandResult,
+  type IdleResult,
+  type Results,
+  type Summary,
+} from '../measure/results.ts';
 import { countText, table, titleOf } from './words.ts';
 
 const compared = ['mokv', 'etcd', 'NATS', 'Redis'] as const;
 
 export function markdownOf(results: Results): string {
-  const { machine, rounds, measuredMs, systems, cells, commands } = results;
+  const { machine, rounds, measuredMs, systems, cells, commands, idle } = results;
   const remarks = [...results.remarks, ...cells.flatMap(failuresOf)];
   const sections = [
     '# Results',
@@ -14,7 +21,9 @@ export function markdownOf(results: Results): string {
     systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
     ...ratioSection(cells),
     ...floorSection(cells),
+    ...pipelineSection(cells),
     ...commandSection(commands),
+    ...idleSection(idle),
     ...loadSection(cells),
     ...(remarks.length === 0
       ? []
@@ -64,17 +73,48 @@ function floorSection(cells: readonly CellResult[]): string[] {
   ];
 }
 
-/** The first command is the one that does nothing. */
+function pipelineSection(cells: readonly CellResult[]): string[] {
+  const rows = cells
+    .filter(({ scenario }) => scenario === 'pipeline')
+    .flatMap((cell) =>
+      Object.entries(cell.systems).map(([name, summary]) => {
+        const leader = summary.leaderCpuMicrosPerOperation;
+        const follower = (summary.serverCpuMicrosPerOperation - leader) / (cell.nodes - 1);
+        return [titleOf(cell), name, shortText(leader), shortText(follower)];
+      }),
+    );
+  if (rows.length === 0) return [];
+  return [
+    '## CPU for a set of a pipeline',
+    table(['load', 'system', 'µs on the leader', 'µs on a follower'], rows, 2),
+  ];
+}
+
+function idleSection(idle: readonly IdleResult[]): string[] {
+  if (idle.length === 0) return [];
+  const rows = idle.map(({ title, coreShare, residentBytes, anonymousBytes }) => [
+    title,
+    (coreShare * 100).toFixed(1),
+    ...[residentBytes, anonymousBytes].map((bytes) => countText(bytes / 2 ** 20)),
+  ]);
+  return [
+    '## An idle node',
+    'The mean of the nodes of an empty cluster. Private memory is the resident memory without the pages of files, ' +
+      'such as the program, which processes share and the system can take back.',
+    table(['system', '% of a core', 'resident MiB', 'private MiB'], rows),
+  ];
+}
+
 function commandSection(commands: readonly CommandResult[]): string[] {
-  const [node] = commands;
-  if (node === undefined) return [];
+  const bare = commands.find(({ command }) => command === bareCallTitle) ?? commands[0];
+  if (bare === undefined) return [];
   const rows = commands.map(({ command, medianMs, cpuMs }) => [
     `\`${command}\``,
     countText(medianMs),
     countText(cpuMs),
-    (medianMs / node.medianMs).toFixed(2),
+    (medianMs / bare.medianMs).toFixed(2),
   ]);
-  const header = ['command', 'ms', 'CPU ms', `to \`${node.command}\``];
+  const header = ['command', 'ms', 'CPU ms', `to \`${bare.command}\``];
   return [
     '## A command, from its start to its end, with TLS',
     '`CALL` is one bare call to mokv with `node:http2`.',

@@ -4,6 +4,7 @@ import type { SystemName } from '../load/plan.ts';
 import { etcdCalls, mokvCalls } from './calls.ts';
 import { fanOut, pipeline, unary } from './grpc-loads.ts';
 import { natsGet, natsSet } from './nats-loads.ts';
+import { pages } from './paged-list.ts';
 import { redisGet, redisSet } from './redis-loads.ts';
 
 /** The same work for all systems that have it. */
@@ -50,6 +51,8 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   },
   'etcd-put': sameRequests('Put', unary(1, etcdCalls.put)),
   'etcd-range': sameRequests('Range of a key', unary(1, etcdCalls.get)),
+  'etcd-pages': sameRequests('all keys in pages of 500', pages(500, 0)),
+  'etcd-pages-puts': sameRequests('all keys in pages of 500, beside 4 writers', pages(500, 4)),
   'etcd-txn': sameRequests('Txn of a compare and a put', unary(1, etcdCalls.compareAndPut)),
   'set-and-get': {
     title: 'Set and Get of one key in turns',

@@ -1,3 +1,6 @@
+import { createHash } from 'node:crypto';
+import { createWriteStream } from 'node:fs';
+import { finished } from 'node:stream/promises';
 import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { leaseMethods } from '../../../src/node/server/etcd/lease-service.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
@@ -42,8 +45,8 @@ export const etcdOperations: Operations = {
       expectCount('listed', listed, keys);
     }),
 
-  backup: ({ leader }, measured) =>
-    withEtcdApi(leader, (ask) => measured(() => ask(maintenanceMethods.snapshot, {}))),
+  backup: ({ leader, backupFile }, measured) =>
+    withEtcdApi(leader, (ask) => measured(() => saveBackup(ask, `${backupFile}.etcd`))),
 
   compaction,
 
@@ -61,6 +64,20 @@ export const etcdOperations: Operations = {
       ),
     ),
 };
+
+/** Writes a file and syncs it once, as etcdctl does. Like mokv's client it also checks the SHA-256, which comes last. */
+async function saveBackup(ask: Ask, path: string): Promise<void> {
+  const file = createWriteStream(path, { flush: true });
+  const hash = createHash('sha256');
+  let last = Buffer.alloc(0);
+  const received = ask(maintenanceMethods.snapshot, {}, ({ blob }) => {
+    hash.update(last);
+    last = Buffer.from(blob);
+    file.write(last);
+  });
+  await Promise.all([received.finally(() => file.end()), finished(file)]);
+  if (!hash.digest().equals(last)) throw new Error('the backup does not have its SHA-256');
+}
 
 function put(ask: Ask, count: number, prefix: string, lease = 0n): Promise<void> {
   const puts = scattered(count, (at) => ({

@@ -1,5 +1,10 @@
-import { createReadStream, existsSync } from 'node:fs';
-import { writeSnapshotFile } from '../../../src/api/snapshot-file.ts';
+import { existsSync } from 'node:fs';
+import {
+  readSnapshotFile,
+  snapshotBytes,
+  snapshotData,
+  writeSnapshotFile,
+} from '../../../src/api/snapshot-file.ts';
 import { connect, type KvClient } from '../../../src/client/index.ts';
 import type { HostPort } from '../../../src/shared/host-port.ts';
 import { until } from '../../support/poll.ts';
@@ -77,8 +82,11 @@ export const mokvOperations: Operations = {
 
   restore: withClient(async (client, store, measured) => {
     if (!existsSync(store.backupFile)) await saveBackup(client, store);
-    const read = () => createReadStream(store.backupFile);
-    await measured(() => client.cluster.restoreSnapshot({ read }, call));
+    const read = () => snapshotData(store.backupFile);
+    await measured(async () => {
+      const { digest } = await readSnapshotFile(store.backupFile);
+      await client.cluster.restoreSnapshot({ read, digest }, call);
+    });
     expectCount('restored', (await client.count(all, call)).count, store.keys);
   }),
 
@@ -146,10 +154,8 @@ async function deleteAll(client: KvClient, { keys }: Store): Promise<void> {
 }
 
 async function saveBackup(client: KvClient, { backupFile }: Store): Promise<void> {
-  async function* pieces() {
-    for await (const { data } of client.cluster.saveSnapshot(call)) if (data?.length) yield data;
-  }
-  await writeSnapshotFile(backupFile, pieces());
+  const pieces = snapshotBytes(client.cluster.saveSnapshot(call), () => undefined);
+  await writeSnapshotFile(backupFile, pieces);
 }
 
 /** Has `write` store up to `wanted` keys that all end at one moment, and measures until they are gone. */

@@ -25,6 +25,7 @@ export function markdownOf(results: Steadiness): string {
     systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
     'While one client does the operation, another one sets and gets a key at the leader, one call at a time. ' +
       'Its waits count until the nodes are quiet again. ' +
+      'A backup ends with a synced file whose SHA-256 the client has checked. A restore begins with a check of the whole file. ' +
       `"Without disk" is the longest wait without the time in which the disk held a bare writer beside the nodes for ${longMs} ms or more. ` +
       'The longest turn is that of the event loop of any node. While the cores are busy, it includes waiting for one. ' +
       'CPU is that of one node, memory that of the largest one afterwards.',

@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
+import { cpuSecondsOf, residentBytesOf } from '../load/process-cpu.ts';
+import { NodeProgram } from '../systems/node-program.ts';
+import { type Contender, pidsOf, shapeText } from '../systems/system.ts';
+import type { IdleResult } from './results.ts';
+import { type BenchRun, withSystems } from './start-systems.ts';
+
+/** Empty clusters that nobody calls. They all run at the same time, because together they leave the cores idle. */
+export async function measureIdle(
+  run: BenchRun,
+  contenders: readonly Contender[],
+): Promise<IdleResult[]> {
+  const { idleMs } = run.settings;
+  const clusters = contenders.filter(({ name }) => name !== 'floor');
+  return await withSystems(run, clusters, { nodes: 3, security: 'TLS' }, async (systems) => {
+    run.progress('watching idle nodes');
+    const args = [...nodeFlags, '-e', "require('tls').createServer().listen(0, '127.0.0.1')"];
+    const bare = new NodeProgram(process.execPath, args, join(run.directory, 'bare.log'));
+    try {
+      // What the start has left to compile and to collect does not count.
+      await delay(idleMs);
+      return await Promise.all([
+        ...systems.map((one) => watch(`${one.name}, ${shapeText(one)}`, pidsOf(one), idleMs)),
+        watch('Node that only listens, TLS', [bare.pid], idleMs),
+      ]);
+    } finally {
+      await bare.stop('SIGKILL');
+    }
+  });
+}
+
+async function watch(title: string, pids: readonly number[], ms: number): Promise<IdleResult> {
+  const before = cpuSecondsOf(pids);
+  await delay(ms);
+  return {
+    title,
+    coreShare: ((cpuSecondsOf(pids) - before) * 1000) / ms / pids.length,
+    residentBytes: residentBytesOf(pids) / pids.length,
+    anonymousBytes: residentBytesOf(pids, 'RssAnon') / pids.length,
+  };
+}
