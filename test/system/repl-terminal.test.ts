@@ -9,6 +9,8 @@ import { Terminal } from '../support/processes/terminal.ts';
 
 const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 const hasTmux = hasProgram('tmux', 'tests of the shell at a terminal', '-V');
+/** The shell prints it after any command that was slow. */
+const duration = /^\(([\d.]+)(m?s)\)$/m;
 
 describe.skipIf(!hasTmux)('the shell at a terminal', () => {
   let home: string;
@@ -43,11 +45,12 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await rm(home, { recursive: true });
   });
 
-  async function shell(env: Readonly<Record<string, string>> = {}): Promise<Terminal> {
+  async function shell(env = {}, { showsDurations = false } = {}): Promise<Terminal> {
     terminal = await Terminal.start(`${process.execPath} ${binary} repl`, {
       columns: 80,
       rows: 24,
       env: { HOME: home, MOKV_ENDPOINTS: node.endpoint, ...env },
+      ignored: showsDurations ? undefined : duration,
     });
     await terminal.ends('n1*> ');
     return terminal;
@@ -88,29 +91,31 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.ends('n1*> set k [value]');
     await at.keys('C-c');
     await at.ends('n1*> set k^C\nn1*> ');
+    await at.type('leader show --server-name ');
+    await at.ends('n1*> leader show --server-name <name>');
   });
 
   it('completes commands, flags and keys', async () => {
     const at = await shell();
-    await at.type('lead');
-    await at.keys('Tab');
-    await at.type('sh');
-    await at.keys('Tab');
-    await at.type('--serv');
-    await at.keys('Tab');
-    await at.ends('n1*> leader show --server-name <name>');
-    await at.keys('C-c');
-    await at.type('get lon');
-    await at.keys('Tab');
-    await at.ends('n1*> get long/');
-    await at.keys('Tab');
-    await at.ends('n1*> get long/key');
-    await at.keys('C-c');
+    const completed = async (line: string) => {
+      await at.type(line);
+      await at.keys('Tab');
+      await at.type('?');
+      const upToMark = /n1\*> (.*)\?.*$/;
+      const screen = await at.shows(upToMark);
+      await at.keys('C-c');
+      await at.ends('^C\nn1*> ');
+      return upToMark.exec(screen)?.[1];
+    };
+    // A busy machine may not have the candidates in the time that Tab waits for them.
+    await expect.poll(() => completed('lead')).toBe('leader ');
+    await expect.poll(() => completed('leader sh')).toBe('leader show ');
+    await expect.poll(() => completed('leader show --serv')).toBe('leader show --server-name ');
+    await expect.poll(() => completed('get lon')).toBe('get long/');
+    await expect.poll(() => completed('get long/')).toBe('get long/key ');
     await at.type('.complete keys off\r');
-    await at.type('get lon');
-    await at.keys('Tab');
-    await at.type('?');
-    await at.ends('n1*> get lon?');
+    await at.ends('off\nn1*> ');
+    expect(await completed('get lon')).toBe('get lon');
   });
 
   it('keeps its history for its user alone, and finds it again with Ctrl-R', async () => {
@@ -179,6 +184,25 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.type('ye');
     await at.keys('C-c');
     await at.ends('[y/N] ye^C\nn1*> ');
+  });
+
+  it.each(['Enter', 'C-c'])('does not count the time at a question, up to %s', async (key) => {
+    const at = await shell({}, { showsDurations: true });
+    await at.type(':set timing on\r');
+    await at.ends('s)\nn1*> ');
+    const typedAt = performance.now();
+    await at.type('member remove n1\r');
+    await at.ends('[y/N] ');
+    const beforeMs = performance.now() - typedAt;
+    // The user looks around before answering.
+    for (const command of ['status', 'list', 'check']) await node.run([command]);
+    const answeredAt = performance.now();
+    await at.keys(key);
+    const screen = await at.ends('s)\nn1*> ');
+    const [, amount, unit] = duration.exec(screen.split('[y/N]')[1] ?? '') ?? [];
+    // Less what rounding may have added.
+    const shownMs = unit === 's' ? Number(amount) * 1000 - 100 : Number(amount) - 1;
+    expect(shownMs).toBeLessThan(beforeMs + performance.now() - answeredAt);
   });
 
   it('runs nothing of what is pasted before Enter', async () => {

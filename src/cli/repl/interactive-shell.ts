@@ -52,6 +52,7 @@ export class InteractiveShell {
   #running: AbortController | undefined;
   /** The stdin of a command that waits for a line. */
   #waitingInput: PromptedInput | undefined;
+  #askedAt = 0;
 
   constructor(options: InteractiveShellOptions) {
     const { session, input, output } = options;
@@ -91,6 +92,7 @@ export class InteractiveShell {
   requestLine(input: PromptedInput): void {
     const { screen } = this.#options;
     this.#waitingInput = input;
+    this.#askedAt = performance.now();
     this.#editor.promptOver(screen.lastLine);
     this.#input.release();
   }
@@ -138,17 +140,19 @@ export class InteractiveShell {
     screen.forgetLastLine();
     if (this.#waitingInput !== undefined) {
       this.#input.hold();
-      this.#answer(text);
+      this.#endWaiting()?.answer(text);
       return;
     }
     this.#lines.push(text);
     if (this.#running === undefined) void this.#runLines();
   }
 
-  #answer(line: string | undefined): void {
+  /** Returns the stdin that has waited for a line, if one has. */
+  #endWaiting(): PromptedInput | undefined {
     const input = this.#waitingInput;
     this.#waitingInput = undefined;
-    input?.answer(line);
+    if (input !== undefined) this.#options.session.awayMs += performance.now() - this.#askedAt;
+    return input;
   }
 
   async #runLines(): Promise<void> {
@@ -185,7 +189,7 @@ export class InteractiveShell {
   #interrupt(): void {
     const { screen } = this.#options;
     if (this.#running !== undefined) {
-      if (this.#waitingInput === undefined) screen.stderr.write('^C\n');
+      if (this.#endWaiting() === undefined) screen.stderr.write('^C\n');
       else this.#editor.abandonLine();
       screen.forgetLastLine();
       this.#lines.length = 0;
@@ -231,7 +235,7 @@ export class InteractiveShell {
   #leave(): void {
     this.#options.session.leave();
     this.#running?.abort('SIGTERM');
-    this.#answer(undefined);
+    this.#endWaiting()?.answer(undefined);
     this.#over.resolve();
   }
 }

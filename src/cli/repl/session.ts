@@ -52,7 +52,7 @@ export class Session {
   readonly transactions: Transactions;
   /** Stops the commands of the line that runs. */
   signal: AbortSignal;
-  /** The milliseconds that the user has spent in pagers and editors, which are not those of a command. */
+  /** The milliseconds that the user has spent at questions, in pagers and in editors, which are not those of a command. */
   awayMs = 0;
   readonly #clients: ClientPool;
   #environment: Environment;

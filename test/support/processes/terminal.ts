@@ -11,19 +11,23 @@ export interface TerminalOptions {
   readonly columns: number;
   readonly rows: number;
   readonly env: Readonly<Record<string, string>>;
+  /** Lines that are left out of the screen, because they come only on a slow machine. */
+  readonly ignored?: RegExp | undefined;
 }
 
 /** A program at a real terminal (tmux), with its screen and its keyboard. */
 export class Terminal {
-  readonly #socket: string;
+  readonly #socket = `mokv-test-${randomBytes(6).toString('hex')}`;
+  readonly #ignored: RegExp | undefined;
 
-  private constructor(socket: string) {
-    this.#socket = socket;
+  private constructor(ignored: RegExp | undefined) {
+    this.#ignored = ignored;
   }
 
   /** Runs a shell command; the terminal stays when it has ended. */
-  static async start(command: string, { columns, rows, env }: TerminalOptions): Promise<Terminal> {
-    const terminal = new Terminal(`mokv-test-${randomBytes(6).toString('hex')}`);
+  static async start(command: string, options: TerminalOptions): Promise<Terminal> {
+    const { columns, rows, env, ignored } = options;
+    const terminal = new Terminal(ignored);
     const variables = Object.entries({ NODE_COMPILE_CACHE: compileCache, ...env }).map(
       ([name, value]) => `${name}='${value}'`,
     );
@@ -63,7 +67,8 @@ export class Terminal {
   /** The lines on the screen, without the blanks at their ends and the empty lines behind them. */
   async screen(): Promise<string> {
     const { stdout } = await this.#tmux('capture-pane', '-p');
-    return stdout.replace(/ +$/gm, '').trimEnd();
+    const lines = stdout.split(/ *\n/).filter((line) => !this.#ignored?.test(line));
+    return lines.join('\n').trimEnd();
   }
 
   /** Waits until the screen ends with this, the blanks at its end aside, and gives the whole screen. */
