@@ -133,7 +133,7 @@ it.runIf(
 ).concurrent(
   'a watch leaves a node that is cut off or frozen, and says so when there is no other',
   async (context) => {
-    const build = buildReleased(released);
+    const build = await buildReleased(released);
     context.onTestFinished(build.remove);
     const { machines } = await createLab(context);
     const { nodes, run, env } = await startCluster(context, machines);

@@ -14,6 +14,7 @@ import { type NodeProcess, presentProgram } from '../support/processes/mokv-proc
 import {
   buildReleased,
   hasReleased,
+  type ReleasedBuild,
   releasedCommits,
   releasedSamples,
 } from '../support/processes/released-build.ts';
@@ -34,13 +35,13 @@ for (const commit of releasedCommits) {
 }
 
 function upgradesFrom(commit: string): void {
-  let released: ReturnType<typeof buildReleased>;
+  let released: ReleasedBuild;
   let cluster: KeyCluster;
   let client: KvClient;
   let load: KeyLoad;
 
-  beforeAll(() => {
-    released = buildReleased(commit);
+  beforeAll(async () => {
+    released = await buildReleased(commit);
   });
 
   afterAll(() => released.remove());

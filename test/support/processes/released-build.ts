@@ -1,8 +1,20 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { execFile, execFileSync } from 'node:child_process';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+const execute = promisify(execFile);
 
 /** A folder for each released commit, with what it has stored. */
 export const releasedSamples = fileURLToPath(new URL('../../released', import.meta.url));
@@ -37,15 +49,21 @@ export function hasReleased(commit: string, what: string): boolean {
   }
 }
 
+export interface ReleasedBuild {
+  readonly path: string;
+  remove(): void;
+}
+
 /** Builds the mokv.js of a released commit with its own script, and with the versions of its own lock file. */
-export function buildReleased(commit: string): { readonly path: string; remove(): void } {
+export async function buildReleased(commit: string): Promise<ReleasedBuild> {
   const home = mkdtempSync(join(tmpdir(), 'mokv-released-'));
   const remove = (): void => rmSync(home, { recursive: true });
   try {
-    const input = execFileSync('git', ['archive', commit], { cwd: root, maxBuffer: 2 ** 30 });
-    execFileSync('tar', ['-x', '-C', home], { input });
-    provideModules(home);
-    execFileSync(process.execPath, ['scripts/build.ts'], { cwd: home, stdio: 'inherit' });
+    const archive = join(home, 'source.tar');
+    await execute('git', ['archive', '--output', archive, commit], { cwd: root });
+    await execute('tar', ['-xf', archive], { cwd: home });
+    await provideModules(home);
+    await execute(process.execPath, ['scripts/build.ts'], { cwd: home });
     return { path: join(home, 'dist/mokv.js'), remove };
   } catch (error) {
     remove();
@@ -56,17 +74,31 @@ export function buildReleased(commit: string): { readonly path: string; remove()
 /** 321f01d loads it only with --reflection, and does not bundle it. */
 const unneeded = ['@grpc/reflection'];
 
-/** Lends the modules of this checkout if they are those of the release, because to install needs the registry. */
-function provideModules(home: string): void {
+/** Lends the modules of this checkout that are those of the release, because to install them all takes most of a minute. */
+async function provideModules(home: string): Promise<void> {
   const { packages } = JSON.parse(readFileSync(join(home, 'package-lock.json'), 'utf8'));
   const { dependencies, optionalDependencies, devDependencies } = packages[''];
-  const isSame = Object.keys({ ...dependencies, ...optionalDependencies, ...devDependencies })
-    .filter((name) => !unneeded.includes(name))
-    .every((name) => installedVersion(name) === packages[`node_modules/${name}`].version);
-  if (isSame) {
-    symlinkSync(join(root, 'node_modules'), join(home, 'node_modules'));
-    return;
+  const needed = Object.entries({
+    ...dependencies,
+    ...optionalDependencies,
+    ...devDependencies,
+  }).filter(([name]) => !unneeded.includes(name));
+  const differing = needed.filter(
+    ([name]) => installedVersion(name) !== packages[`node_modules/${name}`].version,
+  );
+  await installOnly(Object.fromEntries(differing), home);
+  for (const [name] of needed) {
+    const path = join(home, 'node_modules', name);
+    mkdirSync(dirname(path), { recursive: true });
+    if (!existsSync(path)) symlinkSync(join(root, 'node_modules', name), path);
   }
+}
+
+/** Of a lock file, npm installs what the manifest needs. */
+async function installOnly(dependencies: object, home: string): Promise<void> {
+  const path = join(home, 'package.json');
+  const manifest = readFileSync(path);
+  writeFileSync(path, JSON.stringify({ dependencies }));
   // esbuild and classic-level bring their binaries in packages, so no script has to run.
   const flags = [
     '--ignore-scripts',
@@ -75,7 +107,8 @@ function provideModules(home: string): void {
     '--no-audit',
     '--no-fund',
   ];
-  execFileSync('npm', ['ci', '--prefix', home, '--loglevel=error', ...flags], { cwd: home });
+  await execute('npm', ['ci', '--prefix', home, ...flags], { cwd: home });
+  writeFileSync(path, manifest);
 }
 
 function installedVersion(name: string): string | undefined {
