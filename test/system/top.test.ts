@@ -114,7 +114,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.type(':set work/b 1; delete --prefix work/\r');
     await at.shows('Delete 2 keys');
     await at.type('y\r');
-    expect(await at.shows('no keys below work/')).toContain('★');
+    expect(await at.shows('no keys below work/')).toMatch(/n\d +leader +alive/);
     await expect.poll(() => at.screen()).toMatch(/deleted +work\/b/);
   });
 
@@ -316,6 +316,10 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await expect.poll(() => at.screen()).toMatch(/set way between .*\n.*OK/);
     await at.type('set way after\r');
     expect(await setAt('after')).toBe(next);
-    await at.shows(`${next} leads since`);
+    // The border shows only the last event, which may be a slow write.
+    await at.keys('Escape');
+    await at.shows('q quit');
+    await at.type('3');
+    await at.shows(new RegExp(`\\[3\\] Events[^]*${next} leads since`));
   });
 });

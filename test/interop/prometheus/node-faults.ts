@@ -74,7 +74,9 @@ export const nodeFaults: readonly Fault[] = [
           const value = Buffer.alloc(mebibyte / 16, 'v');
           for (let round = 0; round < 180; round += 1) {
             await Promise.all(
-              Array.from({ length: 16 }, (_, key) => client.set(`${round}/${key}`, value)),
+              Array.from({ length: 16 }, (_, key) =>
+                client.set(`${round}/${key}`, value, { timeoutMs: 30_000 }),
+              ),
             );
           }
         },
