@@ -87,7 +87,8 @@ async function provideModules(home: string): Promise<void> {
     ([name]) => installedVersion(name) !== packages[`node_modules/${name}`].version,
   );
   await installOnly(Object.fromEntries(differing), home);
-  for (const [name] of needed) {
+  // 321f01d loads classic-level, which it names only through level.
+  for (const name of [...needed.map(([name]) => name), 'classic-level']) {
     const path = join(home, 'node_modules', name);
     mkdirSync(dirname(path), { recursive: true });
     if (!existsSync(path)) symlinkSync(join(root, 'node_modules', name), path);
