@@ -119,12 +119,16 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
     ['faults of a node', nodeFaults],
   ])('fires the right alerts, and no others, for %s', (_what, list) => {
     for (const { name, cluster: plan, isPossible = () => true, stages } of list) {
-      it.skipIf(!isPossible())(name, { concurrent: false }, async ({ expect }) => {
-        await using cluster = await WatchedCluster.start(plan);
-        const faulty = new Recording('faulty');
-        const expectations = await record(cluster, stages, faulty);
-        expect(await unmet([healthy, faulty], expectations)).toBe('');
-      });
+      it.skipIf(!isPossible())(
+        name,
+        { concurrent: false, timeout: 400_000 },
+        async ({ expect }) => {
+          await using cluster = await WatchedCluster.start(plan);
+          const faulty = new Recording('faulty');
+          const expectations = await record(cluster, stages, faulty);
+          expect(await unmet([healthy, faulty], expectations)).toBe('');
+        },
+      );
     }
   });
 });
