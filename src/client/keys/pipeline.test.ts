@@ -1,7 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
+
+patientClockForFile();
 
 const context = clusterForEachTest(2);
 
@@ -205,14 +208,13 @@ describe('a pipeline', () => {
   it('has operations wait without a timeout while others are answered', async () => {
     const client = context.client([0], { timeoutMs: 1000 });
     context.server(0).fate = () => {
-      const end = performance.now() + 30;
-      while (performance.now() < end);
+      vi.advanceTimersByTime(100);
       return 'answer';
     };
     const begun = performance.now();
-    await setAll(client, 24_000);
-    expect(performance.now() - begun).toBeGreaterThan(1000);
-    expect(context.cluster.store.items.size).toBe(24_000);
+    await setAll(client, 12_000);
+    expect(performance.now() - begun).toBeGreaterThan(2000);
+    expect(context.cluster.store.items.size).toBe(12_000);
   });
 
   it('ends with its client', async () => {

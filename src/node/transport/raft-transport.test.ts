@@ -1,4 +1,5 @@
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { until } from '../../../test/support/poll.ts';
 import {
   answerOf,
@@ -12,6 +13,8 @@ import { dialRaw, some, TestPeers } from '../../../test/support/transport/test-t
 import { isBusy, type RaftRequest, type RaftResponse } from '../raft/messages.ts';
 import { limits } from './peer-connection.ts';
 import { encodeRequest } from './request-codec.ts';
+
+patientClockForFile();
 
 let peers: TestPeers;
 
