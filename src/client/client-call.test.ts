@@ -1,11 +1,8 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import { afterEach, describe, expect, it } from 'vitest';
 import { clusterForEachTest } from '../../test/support/client/client-cluster.ts';
-import { patientClockForFile } from '../../test/support/patient-clock.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { CallRecord } from './client-call.ts';
-
-patientClockForFile();
 
 const context = clusterForEachTest(1);
 

@@ -2,11 +2,8 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { clusterForEachTest } from '../../test/support/client/client-cluster.ts';
-import { patientClockForFile } from '../../test/support/patient-clock.ts';
 import { connect } from './connect.ts';
 import { variableNames } from './contexts/connection-environment.ts';
-
-patientClockForFile();
 
 const context = clusterForEachTest(1);
 const missing = '/nowhere/at-all.pem';

@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import type { KvClient } from '../kv-client.ts';
 import { campaign, observe } from './election.ts';
 import { lock } from './lock.ts';
-
-patientClockForFile();
 
 const context = clusterForEachTest(2);
 

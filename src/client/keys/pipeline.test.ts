@@ -1,10 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
-
-patientClockForFile();
 
 const context = clusterForEachTest(2);
 

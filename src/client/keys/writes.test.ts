@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
-import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
-
-patientClockForFile();
 
 const context = clusterForEachTest(2);
 

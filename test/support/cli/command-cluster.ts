@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { ModelCluster, type ModelServer } from '../client/model-server.ts';
 import type { ModelStore } from '../client/model-store.ts';
+import { patientClockForFile } from '../patient-clock.ts';
 import { type CommandResult, type CommandRun, runCommand } from './command-run.ts';
 import { makeIdentities } from './fake-server.ts';
 
@@ -17,10 +18,11 @@ export interface CommandCluster {
   setKeys(values: Readonly<Record<string, string>>): void;
 }
 
-/** A ModelCluster of one server for each test of the file, and commands that ask it. */
+/** A ModelCluster of one server for each test of the file, and commands that ask it, by a patient clock. */
 export function commandsForEachTest(): CommandCluster {
   let home: string;
   let cluster: ModelCluster;
+  patientClockForFile();
   beforeAll(async () => {
     home = await makeIdentities();
   });

@@ -5,6 +5,7 @@ import { type Credentials, readCredentials } from '../../../src/client/connectio
 import { type ClientOptions, KvClient } from '../../../src/client/kv-client.ts';
 import { parseEndpoint } from '../../../src/shared/host-port.ts';
 import { makeIdentities } from '../cli/fake-server.ts';
+import { patientClockForFile } from '../patient-clock.ts';
 import { ModelCluster, type ModelServer } from './model-server.ts';
 
 export interface ClientCluster {
@@ -18,12 +19,13 @@ export interface ClientCluster {
   clientAt(address: string): KvClient;
 }
 
-/** A ModelCluster for each test of the file, and clients of it. */
+/** A ModelCluster for each test of the file, and clients of it, by a patient clock. */
 export function clusterForEachTest(count: number): ClientCluster {
   let home: string;
   let credentials: Credentials;
   let cluster: ModelCluster;
   const clients: KvClient[] = [];
+  patientClockForFile();
   beforeAll(async () => {
     home = await makeIdentities();
     const file = (name: string): string => join(home, '.mokv', name);

@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
-import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { MokvError } from '../../../shared/errors.ts';
-
-patientClockForFile();
 
 const cluster = commandsForEachTest();
 const behind = new MokvError('UNAVAILABLE', 'n1 is behind', { metadata: { reason: 'behind' } });

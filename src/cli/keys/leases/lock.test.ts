@@ -1,9 +1,6 @@
 import { expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
-import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { MokvError } from '../../../shared/errors.ts';
-
-patientClockForFile();
 
 const cluster = commandsForEachTest();
 

@@ -13,11 +13,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
-import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { MokvError } from '../../../shared/errors.ts';
-
-patientClockForFile();
 
 const cluster = commandsForEachTest();
 let home: string;
