@@ -36,6 +36,27 @@ describe('import', () => {
     expect(context.cluster.store.items.size).toBe(1024);
   });
 
+  it('reads one part ahead while the server works, but none before a part has left', async () => {
+    let read = 0;
+    const items = function* () {
+      for (const item of numbered(5000)) {
+        read += 1;
+        yield item;
+      }
+    };
+    context.server(1).stop();
+    await expect(context.client([1]).import(items(), { timeoutMs: 300 })).rejects.toThrow();
+    expect(read).toBe(1024);
+
+    read = 0;
+    const barrier = Promise.withResolvers<void>();
+    context.server(0).readBarrier = () => barrier.promise;
+    const importing = context.client().import(items(), { dryRun: true });
+    await expect.poll(() => read).toBe(2048);
+    barrier.resolve();
+    expect(await importing).toMatchObject({ written: 5000 });
+  });
+
   it('imports nothing', async () => {
     expect(await context.client().import([])).toEqual({ written: 0, skipped: 0, revision: 0 });
   });

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { knownFields, mustBe } from '../../shared/check-fields.ts';
@@ -9,7 +10,7 @@ import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 const limits = {
-  /** A server proposes so many items at once, so one that does not lead refuses a part as a whole. */
+  /** Between two parts an import can move on to another leader. */
   partItemsMax: 1024,
   partBytesMax: 512 * 1024,
 } as const;
@@ -45,14 +46,14 @@ export async function importItems(
     over.signal,
   );
   try {
-    for (let next = parts.next(); ; ) {
-      const part = next;
-      // The source is read while the server works. Its error comes with the part that it belongs to.
-      next = parts.next();
-      void Promise.allSettled([part, next]);
+    for (let part = awaitedLater(parts.next()); ; ) {
+      let next: typeof part | undefined;
+      // The source is read while the server works. To begin before the part has left would hold that back.
+      const readNext = () => (next ??= awaitedLater(setImmediate().then(() => parts.next())));
       // The call waits for its part, so that its signal and deadline hold while the source is silent.
       const request = async function* () {
         yield { items: (await part).value, ifAbsent, dryRun, note: note ?? null };
+        void readNext();
       };
       const response = await calls.run(keysService.import, kind, call, (connection, attempt) =>
         connection.upload(keysService.import, request(), whileProgressing(attempt, call)),
@@ -62,6 +63,7 @@ export async function importItems(
       result.revision = Math.max(result.revision, response.revision);
       onProgress?.({ sent: result.written + result.skipped });
       if ((await part).done) return result;
+      part = readNext();
     }
   } catch (error) {
     throw dryRun ? error : afterWrites(error, result.written);
@@ -70,6 +72,12 @@ export async function importItems(
     // This does not wait: the source ends after its next item, which may never come.
     parts.return([]).catch(() => undefined);
   }
+}
+
+/** An error of the source comes with the call of its part, or not at all if the import has failed before. */
+function awaitedLater<Result>(promise: Promise<Result>): Promise<Result> {
+  promise.catch(() => undefined);
+  return promise;
 }
 
 /** Returns the last part, which may be empty. */
