@@ -57,7 +57,10 @@ describe('a call', () => {
       await new Promise(() => undefined);
     };
     const imported = client.import(items(), { timeoutMs: 100 });
-    await expect(imported).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
+    await expect(imported).rejects.toMatchObject({
+      code: 'OUTCOME_UNKNOWN',
+      hint: 'some of the keys may be set; import them again',
+    });
   });
 
   it('gives each caller an error of its own', async () => {
