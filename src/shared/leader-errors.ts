@@ -54,13 +54,13 @@ export function isLeaderRefusal({
 
 /** The error of an import that has set so many keys. It must not be one that promises that nothing was written. */
 export function afterWrites(error: unknown, written: number): unknown {
-  if (!(error instanceof MokvError)) return error;
-  const { code, message, metadata } = error;
-  const details = { hint: 'some of the keys may be set; import them again', cause: error };
-  if (code === 'OUTCOME_UNKNOWN') return new MokvError(code, message, { ...details, metadata });
-  const isRefusal = isForLeader(error) || metadata.reason === overload || code === 'UNAVAILABLE';
-  if (written === 0 || !isRefusal) return error;
-  return new MokvError('OUTCOME_UNKNOWN', `the import was cut short: ${message}`, details);
+  if (written === 0 || !(error instanceof MokvError)) return error;
+  const isOverload = error.metadata.reason === overload;
+  if (!(isForLeader(error) || isOverload || error.code === 'UNAVAILABLE')) return error;
+  return new MokvError('OUTCOME_UNKNOWN', `the import was cut short: ${error.message}`, {
+    hint: 'some of the keys are set; import them again',
+    cause: error,
+  });
 }
 
 /** The cluster version is too low. */

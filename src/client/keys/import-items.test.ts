@@ -57,6 +57,12 @@ describe('import', () => {
     expect(await importing).toMatchObject({ written: 5000 });
   });
 
+  it('does not say that a dry run may have set keys', async () => {
+    context.server(0).readBarrier = () => new Promise(() => undefined);
+    const importing = context.client().import(numbered(1), { dryRun: true, timeoutMs: 200 });
+    await expect(importing).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
+  });
+
   it('imports nothing', async () => {
     expect(await context.client().import([])).toEqual({ written: 0, skipped: 0, revision: 0 });
   });

@@ -15,9 +15,6 @@ const limits = {
   partBytesMax: 512 * 1024,
 } as const;
 
-/** A part has no request id. It goes to another server only when nothing of it was applied. */
-const kind = { ...callKinds.write, repeat: 'never' } as const;
-
 const optionalFields = { ttlMs: isDuration };
 
 type Items = AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>;
@@ -39,6 +36,7 @@ export async function importItems(
     options.patienceMs === undefined
       ? calls.limitsOf(options, streamTimeoutMs)
       : withOneDeadline(options);
+  const kind = dryRun ? callKinds.leaderQuery : callKinds.import;
   const result = { written: 0, skipped: 0, revision: 0 };
   const over = new AbortController();
   const parts = partsOf(

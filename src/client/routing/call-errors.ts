@@ -43,6 +43,14 @@ export function writeErrorOf(error: FailedCall): MokvError {
   return provenOrUnknown(error, { what: 'write', hint: writeHint });
 }
 
+/** As writeErrorOf, for a part of an import. */
+export function importErrorOf(error: FailedCall): MokvError {
+  return provenOrUnknown(error, {
+    what: 'write',
+    hint: 'some of the keys may be set; import them again',
+  });
+}
+
 /** As writeErrorOf, for the failure that a server gives of one operation among many. */
 export function writeFailureOf(failure: MokvError): MokvError {
   if (provesNothingApplied(failure.code, 'answer') || failure.code === 'OUTCOME_UNKNOWN') {

@@ -1,7 +1,13 @@
 import type { MokvError } from '../../shared/errors.ts';
 import type { FailedCall } from '../connection/call-status.ts';
 import type { Consistency } from '../kv-api.ts';
-import { changeErrorOf, readErrorOf, subjectErrorOf, writeErrorOf } from './call-errors.ts';
+import {
+  changeErrorOf,
+  importErrorOf,
+  readErrorOf,
+  subjectErrorOf,
+  writeErrorOf,
+} from './call-errors.ts';
 
 /** Which server a call tries first. */
 export type PreferredServer =
@@ -30,6 +36,8 @@ export const callKinds = {
   watch: { prefers: 'follower', repeat: 'always', isWatch: true, errorOf: readErrorOf },
   /** Writes of keys. */
   write: { prefers: 'leader', repeat: 'by id', errorOf: writeErrorOf },
+  /** A part has no request id. It goes to another server only when nothing of it was applied. */
+  import: { prefers: 'leader', repeat: 'never', errorOf: importErrorOf },
   /** Reads of anything else, for instance of the state of a node. */
   query: { prefers: 'any', repeat: 'always', errorOf: readErrorOf },
   leaderQuery: { prefers: 'leader', repeat: 'always', errorOf: readErrorOf },
