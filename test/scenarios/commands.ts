@@ -15,6 +15,13 @@ export const commands: Readonly<Record<string, Command>> = {
   advance: (world, ms, ...ids) => world.advance(Number(ms), ids),
   run: (world, ms, ...ids) => world.elapse(Number(ms), ids),
   pause: (world, ms, ...ids) => world.pause(Number(ms), ids),
+  /** Every running node is paused for `pauseMs` and then runs for `runMs`, `count` times over. */
+  throttle(world, count, pauseMs, runMs) {
+    for (let round = 0; round < Number(count); round += 1) {
+      world.pause(Number(pauseMs), []);
+      world.elapse(Number(runMs), []);
+    }
+  },
   deliver: (world, ...pattern) => world.deliver(pattern.join(' ')),
   drop: (world, ...pattern) => world.drop(pattern.join(' ')),
   lose: (world, ...pattern) => world.lose(pattern.join(' ')),

@@ -25,11 +25,9 @@ const limits = {
 export function tickProgress(state: RaftState, leadership: Leadership): void {
   for (const peer of leadership.peers.values()) {
     if (isSilent(state, peer)) peer.hasLostSnapshot = false;
-    if (isInGrace(state) || !awaitsEntries(state, peer)) peer.servedAt = state.now;
+    if (!awaitsEntries(state, peer)) peer.servedAt = state.now;
   }
-  if (isInGrace(state) || state.commitIndex === state.log.lastIndex) {
-    leadership.committedAt = state.now;
-  }
+  if (state.commitIndex === state.log.lastIndex) leadership.committedAt = state.now;
   if (isInGrace(state) || leadership.transfer !== undefined) return;
   if (hasWorseDisk(state, leadership)) {
     noteGivingWay(state, leadership);

@@ -72,6 +72,7 @@ export function initialState(options: RaftOptions): RaftState {
     startedAt: now,
     now,
     graceUntil: now,
+    consecutiveGaps: 0,
     ...removedMembersOf(durable.snapshot),
     memberContactAt: now,
     preVotedFor: undefined,

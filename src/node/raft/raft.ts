@@ -1,7 +1,7 @@
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
-import { advanceClock } from './clock.ts';
+import { advanceClock, tickClock } from './clock.ts';
 import { takeCommitted, takeRestore } from './commit.ts';
 import { type LogRoom, logRoomOf, makeRoom } from './compaction.ts';
 import { isHeldUp } from './current.ts';
@@ -67,7 +67,7 @@ export class Raft {
   /** Checks the timers. Must be called several times in each heartbeat interval. */
   tick(now: number): void {
     const state = this.#state;
-    advanceClock(state, now);
+    tickClock(state, now);
     if (state.role.type === 'leader') {
       tickLeader(state, state.role);
     } else {

@@ -86,6 +86,8 @@ export interface RaftState {
   now: number;
   /** After a pause, until this time no other node counts as silent (clock.ts). */
   graceUntil: number;
+  /** Gaps between inputs since the last punctual tick (clock.ts). */
+  consecutiveGaps: number;
   /**
    * Servers that a committed configuration removed, each with the index of that configuration or of
    * a later one (membership/removed-members.ts).
