@@ -7,8 +7,16 @@ import type { Leadership, RaftState } from './state.ts';
 import { handOver } from './transfer.ts';
 
 const limits = {
-  /** Other disks are better when they are so many times as fast. Equal ones differ by three syncs. */
+  /**
+   * Other disks are better when two writes in a row take this many times as long as theirs. On equal disks an append
+   * takes one sync, or three if it starts a segment.
+   */
   betterFactor: 4,
+  /**
+   * The same for a single write, which can take seven syncs: three for the append, two for the head of the log and two
+   * for a new format version. The rest allows for jitter.
+   */
+  singleWriteFactor: 10,
   /** In election timeouts: a write that takes this long is slow, ... */
   slowWriteTimeouts: 0.5,
   /** ... and so is a disk whose slow writes in a row have taken this long. */
@@ -72,11 +80,11 @@ function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
     peer.tellsOfDisk && isUnreached(state, peer)
       ? diskMs(peer)
       : Math.max(diskMs(peer), state.now - peer.servedAt);
-  return areMajority(
-    state,
-    leadership,
-    (peer) => peerMs(peer) * limits.betterFactor <= diskMs(own),
+  const betterMs = Math.max(
+    Math.min(own.lastWriteMs, own.writingMs) / limits.betterFactor,
+    diskMs(own) / limits.singleWriteFactor,
   );
+  return areMajority(state, leadership, (peer) => peerMs(peer) <= betterMs);
 }
 
 /**

@@ -244,7 +244,7 @@ export const mutants: readonly Mutant[] = [
   one('appends of an older term are accepted', `${raft}/append.ts`, {
     'if (request.term < persistence.term) {': 'if (request.term < 0) {',
   }),
-  one('a newer term showsNewerTerm nobody', `${raft}/step.ts`, {
+  one('a newer term deposes nobody', `${raft}/step.ts`, {
     "return response.type !== 'preVoteResponse' && response.term > term;":
       "return response.type !== 'preVoteResponse' && response.term > term + 1e9;",
   }),
@@ -266,7 +266,7 @@ export const mutants: readonly Mutant[] = [
     'if (hasWorseDisk(state, leadership)) {': 'if (state.now < 0) {',
   }),
   one('a slow disk deposes the leader although the others are as slow', `${raft}/give-way.ts`, {
-    '(peer) => peerMs(peer) * limits.betterFactor <= diskMs(own),': '() => true,',
+    '(peer) => peerMs(peer) <= betterMs': '() => true',
   }),
   one('a campaign is given up while a slow disk writes its vote', `${raft}/election.ts`, {
     'if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;': '',
