@@ -1,5 +1,6 @@
 import { isInGrace } from './clock.ts';
 import { diskMs, isResponsive, isSilent } from './current.ts';
+import type { ServerId } from './membership/configuration.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { Progress } from './progress.ts';
 import { stepDown } from './role.ts';
@@ -96,15 +97,18 @@ function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
   if (now - leadership.committedAt < stallMs(state)) return false;
   if (gaveWay && now - gaveWay.at < limits.retryTimeouts * settings.electionTimeoutMs) return false;
   if (isOnlySlow(state, leadership)) return false;
+  const peers = [...leadership.peers.values()];
+  const responsive = peers.filter((peer) => isResponsive(state, peer));
+  const isCutOff = (peer: Progress): boolean =>
+    isUnreached(state, peer) || (isSilent(state, peer) && campaignsAmong(responsive, peer.id));
   const wouldAcknowledge = (peer: Progress | undefined): boolean =>
-    peer !== undefined && (isUnreached(state, peer) || peer.matchIndex > state.commitIndex);
+    peer !== undefined && (isCutOff(peer) || peer.matchIndex > state.commitIndex);
   const wouldCommit = hasQuorum(
     state.membership.configuration,
     (voter) => voter === state.id || wouldAcknowledge(leadership.peers.get(voter)),
   );
   const isIdle = (peer: Progress): boolean => peer.writingMs === 0;
-  const isAnyUnreached = [...leadership.peers.values()].some((peer) => isUnreached(state, peer));
-  return wouldCommit && isAnyUnreached && areMajority(state, leadership, isIdle);
+  return wouldCommit && peers.some(isCutOff) && areMajority(state, leadership, isIdle);
 }
 
 /** Whether entries reach a majority whose disks are at work, each at about the pace of its last write. */
@@ -133,8 +137,13 @@ function areMajority(
     const peer = leadership.peers.get(voter);
     if (peer === undefined) return false;
     if (isResponsive(state, peer)) return fit.includes(peer);
-    return fit.some(({ candidates }) => candidates?.includes(voter));
+    return campaignsAmong(fit, voter);
   });
+}
+
+/** A voter that asks these peers for pre-votes is alive, even if the leader cannot reach it. */
+function campaignsAmong(peers: readonly Progress[], voter: ServerId): boolean {
+  return peers.some(({ candidates }) => candidates?.includes(voter));
 }
 
 /** Counts the write that has just become durable. */
