@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type CommandRun, runCommand } from '../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
 
 patientClockForFile();
 
@@ -11,8 +11,8 @@ let server: FakeServer;
 
 beforeAll(async () => {
   home = await makeIdentities();
-  server = await new FakeServer().start(home);
-  server.items.set('a', Buffer.from('1'));
+  server = await new FakeServer({ home }).start();
+  server.store.put('a', '1');
 });
 
 afterAll(async () => {
@@ -50,7 +50,7 @@ it.each<[string, CommandRun['environment'], string]>([
 });
 
 it('--timeout wins over its variable', async () => {
-  server.behaviour = () => 'silence';
+  server.fate = () => 'silence';
   const { exit, stderr } = await mokv('get a --timeout 200ms', { timeout: '24h' });
   // On a busy machine the time ends during the handshake.
   expect({ exit, stderr }).toEqual({

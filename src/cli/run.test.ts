@@ -5,9 +5,9 @@ import {
   type CommandRun,
   runCommand,
 } from '../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../test/support/free-port.ts';
 import { patientClockForFile } from '../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { Environment } from './environment.ts';
 
@@ -21,11 +21,12 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(home);
-  server.ageMs = 250;
-  server.items.set('a', Buffer.from('1'));
-  server.items.set('bin', Buffer.from([0, 0x1b, 255]));
-  server.items.set('tab\there', Buffer.from('two\nlines'));
+  server = await new FakeServer({ home }).start();
+  server.isMoekv = true;
+  server.store.lagMs = 250;
+  server.store.put('a', '1');
+  server.store.put('bin', Buffer.from([0, 0x1b, 255]));
+  server.store.put('tab\there', 'two\nlines');
 });
 
 afterEach(() => server.stop());
@@ -84,7 +85,7 @@ describe('set', () => {
     ['set k aGk= --base64', {}, 'hi'],
   ])('%s writes the value', async (line, options, value) => {
     expect(await mokv(line, options)).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
-    expect(Buffer.from(server.items.get('k') ?? 'none').toString('latin1')).toBe(value);
+    expect(server.store.items.get('k')?.value).toBe(value);
   });
 
   it('prints nothing with -q, and a record with -j', async () => {
@@ -104,7 +105,7 @@ describe('set', () => {
   });
 
   it('says that the outcome is unknown when the answer does not come', async () => {
-    server.behaviour = () => 'silence';
+    server.fate = () => 'silence';
     expect(await mokv('set k v --timeout 200ms')).toEqual({
       exit: 7,
       stdout: '',
@@ -118,12 +119,12 @@ describe('set', () => {
 describe('delete', () => {
   it('deletes keys, absent ones too', async () => {
     expect(await mokv('delete a none')).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
-    expect([...server.items.keys()]).toEqual(['bin', 'tab\there']);
+    expect([...server.store.items.keys()]).toEqual(['bin', 'tab\there']);
     expect((await mokv('rm x y -j')).stdout).toBe('{"keys":["x","y"]}\n');
   });
 
   it('says how far it came', async () => {
-    server.behaviour = () =>
+    server.fate = () =>
       server.calls.length < 3 ? 'answer' : new MokvError('NO_LEADER', 'no leader');
     expect(await mokv('delete a b c d')).toEqual({
       exit: 6,
@@ -157,7 +158,10 @@ describe('list', () => {
   });
 
   it('does not let the server send what nobody wants', async () => {
-    for (let index = 0; index < 2000; index += 1) server.items.set(`z${index}`, Buffer.alloc(1000));
+    server.store.putAll(
+      Array.from({ length: 2000 }, (_, index) => [`z${index}`, Buffer.alloc(1000)]),
+    );
+    server.fate = () => 'stayOpen';
     expect((await mokv('list --limit 1')).stdout).toBe('a\n');
     await expect.poll(() => server.calls).toEqual(['list', 'list cancelled']);
   });
@@ -302,7 +306,7 @@ describe('failures', () => {
   });
 
   it('as JSON', async () => {
-    server.behaviour = () => new MokvError('PERMISSION_DENIED', 'no', { hint: 'ask' });
+    server.fate = () => new MokvError('PERMISSION_DENIED', 'no', { hint: 'ask' });
     expect(await mokv('set k v -o json')).toEqual({
       exit: 5,
       stdout: '',
@@ -311,7 +315,7 @@ describe('failures', () => {
   });
 
   it('that show nothing a terminal would obey', async () => {
-    server.behaviour = () => new MokvError('PERMISSION_DENIED', 'evil \x1b[2J\nkey');
+    server.fate = () => new MokvError('PERMISSION_DENIED', 'evil \x1b[2J\nkey');
     expect((await mokv('get a')).stderr).toBe('mokv: evil \\x1b[2J\\x0akey\n');
   });
 });
@@ -346,7 +350,7 @@ describe('an interruption', () => {
     ['get a', 'SIGTERM', 143, ''],
     ['set k v', 'SIGINT', 130, 'mokv: interrupted; the write may have been applied'],
   ])('of %s by %s', async (line, signal, exit, message) => {
-    server.behaviour = () => 'silence';
+    server.fate = () => 'silence';
     const interruption = new AbortController();
     const running = mokv(line, { signal: interruption.signal });
     await expect.poll(() => server.calls).toHaveLength(1);

@@ -2,9 +2,9 @@ import { rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { FakeServer, makeIdentities } from '../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../test/support/free-port.ts';
 import { patientClockForFile } from '../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
 import { MokvError } from '../shared/errors.ts';
 import { parseEndpoint } from '../shared/host-port.ts';
 import { type Credentials, readCredentials } from './connection/credentials.ts';
@@ -23,7 +23,9 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  [a, b] = await Promise.all([new FakeServer().start(home), new FakeServer().start(home)]);
+  [a, b] = await Promise.all([new FakeServer({ home }).start(), new FakeServer({ home }).start()]);
+  a.isMoekv = true;
+  b.isMoekv = true;
 });
 
 afterEach(() => {
@@ -61,7 +63,7 @@ describe('KvClient', () => {
   });
 
   it('follows NOT_LEADER to the leader, and starts there the next time', async () => {
-    a.behaviour = () => notLeader(b.endpoint);
+    a.fate = () => notLeader(b.endpoint);
     const client = await clientOf([a.endpoint]);
     await client.set('k', Buffer.from('1'), within(5000));
     await client.set('k', Buffer.from('2'), within(5000));
@@ -77,8 +79,8 @@ describe('KvClient', () => {
   });
 
   it('reads from another server when the connection is lost', async () => {
-    a.behaviour = () => 'silence';
-    b.items.set('k', Buffer.from('v'));
+    a.fate = () => 'silence';
+    b.store.put('k', 'v');
     const client = await clientOf([a.endpoint, b.endpoint]);
     const answer = client.get('k', within(5000));
     await expect.poll(() => a.calls).toEqual(['get']);
@@ -87,13 +89,13 @@ describe('KvClient', () => {
   });
 
   it('lists from another server when the first one fails before the first item', async () => {
-    a.behaviour = () => new MokvError('NO_LEADER', 'no leader');
-    b.items.set('k', Buffer.from('v'));
+    a.fate = () => new MokvError('NO_LEADER', 'no leader');
+    b.store.put('k', 'v');
     expect(await keysOf(await clientOf([a.endpoint, b.endpoint]))).toEqual(['k']);
   });
 
   it('does not send a write again when its connection was lost', async () => {
-    a.behaviour = () => 'silence';
+    a.fate = () => 'silence';
     const client = await clientOf([a.endpoint, b.endpoint]);
     const written = client.set('k', Buffer.from('1'), within(5000));
     const outcome = expect(written).rejects.toMatchObject({
@@ -107,7 +109,7 @@ describe('KvClient', () => {
   });
 
   it('ends a write with OUTCOME_UNKNOWN when its deadline passes', async () => {
-    a.behaviour = () => 'silence';
+    a.fate = () => 'silence';
     const client = await clientOf([a.endpoint]);
     await expect(client.delete('k', within(300))).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
@@ -119,7 +121,7 @@ describe('KvClient', () => {
   it.each(['NO_LEADER', 'UNAVAILABLE', 'RESOURCE_EXHAUSTED', 'PERMISSION_DENIED'] as const)(
     'believes a server that answers a write with %s',
     async (code) => {
-      a.behaviour = () => new MokvError(code, 'as it is', { hint: 'wait' });
+      a.fate = () => new MokvError(code, 'as it is', { hint: 'wait' });
       const client = await clientOf([a.endpoint]);
       await expect(client.set('k', Buffer.from('1'), within(300))).rejects.toMatchObject({
         code,
@@ -130,7 +132,7 @@ describe('KvClient', () => {
   );
 
   it('ends a write with OUTCOME_UNKNOWN when the server has an internal error', async () => {
-    a.behaviour = () => new MokvError('INTERNAL', 'internal error, see the log');
+    a.fate = () => new MokvError('INTERNAL', 'internal error, see the log');
     const client = await clientOf([a.endpoint]);
     await expect(client.set('k', Buffer.from('1'), within(300))).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
@@ -139,7 +141,8 @@ describe('KvClient', () => {
   });
 
   it('ends the call when the reader of a list stops', async () => {
-    for (let index = 0; index < 2000; index += 1) a.items.set(`k${index}`, Buffer.alloc(1000));
+    a.store.putAll(Array.from({ length: 2000 }, (_, index) => [`k${index}`, Buffer.alloc(1000)]));
+    a.fate = () => 'stayOpen';
     const client = await clientOf([a.endpoint]);
     for await (const { key } of client.list(within(5000))) {
       expect(key).toBe('k0');
@@ -149,7 +152,7 @@ describe('KvClient', () => {
   });
 
   it('stops at an abort, while it connects and while it waits', async () => {
-    a.behaviour = () => 'silence';
+    a.fate = () => 'silence';
     const interruption = new AbortController();
     const call = { deadline: Date.now() + 5000, signal: interruption.signal };
     const client = await clientOf([a.endpoint]);
@@ -202,7 +205,7 @@ describe('a connection that fails', () => {
   });
 
   it('says that the server refused the client certificate', async () => {
-    const strict = await new FakeServer().start(home, otherHome);
+    const strict = await new FakeServer({ home, clientHome: otherHome }).start();
     try {
       const failure = await failureOf([strict.endpoint], await readCredentials(filesOf(home)));
       expect(failure).toMatchObject({ code: 'UNAUTHENTICATED' });

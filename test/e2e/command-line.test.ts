@@ -5,9 +5,9 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { FakeServer, makeIdentities } from '../support/cli/fake-server.ts';
 import { until } from '../support/poll.ts';
 import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
+import { FakeServer, makeIdentities } from '../support/server/fake-server.ts';
 
 const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 let home: string;
@@ -16,9 +16,11 @@ let env: Record<string, string>;
 
 beforeAll(async () => {
   home = await makeIdentities();
-  server = await new FakeServer().start(home);
-  for (let index = 0; index < 20_000; index += 1)
-    server.items.set(`key-${index}`, Buffer.from('v'));
+  server = await new FakeServer({ home }).start();
+  server.isMoekv = true;
+  server.store.putAll(
+    Array.from({ length: 20_000 }, (_, index) => [`key-${index}`, Buffer.from('v')]),
+  );
   env = { HOME: home, MOKV_ENDPOINTS: server.endpoint };
 });
 
@@ -60,6 +62,7 @@ it('finds the code of a node in the cache at its second start', async () => {
   onTestFinished(async () => void (await node.end('SIGKILL')));
   const filesAfterStart = async () => {
     await node.start();
+    server.isMoekv = true;
     await node.end('SIGKILL');
     const files = globSync(join(cache, 'mokv/*/serve-*'));
     return files.map((file) => `${file} ${statSync(file).mtimeMs}`);
@@ -84,11 +87,11 @@ it.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
 ] as const)('ends with the exit code of %s', async (signal, code) => {
-  server.behaviour = () => 'silence';
+  server.fate = () => 'silence';
   const calls = server.calls.length;
   const child = spawn(process.execPath, [binary, 'get', 'a'], { env: { ...process.env, ...env } });
   await until('the call to arrive', () => (server.calls.length > calls ? true : undefined));
   child.kill(signal);
   expect(await once(child, 'close')).toEqual([code, null]);
-  server.behaviour = () => 'answer';
+  server.fate = () => 'answer';
 });

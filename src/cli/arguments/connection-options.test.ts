@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer } from '../../../test/support/cli/fake-server.ts';
+import { FakeServer } from '../../../test/support/server/fake-server.ts';
 import { type Environment, readEnvironment } from '../environment.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
 
@@ -16,8 +16,8 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(undefined);
-  server.items.set('a', Buffer.from('1'));
+  server = await new FakeServer().start();
+  server.store.put('a', '1');
   await save('contexts: {}\n');
 });
 

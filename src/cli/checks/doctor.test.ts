@@ -10,7 +10,7 @@ import {
   onTestFinished,
 } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 
 let home: string;
 let server: FakeServer;
@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
 });
 
 afterEach(() => server.stop());
@@ -61,7 +61,7 @@ describe('doctor', () => {
 
   it('tells a member with a foreign certificate from one that is down', async () => {
     const otherHome = await makeIdentities();
-    const foreign = await new FakeServer().start(otherHome);
+    const foreign = await new FakeServer({ home: otherHome }).start();
     onTestFinished(async () => {
       foreign.stop();
       await rm(otherHome, { recursive: true });

@@ -2,9 +2,9 @@ import { rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { listenOn } from '../../shared/listen.ts';
 
@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
   server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', ready: true };
 });
 
@@ -86,7 +86,7 @@ it('--all asks every node, also one that is not there', async () => {
 });
 
 it('does not take a refusal for bad health', async () => {
-  server.behaviour = () => new MokvError('PERMISSION_DENIED', 'you may not');
+  server.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
   expect(await mokv('health')).toEqual({ exit: 5, stdout: '', stderr: 'mokv: you may not\n' });
 });
 

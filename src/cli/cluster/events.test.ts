@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 
 patientClockForFile();
@@ -16,8 +16,8 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  first = await new FakeServer().start(home);
-  second = await new FakeServer().start(home);
+  first = await new FakeServer({ home }).start();
+  second = await new FakeServer({ home }).start();
   first.status = {
     nodeId: 'n1',
     role: 'leader',
@@ -68,7 +68,7 @@ describe('events', () => {
   });
 
   it('say whose are missing, and fail when all are', async () => {
-    second.behaviour = () => new MokvError('UNAVAILABLE', 'it is gone');
+    second.fate = () => new MokvError('UNAVAILABLE', 'it is gone');
     const { exit, stdout, stderr } = await mokv('events');
     expect({ exit, lines: stdout.split('\n').length, stderr }).toEqual({
       exit: 0,
@@ -82,11 +82,11 @@ describe('events', () => {
     const interruption = new AbortController();
     const running = mokv('events -f --node n2', interruption.signal);
     await expect
-      .poll(() => second.calls.filter((call) => call === 'clusterEvents').length)
+      .poll(() => second.calls.filter((call) => call === 'events').length)
       .toBeGreaterThan(1);
     second.clusterEvents = [event('n2', 1, 5000)];
     await expect
-      .poll(() => second.calls.filter((call) => call === 'clusterEvents').length)
+      .poll(() => second.calls.filter((call) => call === 'events').length)
       .toBeGreaterThan(3);
     interruption.abort('SIGINT');
     const { exit, stdout } = await running;

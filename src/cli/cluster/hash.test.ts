@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 
 patientClockForFile();
@@ -16,8 +16,8 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  first = await new FakeServer().start(home);
-  second = await new FakeServer().start(home);
+  first = await new FakeServer({ home }).start();
+  second = await new FakeServer({ home }).start();
   first.status = {
     nodeId: 'n1',
     role: 'leader',
@@ -57,7 +57,7 @@ describe('hash', () => {
     const { exit, stdout, stderr } = await mokv('hash --all -j');
     expect({ exit, equal: JSON.parse(stdout).equal }).toEqual({ exit: 8, equal: false });
     expect(stderr).toContain('the nodes have diverged: they differ at index 8');
-    second.behaviour = () => new MokvError('DEADLINE_EXCEEDED', 'index 8 is not applied yet');
+    second.fate = () => new MokvError('DEADLINE_EXCEEDED', 'index 8 is not applied yet');
     expect(await mokv('hash --all')).toMatchObject({
       exit: 8,
       stdout: 'n1\t8\t5\taa\t-\n',

@@ -5,7 +5,7 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 
 let home: string;
@@ -16,7 +16,7 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
 });
 
 afterEach(() => server.stop());
@@ -39,7 +39,7 @@ describe('leave', () => {
   });
 
   it('does not leave when the leader refuses', async () => {
-    server.behaviour = (method) =>
+    server.fate = (method) =>
       method === 'removeMember' ? new MokvError('CONDITION_FAILED', 'no quorum') : 'answer';
     expect(await mokv('leave -y')).toEqual({ exit: 4, stdout: '', stderr: 'mokv: no quorum\n' });
     expect(server.calls).toEqual(['status', 'removeMember']);

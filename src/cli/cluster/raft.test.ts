@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { mokv } from '../../api/gen/messages.js';
 import { raftRecord, raftScreen } from './raft.ts';
 
@@ -17,8 +17,8 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  first = await new FakeServer().start(home);
-  second = await new FakeServer().start(home);
+  first = await new FakeServer({ home }).start();
+  second = await new FakeServer({ home }).start();
   first.status = {
     nodeId: 'n1',
     role: 'leader',

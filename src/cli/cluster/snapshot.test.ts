@@ -7,8 +7,8 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { snapshotParts } from '../../../test/support/cli/snapshot-parts.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 
 let home: string;
 let dir: string;
@@ -20,7 +20,7 @@ beforeAll(async () => {
 
 beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'mokv-backup-'));
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
   server.snapshot = snapshotParts({ a: '1', b: '2' });
   server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', keys: 5, revision: 40 };
   server.answers.restoreSnapshot = () => ({

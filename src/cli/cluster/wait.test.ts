@@ -2,9 +2,9 @@ import { rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 
 patientClockForFile();
@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
   server.status = { nodeId: 'n1', role: 'candidate', term: 1 };
 });
 
@@ -36,7 +36,7 @@ it('--ready ends when each endpoint is ready, also one that was not there at fir
   const [port] = (await freePorts(1)) as [number];
   const waiting = mokv(`wait --ready -e ${server.endpoint},127.0.0.1:${port} -j`);
   await expect.poll(() => server.calls.length).toBeGreaterThan(1);
-  const late = await new FakeServer().start(home, home, port);
+  const late = await new FakeServer({ home, port }).start();
   const { exit, stdout } = await waiting;
   late.stop();
   expect({ exit, ...JSON.parse(stdout) }).toEqual({ exit: 0, waited_ms: expect.any(Number) });
@@ -121,7 +121,7 @@ it('--applied ends when each endpoint has applied the revision', async () => {
 it('--exists ends when the key is there', async () => {
   expect(await mokv('wait --exists k --timeout 300ms')).toMatchObject({ exit: 8, stdout: '' });
   const waiting = mokv('wait --exists k');
-  server.items.set('k', Buffer.from('v'));
+  server.store.put('k', 'v');
   expect(await waiting).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
 });
 
@@ -144,7 +144,7 @@ it('ends with exit code 8 and the reason when the time is over', async () => {
 it('keeps the reason when the time ends during the last attempt', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   let attempts = 0;
-  server.behaviour = () => {
+  server.fate = () => {
     attempts += 1;
     return attempts > 1 ? new MokvError('DEADLINE_EXCEEDED', 'too late') : 'answer';
   };
@@ -152,7 +152,7 @@ it('keeps the reason when the time ends during the last attempt', async () => {
 });
 
 it('does not wait for what never passes', async () => {
-  server.behaviour = () => new MokvError('PERMISSION_DENIED', 'user "nobody" may not observe');
+  server.fate = () => new MokvError('PERMISSION_DENIED', 'user "nobody" may not observe');
   expect(await mokv('wait --leader')).toEqual({
     exit: 5,
     stdout: '',

@@ -6,7 +6,7 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Environment } from '../environment.ts';
 
@@ -20,8 +20,8 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(home);
-  server.items.set('a', Buffer.from('1'));
+  server = await new FakeServer({ home }).start();
+  server.store.put('a', '1');
 });
 
 afterEach(async () => {
@@ -225,7 +225,7 @@ describe('where a command goes', () => {
     });
     const message = `n1 belongs to cluster ${other}, and the call is for cluster ${own}`;
     const metadata = { reason: 'other-cluster' };
-    server.behaviour = () => new MokvError('UNAVAILABLE', message, { hint: 'start', metadata });
+    server.fate = () => new MokvError('UNAVAILABLE', message, { hint: 'start', metadata });
     expect(await mokv('get a')).toEqual({
       exit: 6,
       stdout: '',

@@ -2,15 +2,15 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 
 let home: string;
 let server: FakeServer;
 
 beforeAll(async () => {
   home = await makeIdentities();
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
   server.status = { servers: [{ id: 'n1' }, { id: 'n2' }] };
   await mkdir(join(home, '.config', 'mokv'), { recursive: true });
   const config = `contexts:\n  prod: { endpoints: ['${server.endpoint}'] }\n  dev: {}\n`;

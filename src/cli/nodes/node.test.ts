@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 
 patientClockForFile();
@@ -16,8 +16,8 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(home);
-  second = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
+  second = await new FakeServer({ home }).start();
   server.status = {
     nodeId: 'n1',
     role: 'leader',
@@ -83,7 +83,7 @@ describe('node drain and undrain', () => {
   });
 
   it('says who did not do it', async () => {
-    second.behaviour = () => new MokvError('PERMISSION_DENIED', 'you may not');
+    second.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
     expect(await mokv('node undrain --all')).toEqual({
       exit: 5,
       stdout: 'n1: no longer drained\n',

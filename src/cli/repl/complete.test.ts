@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import type { CommandContext } from '../command-context.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
@@ -11,7 +11,7 @@ let server: FakeServer;
 
 beforeAll(async () => {
   home = await makeIdentities();
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
 });
 
 afterAll(async () => {

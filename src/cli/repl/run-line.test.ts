@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import type { LineTerminal } from '../../terminal/command-shell.ts';
 import { type Line, textOf } from '../../terminal/styled-text.ts';
 import { openCommandShell } from './run-line.ts';
@@ -11,7 +11,8 @@ let server: FakeServer;
 
 beforeAll(async () => {
   home = await makeIdentities();
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
+  server.isMoekv = true;
 });
 
 afterAll(async () => {
@@ -38,12 +39,12 @@ async function run(line: string, mayWrite = false, terminal: Partial<LineTermina
 
 describe('a line of the shell', () => {
   it('runs with what it prints line by line', async () => {
-    server.items.set('a', Buffer.from('one\n\x1b[2Jtwo'));
+    server.store.put('a', 'one\n\x1b[2Jtwo');
     expect(await run('get a')).toEqual({ exit: 0, lines: ['one', '\\x1b[2Jtwo'] });
   });
 
   it('gives tones to notes, values and errors', async () => {
-    server.items.set('j', Buffer.from('{"a":1}'));
+    server.store.put('j', '{"a":1}');
     const lines: Line[] = [];
     await run('kv get j; get gone', false, { onLine: (line) => lines.push(line) });
     expect(lines.flat().filter(({ tone }) => tone !== 'normal')).toEqual([
@@ -59,14 +60,14 @@ describe('a line of the shell', () => {
 
   it('stores no JSON that has lost its quotes', async () => {
     expect((await run('set bare {"a":1}', true)).lines[0]).toContain('lose its double quotes');
-    expect(server.items.has('bare')).toBe(false);
+    expect(server.store.items.has('bare')).toBe(false);
     await run(`set bare '{"a":1}'`, true);
-    expect(Buffer.from(server.items.get('bare') ?? []).toString()).toBe('{"a":1}');
+    expect(server.store.items.get('bare')?.value).toBe('{"a":1}');
   });
 
   it('has one aligned row for each key', async () => {
-    server.items.set('r/a', Buffer.from(`one\n\x1b${'x'.repeat(99)}`));
-    server.items.set('r/値値', Buffer.of(0xff));
+    server.store.put('r/a', `one\n\x1b${'x'.repeat(99)}`);
+    server.store.put('r/値値', Buffer.of(0xff));
     expect((await run('get r/a r/値値', false, { columns: 26 })).lines).toEqual([
       'r/a     one \\x1bxxxxxxxxx…',
       'r/値値  1 byte of no text',
@@ -80,8 +81,8 @@ describe('a line of the shell', () => {
   });
 
   it('gives the exact bytes to a program, with the cluster of the shell', async () => {
-    server.items.set('p', Buffer.of(0xff, 0x1b));
-    server.items.set('|', Buffer.from('bar'));
+    server.store.put('p', Buffer.of(0xff, 0x1b));
+    server.store.put('|', 'bar');
     expect(
       await run(`get '|'; get p | LC_ALL=C sed -n l; echo "$MOKV_ENDPOINTS"; exit 9`, true),
     ).toEqual({
@@ -112,7 +113,7 @@ describe('a line of the shell', () => {
   });
 
   it('goes on after ; up to the first failure', async () => {
-    server.items.set('b', Buffer.from('1'));
+    server.store.put('b', '1');
     expect(await run('mokv get b; get gone; get b')).toEqual({
       exit: 3,
       lines: ['1', 'mokv: key "gone" not found'],
@@ -126,16 +127,16 @@ describe('a line of the shell', () => {
       'mokv: .readonly has no effect in the dashboard',
       'hint: W allows changes',
     ]);
-    expect(server.items.has('c')).toBe(false);
+    expect(server.store.items.has('c')).toBe(false);
     expect((await run('set c 1', true)).exit).toBe(0);
-    expect(server.items.has('c')).toBe(true);
+    expect(server.store.items.has('c')).toBe(true);
   });
 
   it('says that a write in a transaction is not sent yet', async () => {
     expect((await run('multi; set e 1', true)).lines).toEqual([
       expect.stringContaining('not sent yet'),
     ]);
-    expect(server.items.has('e')).toBe(false);
+    expect(server.store.items.has('e')).toBe(false);
   });
 
   it.each([
@@ -153,6 +154,6 @@ describe('a line of the shell', () => {
   ])('%s is refused', async (line, said) => {
     const { exit, lines } = await run(line, true);
     expect([exit, lines.join()]).toEqual([2, expect.stringContaining(said)]);
-    expect(server.items.has('d')).toBe(false);
+    expect(server.store.items.has('d')).toBe(false);
   });
 });

@@ -6,7 +6,7 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { runScript } from './run-script.ts';
 
 describe('runScript', () => {
@@ -65,8 +65,9 @@ describe('a script', () => {
   });
 
   beforeEach(async () => {
-    server = await new FakeServer().start(home);
-    server.items.set('a', Buffer.from('1'));
+    server = await new FakeServer({ home }).start();
+    server.isMoekv = true;
+    server.store.put('a', '1');
   });
 
   afterEach(() => server.stop());
@@ -223,13 +224,13 @@ describe('a script', () => {
   });
 
   it('writes what a terminal obeys only for a terminal', async () => {
-    server.items.set('bin', Buffer.from([0x1b, 255]));
+    server.store.put('bin', Buffer.from([0x1b, 255]));
     expect((await repl([], { stdin: 'get bin' })).stdout).toBe('\x1b\xff');
   });
 
   it('stops where it is when it is interrupted', async () => {
     const interruption = new AbortController();
-    server.behaviour = () => {
+    server.fate = () => {
       interruption.abort('SIGINT');
       return 'silence';
     };

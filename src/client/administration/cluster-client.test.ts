@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { readCredentials } from '../connection/credentials.ts';
@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  [a, b] = await Promise.all([new FakeServer().start(home), new FakeServer().start(home)]);
+  [a, b] = await Promise.all([new FakeServer({ home }).start(), new FakeServer({ home }).start()]);
 });
 
 afterEach(() => {
@@ -33,7 +33,7 @@ afterAll(() => rm(home, { recursive: true }));
 
 describe('changes of the cluster', () => {
   it('go to the leader that another server names', async () => {
-    a.behaviour = (method) => (method === 'check' ? 'answer' : notLeader(b.endpoint));
+    a.fate = (method) => (method === 'check' ? 'answer' : notLeader(b.endpoint));
     const { cluster } = await clientOf([a.endpoint]);
     await cluster.addMember({ id: 'n2', addr: 'h:2', nonVoter: true }, within(5000));
     await cluster.promoteMember('n2', within(5000));
@@ -53,7 +53,7 @@ describe('changes of the cluster', () => {
   });
 
   it('have an unknown outcome when no answer comes, and are not sent again', async () => {
-    a.behaviour = () => 'silence';
+    a.fate = () => 'silence';
     const { cluster } = await clientOf([a.endpoint, b.endpoint]);
     await expect(cluster.removeMember('n2', within(300))).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
@@ -66,7 +66,7 @@ describe('changes of the cluster', () => {
   it.each(['CONDITION_FAILED', 'DEADLINE_EXCEEDED', 'NOT_FOUND'] as const)(
     'end with %s as the server says it',
     async (code) => {
-      a.behaviour = () => new MokvError(code, 'as it is', { hint: 'then this' });
+      a.fate = () => new MokvError(code, 'as it is', { hint: 'then this' });
       const { cluster } = await clientOf([a.endpoint]);
       await expect(cluster.promoteMember('n2', within(5000))).rejects.toMatchObject({
         code,

@@ -10,8 +10,8 @@ import {
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { frameOf } from '../../api/message-frame.ts';
 import { keysService, kvService } from '../../api/services.ts';
 import { ClusterPin } from './cluster-pin.ts';

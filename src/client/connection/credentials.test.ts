@@ -1,9 +1,9 @@
 import { chmod, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import { makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { issued } from '../../../test/support/issued-certificate.ts';
 import { rootReadsAll } from '../../../test/support/prerequisites.ts';
+import { makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { issueIdentity } from '../../pki/authority.ts';
 import { readAuthority, writeKeyedCertificate } from '../../pki/certificate-files.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import type * as Library from '../connect.ts';
 import type { KvClient } from '../kv-client.ts';
@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(undefined);
+  server = await new FakeServer().start();
 });
 
 afterEach(() => {
@@ -38,7 +38,7 @@ describe('a client without TLS', () => {
   });
 
   it('says that a server requires TLS', async () => {
-    const secure = await new FakeServer().start(home);
+    const secure = await new FakeServer({ home }).start();
     expect(await failureOf(await plainClient(secure.endpoint))).toMatchObject({
       code: 'UNAVAILABLE',
       message: `cannot connect to ${secure.endpoint}: it requires TLS`,

@@ -105,11 +105,7 @@ describe('a pipeline', () => {
   });
 
   it('falls back to single calls where a server has none', async () => {
-    for (const server of context.cluster.servers) {
-      server.stop();
-      server.isMoekv = true;
-      await server.start();
-    }
+    for (const server of context.cluster.servers) server.isMoekv = true;
     context.cluster.leader = context.server(1);
     const client = context.client();
     await setAll(client, 5);

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
-import type { ModelServer } from '../../../test/support/client/model-server.ts';
 import { PortForward } from '../../../test/support/processes/port-forward.ts';
+import type { FakeServer } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import type { ContactListeners } from '../kv-api.ts';
@@ -174,7 +174,7 @@ function contact() {
 }
 
 /** All other servers serve them. */
-function refuseWatches(refusing: readonly ModelServer[]): void {
+function refuseWatches(refusing: readonly FakeServer[]): void {
   for (const server of context.cluster.servers) {
     server.fate = (method) => (method === 'watch' && refusing.includes(server) ? behind : 'answer');
   }
@@ -189,6 +189,6 @@ async function endWatches(): Promise<void> {
   await Promise.all(servers.map((server) => server.start()));
 }
 
-function watchCalls(servers: readonly ModelServer[] = context.cluster.servers): number {
+function watchCalls(servers: readonly FakeServer[] = context.cluster.servers): number {
   return servers.flatMap(({ calls }) => calls).filter((method) => method === 'watch').length;
 }

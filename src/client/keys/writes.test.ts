@@ -86,12 +86,7 @@ describe('a write', () => {
   });
 
   it('is not sent again to a server of mökv, which would apply it twice', async () => {
-    for (const server of context.cluster.servers) {
-      server.stop();
-      server.isMoekv = true;
-      await server.start();
-    }
-    context.cluster.leader = context.server(0);
+    for (const server of context.cluster.servers) server.isMoekv = true;
     const client = context.client([0, 1]);
     expect(await client.set('k', bytes('1'))).toMatchObject({ revision: 0 });
     context.cluster.successor = context.server(1);

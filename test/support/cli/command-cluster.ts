@@ -1,14 +1,13 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
-import { ModelCluster, type ModelServer } from '../client/model-server.ts';
-import type { ModelStore } from '../client/model-store.ts';
 import { patientClockForFile } from '../patient-clock.ts';
+import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
+import type { FakeStore } from '../server/fake-store.ts';
 import { type CommandResult, type CommandRun, runCommand } from './command-run.ts';
-import { makeIdentities } from './fake-server.ts';
 
 export interface CommandCluster {
-  readonly store: ModelStore;
-  readonly server: ModelServer;
+  readonly store: FakeStore;
+  readonly server: FakeServer;
   /** The methods that were called, in order. */
   readonly calls: readonly string[];
   /** Runs `act` whenever a call reaches the server. */
@@ -18,16 +17,16 @@ export interface CommandCluster {
   setKeys(values: Readonly<Record<string, string>>): void;
 }
 
-/** A ModelCluster of one server for each test of the file, and commands that ask it, by a patient clock. */
+/** A FakeCluster of one server for each test of the file, and commands that ask it, by a patient clock. */
 export function commandsForEachTest(): CommandCluster {
   let home: string;
-  let cluster: ModelCluster;
+  let cluster: FakeCluster;
   patientClockForFile();
   beforeAll(async () => {
     home = await makeIdentities();
   });
   beforeEach(async () => {
-    cluster = await ModelCluster.start(home, 1);
+    cluster = await FakeCluster.start(home, 1);
   });
   afterEach(() => cluster.stop());
   afterAll(() => rm(home, { recursive: true }));

@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import type { mokv } from '../../../src/api/gen/messages.js';
+import { FakeServer, makeIdentities } from '../server/fake-server.ts';
 import { type CommandResult, type CommandRun, runCommand } from './command-run.ts';
-import { FakeServer, makeIdentities } from './fake-server.ts';
 
 export interface FourServers {
   /** The server of n1, which is the leader. The other three cannot be reached. */
@@ -26,7 +26,7 @@ export function fourServersForEachTest(): FourServers {
     home = await makeIdentities();
   });
   beforeEach(async () => {
-    server = await new FakeServer().start(home);
+    server = await new FakeServer({ home }).start();
     server.status = statusOfFour(server.endpoint);
   });
   afterEach(() => server.stop());
@@ -45,7 +45,7 @@ export function fourServersForEachTest(): FourServers {
       const environment = { home, endpoints: server.endpoint };
       return runCommand(line.split(' '), { environment, ...options });
     },
-    another: () => new FakeServer().start(home),
+    another: () => new FakeServer({ home }).start(),
   };
 }
 

@@ -4,26 +4,25 @@ import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { type Credentials, readCredentials } from '../../../src/client/connection/credentials.ts';
 import { type ClientOptions, KvClient } from '../../../src/client/kv-client.ts';
 import { parseEndpoint } from '../../../src/shared/host-port.ts';
-import { makeIdentities } from '../cli/fake-server.ts';
 import { patientClockForFile } from '../patient-clock.ts';
-import { ModelCluster, type ModelServer } from './model-server.ts';
+import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
 
 export interface ClientCluster {
-  readonly cluster: ModelCluster;
+  readonly cluster: FakeCluster;
   /** The directory with the certificates, made by makeIdentities(). */
   readonly home: string;
-  server(index: number): ModelServer;
+  server(index: number): FakeServer;
   /** A client of these servers, by default of the first one. It is closed after the test. */
   client(seeds?: readonly number[], options?: ClientOptions): KvClient;
   /** The same for an address that leads to them. */
   clientAt(address: string): KvClient;
 }
 
-/** A ModelCluster for each test of the file, and clients of it, by a patient clock. */
+/** A FakeCluster for each test of the file, and clients of it, by a patient clock. */
 export function clusterForEachTest(count: number): ClientCluster {
   let home: string;
   let credentials: Credentials;
-  let cluster: ModelCluster;
+  let cluster: FakeCluster;
   const clients: KvClient[] = [];
   patientClockForFile();
   beforeAll(async () => {
@@ -36,7 +35,7 @@ export function clusterForEachTest(count: number): ClientCluster {
     });
   });
   beforeEach(async () => {
-    cluster = await ModelCluster.start(home, count);
+    cluster = await FakeCluster.start(home, count);
   });
   afterEach(() => {
     for (const client of clients.splice(0)) client.close();

@@ -50,12 +50,12 @@ export class FakeNode implements LocalNode {
   readonly listeners = new Set<ChangeListener>();
   #store = new Store();
 
-  put(key: string, value: string): void {
+  put(key: string, value: string | Uint8Array): void {
     this.putAll([[key, value]]);
   }
 
   /** All in one batch. */
-  putAll(items: Iterable<readonly [key: string, value: string]>): void {
+  putAll(items: Iterable<readonly [key: string, value: string | Uint8Array]>): void {
     const sets = Array.from(items, ([key, value]): Command => {
       return { type: 'set', key: byteStringOfText(key), value: Buffer.from(value) };
     });

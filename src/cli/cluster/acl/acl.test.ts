@@ -7,8 +7,8 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
 patientClockForFile();
@@ -66,7 +66,7 @@ describe('acl', () => {
         "mokv: al may not admin the cluster\nhint: 'mokv acl explain' with the same words tells why\n",
     });
     expect((await mokv('acl test al admin -j')).stdout).toBe('{"allowed":false,"rules":[]}\n');
-    first.behaviour = () => new MokvError('PERMISSION_DENIED', 'you may not');
+    first.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
     expect(await mokv('acl test al admin')).toMatchObject({ exit: 5 });
   });
 
@@ -299,7 +299,7 @@ hint: copy the model file of n1 there, or start the newer release on it first
 });
 
 async function startNode(index: 0 | 1): Promise<FakeServer> {
-  const node = await new FakeServer().start(home);
+  const node = await new FakeServer({ home }).start();
   const digestOf = (text: string) => createHash('sha256').update(text).digest('hex');
   node.answers.getPolicy = () => {
     const policy = policies[index];

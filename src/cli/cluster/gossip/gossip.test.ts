@@ -5,8 +5,8 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../../test/support/cli/fake-server.ts';
 import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
+import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
 
 patientClockForFile();
 
@@ -28,7 +28,7 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  server = await new FakeServer().start(home);
+  server = await new FakeServer({ home }).start();
   server.pool = { nodeId: 'n1', encrypted: true, members: [n2, n1] };
 });
 
@@ -233,7 +233,7 @@ describe('gossip events', () => {
   });
 
   it('end with the time that was given for them, as JSON', async () => {
-    server.behaviour = () => 'silence';
+    server.fate = () => 'stayOpen';
     const { exit, stdout } = await mokv('gossip events -j --timeout 500ms');
     expect({
       exit,
@@ -252,7 +252,7 @@ describe('gossip events', () => {
   });
 
   it('go on with -f until interrupted', async () => {
-    server.behaviour = () => 'silence';
+    server.fate = () => 'stayOpen';
     const interruption = new AbortController();
     const following = mokv('gossip events -f --timeout 100ms', { signal: interruption.signal });
     await expect.poll(() => server.calls).toEqual(['events']);

@@ -105,7 +105,7 @@ describe('member list', () => {
     const expiry = Date.now() + 21.5 * 86_400_000;
     n2.status = { nodeId: 'n2', version: '1.0.0', certificateExpiryMs: expiry, appliedIndex: 119 };
     const silent = await cluster.another();
-    silent.behaviour = () => 'silence';
+    silent.fate = () => 'silence';
     cluster.server.status = {
       ...cluster.server.status,
       servers: [
@@ -138,7 +138,7 @@ describe('member list', () => {
   });
 
   it('says what it can without gossip', async () => {
-    cluster.server.behaviour = (method) =>
+    cluster.server.fate = (method) =>
       method === 'members' ? new MokvError('UNIMPLEMENTED', 'no such service') : 'answer';
     const { exit, stdout } = await mokv('member list');
     expect({ exit, second: stdout.split('\n')[1] }).toEqual({

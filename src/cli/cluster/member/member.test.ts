@@ -34,7 +34,7 @@ describe('member add, promote and demote', () => {
 
   it('say once that the node is not there, and add it when it starts', async () => {
     const refusals = [absent, absent];
-    cluster.server.behaviour = () => refusals.pop() ?? 'answer';
+    cluster.server.fate = () => refusals.pop() ?? 'answer';
     expect(await mokv('member add n5 h:5')).toEqual({
       exit: 0,
       stdout: 'OK\n',
@@ -45,7 +45,7 @@ describe('member add, promote and demote', () => {
   });
 
   it('end with that reason when there is no time to wait', async () => {
-    cluster.server.behaviour = () => absent;
+    cluster.server.fate = () => absent;
     expect(await mokv('member add n5 h:5 --timeout 2s')).toEqual({
       exit: 6,
       stdout: '',
@@ -54,14 +54,14 @@ describe('member add, promote and demote', () => {
   });
 
   it('end with what the server says', async () => {
-    cluster.server.behaviour = () =>
+    cluster.server.fate = () =>
       new MokvError('CONDITION_FAILED', 'without n2 the cluster would stop', { hint: 'add one' });
     expect(await mokv('member demote n2')).toEqual({
       exit: 4,
       stdout: '',
       stderr: 'mokv: without n2 the cluster would stop\nhint: add one\n',
     });
-    cluster.server.behaviour = () => new MokvError('NOT_FOUND', '"n9" is no member');
+    cluster.server.fate = () => new MokvError('NOT_FOUND', '"n9" is no member');
     expect((await mokv('member promote n9')).exit).toBe(3);
   });
 });

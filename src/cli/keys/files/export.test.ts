@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runCommand } from '../../../../test/support/cli/command-run.ts';
-import { FakeServer } from '../../../../test/support/cli/fake-server.ts';
+import { FakeServer } from '../../../../test/support/server/fake-server.ts';
 
 describe('mokv export from a server of mökv', () => {
   let home: string;
@@ -11,9 +11,11 @@ describe('mokv export from a server of mökv', () => {
 
   beforeEach(async () => {
     home = await mkdtemp(join(tmpdir(), 'mokv-export-'));
-    server = await new FakeServer().start(undefined);
+    server = await new FakeServer().start();
+    server.isMoekv = true;
     server.listsKeys = false;
-    server.items.set('a', Buffer.from('1')).set('b', Buffer.from('2'));
+    server.store.put('a', '1');
+    server.store.put('b', '2');
   });
 
   afterEach(async () => {
@@ -37,8 +39,8 @@ describe('mokv export from a server of mökv', () => {
   });
 
   it('fails when a value changes meanwhile', async () => {
-    server.behaviour = (method) => {
-      if (method === 'list') server.items.set('a', Buffer.from('3'));
+    server.fate = (method) => {
+      if (method === 'list') server.store.put('a', '3');
       return 'answer';
     };
     const stderr = expect.stringContaining('keys have changed');

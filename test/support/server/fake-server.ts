@@ -1,36 +1,62 @@
+import { readFileSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
 import { api, mokv } from '../../../src/api/gen/messages.js';
 import { keysService, kvService } from '../../../src/api/services.ts';
 import { statusOf } from '../../../src/api/status-of-error.ts';
-import { readTlsFiles } from '../../../src/node/config/read-tls-files.ts';
 import { Crowd } from '../../../src/node/pacer/crowd.ts';
 import type { RaftStatus } from '../../../src/node/raft/status.ts';
 import {
   allowAll,
   anonymousAuthentication,
 } from '../../../src/node/server/access/insecure-access.ts';
+import type { TlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
 import { lazyGateway } from '../../../src/node/server/gateway/lazy-gateway.ts';
+import type { UnaryCall } from '../../../src/node/server/grpc/call-context.ts';
 import type { CallServer, Handler } from '../../../src/node/server/grpc/call-server.ts';
-import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
+import {
+  type PlainGrpcServer,
+  type PlainGrpcServerOptions,
+  startGrpcServer,
+  startPlainGrpcServer,
+} from '../../../src/node/server/grpc/grpc-server.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
-import { listenRpc, type RpcListener } from '../../../src/node/server/grpc/rpc-listener.ts';
+import {
+  type ConnectionHandler,
+  listenRpc,
+  type RpcListener,
+} from '../../../src/node/server/grpc/rpc-listener.ts';
 import type { MessageCodec, StreamingCall } from '../../../src/node/server/grpc/streaming-call.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
 import { keysRpcs } from '../../../src/node/server/mokv/keys-service.ts';
 import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
 import { StoreService } from '../../../src/node/server/store/store-service.ts';
+import { makeIdentitySet } from '../../../src/pki/identity-set.ts';
+import { builtInProfiles } from '../../../src/pki/profiles.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../captured-log.ts';
-import { callMemory } from '../server/call-memory.ts';
-import { FakeAudit } from '../server/fake-ports.ts';
-import { ModelStore } from './model-store.ts';
+import { callMemory } from './call-memory.ts';
+import { CannedServices } from './canned-services.ts';
+import { FakeAudit } from './fake-ports.ts';
+import { FakeStore } from './fake-store.ts';
 
 /**
- * How a call ends: with an error, not at all, or with an answer. `die`: it takes effect, and the server stops before it
- * answers.
+ * How a call ends: with an error, not at all, or with a response.
+ * `die`: the call takes effect, but the server stops before it responds.
+ * `stayOpen`: a server stream sends its messages, then stays open until the client cancels it.
  */
-export type Fate = MokvError | 'silence' | 'answer' | 'die';
+type Fate = MokvError | 'silence' | 'answer' | 'die' | 'stayOpen';
+
+interface FakeServerOptions {
+  /** A directory from makeIdentities(). Without it, the server runs without TLS. */
+  readonly home?: string;
+  /** Trust only clients of this directory's CA. Defaults to `home`. */
+  readonly clientHome?: string;
+  readonly port?: number;
+  readonly cluster?: FakeCluster;
+}
 
 const limits = {
   storeBytesMax: 0,
@@ -40,26 +66,37 @@ const limits = {
   watchesMax: 100,
 } as const;
 
+const authorization = await allowAll();
+
+/** A directory as `mokv cert init` makes it: ca.pem, server.pem, root-client.pem and so on. */
+export async function makeIdentities(): Promise<string> {
+  const home = await mkdtemp(join(tmpdir(), 'mokv-test-'));
+  const directory = join(home, '.mokv');
+  const set = { directory, nodeId: 'n1', hosts: [], profiles: builtInProfiles, now: new Date() };
+  await makeIdentitySet(set);
+  return home;
+}
+
 /** Servers with the real services that share one store, and one of which leads: a cluster without Raft and disk. */
-export class ModelCluster {
-  readonly store = new ModelStore();
-  readonly servers: ModelServer[] = [];
-  leader: ModelServer | undefined;
+export class FakeCluster {
+  readonly store = new FakeStore();
+  readonly servers: FakeServer[] = [];
+  leader: FakeServer | undefined;
   /** The server that leads when the leader stops. */
-  successor: ModelServer | undefined;
+  successor: FakeServer | undefined;
 
   /** `home` is a directory of makeIdentities(). */
-  static async start(home: string, count: number): Promise<ModelCluster> {
-    const cluster = new ModelCluster();
+  static async start(home: string, count: number): Promise<FakeCluster> {
+    const cluster = new FakeCluster();
     for (let index = 0; index < count; index += 1) {
-      cluster.servers.push(new ModelServer(cluster, home, `n${index + 1}`));
+      cluster.servers.push(new FakeServer({ home, cluster }));
     }
     await Promise.all(cluster.servers.map((server) => server.start()));
     cluster.leader = cluster.servers[0];
     return cluster;
   }
 
-  server(index: number): ModelServer {
+  server(index: number): FakeServer {
     const server = this.servers[index];
     if (server === undefined) throw new Error(`there is no server ${index}`);
     return server;
@@ -70,9 +107,13 @@ export class ModelCluster {
   }
 }
 
-/** One server of a ModelCluster on a port of its own. */
-export class ModelServer {
+/**
+ * The real KV services on a real port, with fault injection. A standalone server also serves the canned responses of
+ * its base class; a member of a FakeCluster serves only the KV services.
+ */
+export class FakeServer extends CannedServices {
   readonly id: string;
+  readonly store: FakeStore;
   /** The methods that were called, in order. */
   readonly calls: string[] = [];
   fate: (method: string) => Fate = () => 'answer';
@@ -82,41 +123,38 @@ export class ModelServer {
   streamMessagesMax = Number.POSITIVE_INFINITY;
   /** It says that it has not been current for long, although it has all changes. */
   isBehind = false;
-  /** It behaves as mökv: it has no service of mokv.v1, and ignores fields that it does not know. */
+  /** Like mökv, it has no mokv.v1.KV service, ignores write options and returns no revisions. */
   isMoekv = false;
+  /** With `isMoekv`, whether List includes keys. mökv itself lists only values. */
+  listsKeys = true;
   /** It behaves as the first release: it ignores what a range searches for. */
   isReleased = false;
-  readonly #cluster: ModelCluster;
-  readonly #home: string;
+  readonly #cluster: FakeCluster | undefined;
+  readonly #credentials: TlsCredentials | undefined;
   readonly #sockets = new Set<{ destroy(): void }>();
-  #port = 0;
-  #server: GrpcServer | undefined;
+  #port: number;
+  #server: PlainGrpcServer | undefined;
   #listener: RpcListener | undefined;
   #stopped: Promise<void> | undefined;
   /** The fate of the last message of a pipeline. */
   #messageFate: Fate = 'answer';
 
-  constructor(cluster: ModelCluster, home: string, id: string) {
+  constructor({ home, clientHome, port = 0, cluster }: FakeServerOptions = {}) {
+    super();
+    this.id = `n${(cluster?.servers.length ?? 0) + 1}`;
+    this.store = cluster?.store ?? new FakeStore();
     this.#cluster = cluster;
-    this.#home = home;
-    this.id = id;
+    this.#credentials = home === undefined ? undefined : readCredentials(home, clientHome);
+    this.#port = port;
   }
 
   get endpoint(): string {
     return `127.0.0.1:${this.#port}`;
   }
 
-  async start(): Promise<void> {
+  async start(): Promise<this> {
     await this.#stopped;
-    const file = (name: string): string => join(this.#home, '.mokv', name);
-    const files = {
-      certFile: file('server.pem'),
-      keyFile: file('server-key.pem'),
-      caFile: file('ca.pem'),
-    };
-    const protocol = { minVersion: 'TLSv1.2', ciphers: undefined } as const;
     const log = new CapturedLog();
-    const authorization = await allowAll();
     const audit = new FakeAudit();
     const node = this.#node((propose) => propose());
     const rpcsOn = (port: LocalNode): Rpc[] => {
@@ -136,9 +174,10 @@ export class ModelServer {
     const rpcs = [
       ...rpcsOn(node).filter(({ path }) => path !== pipeline),
       ...rpcsOn(this.#pipelineNode()).filter(({ path }) => path === pipeline),
+      // Last, so that the canned GetServers replaces the real one.
+      ...(this.#cluster ? [] : this.cannedRpcs()),
     ];
-    const server = startGrpcServer({
-      credentials: (await readTlsFiles(files, protocol)).credentials,
+    const options: PlainGrpcServerOptions = {
       rpcs: rpcs.map((rpc) => this.#withFate(rpc)),
       limits,
       gateway: lazyGateway(log),
@@ -149,23 +188,29 @@ export class ModelServer {
         record: () => undefined,
       },
       log,
-    });
+    };
+    const credentials = this.#credentials;
+    const server = credentials
+      ? startGrpcServer({ ...options, credentials })
+      : startPlainGrpcServer(options);
+    const accept: ConnectionHandler = (socket, established) => {
+      this.#sockets.add(socket);
+      server.accept(socket, established);
+    };
     this.#server = server;
     this.#listener = await listenRpc({
       crowd: new Crowd(),
       ...{ host: '127.0.0.1', port: this.#port, log },
       limits: { connectionsMax: 1024, connectionsPerAddressMax: 256 },
-      tls: (socket, established) => {
-        this.#sockets.add(socket);
-        server.accept(socket, established);
-      },
+      ...(credentials ? { tls: accept } : { http: accept }),
     });
     this.#port = this.#listener.port;
+    return this;
   }
 
   /** Ends all connections at once. The successor leads then. */
   stop(): void {
-    if (this.#cluster.leader === this) this.#cluster.leader = this.#cluster.successor;
+    if (this.#cluster?.leader === this) this.#cluster.leader = this.#cluster.successor;
     for (const socket of this.#sockets) socket.destroy();
     this.#sockets.clear();
     const closed = [this.#listener?.close(), this.#server?.close(0)];
@@ -174,7 +219,7 @@ export class ModelServer {
 
   /** The shared store as this server sees it. `serve` runs each write and each read barrier. */
   #node(serve: <Result>(run: () => Promise<Result>) => Promise<Result>): LocalNode {
-    const { store } = this.#cluster;
+    const { store } = this;
     const propose: LocalNode['propose'] = (command) =>
       serve(async () => {
         this.#mustLead();
@@ -213,12 +258,14 @@ export class ModelServer {
   }
 
   #raftStatus(): RaftStatus {
-    const { leader, servers, store } = this.#cluster;
-    const raftServer = ({ id, endpoint }: ModelServer): { id: string; address: string } => {
+    const { raft } = this.store.status();
+    if (this.#cluster === undefined) return raft;
+    const { leader, servers } = this.#cluster;
+    const raftServer = ({ id, endpoint }: FakeServer): { id: string; address: string } => {
       return { id, address: endpoint };
     };
     return {
-      ...store.status().raft,
+      ...raft,
       leader: leader && raftServer(leader),
       configuration: {
         servers: servers.map((server) => ({ ...raftServer(server), suffrage: 'voter' })),
@@ -227,7 +274,7 @@ export class ModelServer {
   }
 
   #mustLead(): void {
-    const { leader } = this.#cluster;
+    const leader = this.#cluster ? this.#cluster.leader : this;
     if (leader === this) return;
     if (leader === undefined) throw new MokvError('NO_LEADER', 'no leader is known');
     throw new MokvError('NOT_LEADER', 'another server leads', {
@@ -239,10 +286,8 @@ export class ModelServer {
     return {
       ...rpc,
       register: (server, gate) => {
-        const register: CallServer['register'] = (path, codec, handler) => {
-          if (this.isMoekv && !path.startsWith('/api.KV/')) server.register(path, codec, unknown);
-          else server.register(path, this.#codec(path, codec), this.#handler(path, handler));
-        };
+        const register: CallServer['register'] = (path, codec, handler) =>
+          server.register(path, this.#codec(path, codec), this.#handler(path, handler));
         rpc.register(withOwn(server, { register }), gate);
       },
     };
@@ -262,6 +307,13 @@ export class ModelServer {
           ),
       };
     }
+    if (path === kvService.list.path) {
+      return {
+        ...codec,
+        serialize: (item) =>
+          this.isMoekv ? stripItem(codec.serialize(item), this.listsKeys) : codec.serialize(item),
+      };
+    }
     if (path !== keysService.pipeline.path) return codec;
     return {
       ...codec,
@@ -279,19 +331,25 @@ export class ModelServer {
   ): Handler<Request, Response> {
     const name = path.slice(path.lastIndexOf('/') + 1);
     const method = `${name[0]?.toLowerCase()}${name.slice(1)}`;
-    const begin = (call: { sendStatus(failure: ReturnType<typeof statusOf>): void }): Fate => {
-      this.calls.push(method);
+    const admit = (call: Pick<UnaryCall, 'sendStatus'>): boolean => {
+      const isKnown = !(this.isMoekv && path.startsWith('/mokv.v1.KV/'));
+      if (isKnown) this.calls.push(method);
+      // As grpc-go responds, without mokv's error details.
+      else call.sendStatus({ code: status.UNIMPLEMENTED, details: 'unknown' });
+      return isKnown;
+    };
+    const begin = (call: Pick<UnaryCall, 'sendStatus'>): Fate => {
+      if (!admit(call)) return 'silence';
       const fate = this.fate(method);
       if (fate instanceof MokvError) call.sendStatus(statusOf(fate));
       return fate;
     };
     switch (handler.type) {
-      case 'unary': {
-        const isWrite = path === kvService.set.path || path === kvService.delete.path;
-        const { handle } = this.isMoekv && isWrite ? writeOfMoekv(handler) : handler;
+      case 'unary':
         return {
           type: 'unary',
           handle: async (call, message) => {
+            const handle = this.isMoekv ? emulateMoekv(path, handler.handle) : handler.handle;
             const fate = begin(call);
             if (fate === 'answer') await handle(call, message);
             if (fate === 'die') {
@@ -299,13 +357,16 @@ export class ModelServer {
             }
           },
         };
-      }
       case 'serverStream':
         return {
           type: 'serverStream',
           isEndless: handler.isEndless,
           handle: async (call, request) => {
             const fate = begin(call.transport);
+            if (fate === 'stayOpen') {
+              call.once('cancelled', () => this.calls.push(`${method} cancelled`));
+              return handler.handle(withOwn(call, { end: () => undefined }), request);
+            }
             // The first message of a watch has no items.
             const messagesMax = fate === 'die' ? 2 : this.streamMessagesMax;
             if (fate !== 'answer' && fate !== 'die') return;
@@ -313,45 +374,52 @@ export class ModelServer {
           },
         };
       case 'clientStream':
-        return {
-          type: 'clientStream',
-          handle: (call) => {
-            this.calls.push(method);
-            return handler.handle(call);
-          },
-        };
       case 'bidi':
         return {
-          type: 'bidi',
-          handle: (call) => {
-            this.calls.push(method);
-            return handler.handle(call);
+          type: handler.type,
+          handle: async (call) => {
+            if (admit(call.transport)) await handler.handle(call);
           },
         };
     }
   }
 }
 
-/** Answers as a server of grpc-go that does not have the method. */
-const unknown: Handler<unknown, unknown> = {
-  type: 'bidi',
-  handle: async (call) =>
-    call.transport.sendStatus({ code: status.UNIMPLEMENTED, details: 'unknown' }),
-};
-
-type UnaryHandler = Extract<Handler<unknown, unknown>, { type: 'unary' }>;
-
-/** mökv reads key and value of a write, and answers only that it is done. */
-function writeOfMoekv({ handle }: UnaryHandler): UnaryHandler {
+function readCredentials(home: string, clientHome = home): TlsCredentials {
   return {
-    type: 'unary',
-    handle: (call, message) => {
-      if (message instanceof MokvError) return handle(call, message);
-      const { key, value } = api.SetRequest.decode(message);
-      const sendOnly = () => call.sendOnly([kvService.set.responseSerialize({ ok: true })]);
-      return handle(withOwn(call, { sendOnly }), kvService.set.requestSerialize({ key, value }));
-    },
+    cert: readFileSync(join(home, '.mokv', 'server.pem')),
+    key: readFileSync(join(home, '.mokv', 'server-key.pem')),
+    ca: readFileSync(join(clientHome, '.mokv', 'ca.pem')),
+    minVersion: 'TLSv1.2',
+    ciphers: undefined,
   };
+}
+
+type HandleUnary = Extract<Handler<unknown, unknown>, { type: 'unary' }>['handle'];
+
+/** mökv reads only the key and value of a write, and its responses have no metadata. */
+function emulateMoekv(path: string, handle: HandleUnary): HandleUnary {
+  return (call, message) => {
+    if (path === kvService.get.path) {
+      const sendOnly: UnaryCall['sendOnly'] = (parts) =>
+        call.sendOnly([stripItem(Buffer.concat(parts), true)]);
+      return handle(withOwn(call, { sendOnly }), message);
+    }
+    const isWrite = path === kvService.set.path || path === kvService.delete.path;
+    if (!isWrite || message instanceof MokvError) return handle(call, message);
+    const { key, value = Buffer.alloc(0) }: { key: string; value?: Uint8Array } =
+      path === kvService.set.path
+        ? api.SetRequest.decode(message)
+        : api.DeleteRequest.decode(message);
+    const sendOnly = () => call.sendOnly([kvService.set.responseSerialize({ ok: true })]);
+    return handle(withOwn(call, { sendOnly }), kvService.set.requestSerialize({ key, value }));
+  };
+}
+
+/** Removes all metadata from a GetResponse, except the age of a stale read. */
+function stripItem(response: Buffer, keepsKey: boolean): Buffer {
+  const { key, value, ageMs = null } = api.GetResponse.decode(response);
+  return kvService.get.responseSerialize({ key: keepsKey ? key : '', value, ageMs });
 }
 
 /** Ends the call with UNAVAILABLE after so many messages. */

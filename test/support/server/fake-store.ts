@@ -3,10 +3,10 @@ import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { requestKeyOf } from '../../../src/node/server/store/sessions.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/byte-string.ts';
 import { stringOf } from '../../../src/shared/stored-bytes.ts';
-import { FakeNode } from '../server/fake-node.ts';
+import { FakeNode } from './fake-node.ts';
 
-/** The store that the servers of a ModelCluster share, with what tests look at. */
-export class ModelStore extends FakeNode {
+/** The store that the servers of a FakeCluster share, with what tests look at. */
+export class FakeStore extends FakeNode {
   /** Every change of a key, in order; a write that was sent twice must be here once. */
   readonly applied: string[] = [];
   /** Watches from this revision and older ones fail with COMPACTED. */
