@@ -1,12 +1,32 @@
 import { rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { Readable } from 'node:stream';
+import { promisify } from 'node:util';
+import {
+  Server as GrpcServer,
+  ServerCredentials,
+  type ServerWritableStream,
+  type sendUnaryData,
+} from '@grpc/grpc-js';
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  it,
+  onTestFinished,
+  vi,
+} from 'vitest';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { kvService } from '../../api/services.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import type * as Library from '../connect.ts';
 import type { KvClient } from '../kv-client.ts';
 
+const item = { key: 'k', value: Buffer.from('v') };
 let connect: typeof Library.connect;
 let home: string;
 let server: FakeServer;
@@ -35,6 +55,13 @@ describe('a client without TLS', () => {
     const client = await plainClient(server.endpoint);
     await client.set('k', Buffer.from('v'));
     expect((await client.get('k')).value).toEqual(Buffer.from('v'));
+  });
+
+  it('reads responses, streams and errors from a grpc-js server', async () => {
+    const client = await plainClient(await startGrpcJsServer());
+    expect(await client.get('k')).toMatchObject(item);
+    expect(await Readable.from(client.list()).toArray()).toMatchObject([item]);
+    await expect(client.getServers()).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
   });
 
   it('says that a server requires TLS', async () => {
@@ -77,19 +104,24 @@ describe('a client without TLS', () => {
   });
 });
 
-it('a client with TLS says that a server runs without', async () => {
-  const client = await connect(server.endpoint, {
-    ca: join(home, '.mokv', 'ca.pem'),
-    cert: join(home, '.mokv', 'root-client.pem'),
-    key: join(home, '.mokv', 'root-client-key.pem'),
-  });
-  clients.push(client);
-  expect(await failureOf(client)).toMatchObject({
-    code: 'UNAVAILABLE',
-    message: `cannot connect to ${server.endpoint}: it runs without TLS`,
-    hint: 'if that is meant to be, give tls: false',
-  });
-});
+// mokv closes the connection on a TLS hello, while grpc-js responds with HTTP/2.
+it.each(['mokv', 'grpc-js'])(
+  'a client with TLS says that a server runs without: %s',
+  async (kind) => {
+    const endpoint = kind === 'mokv' ? server.endpoint : await startGrpcJsServer();
+    const client = await connect(endpoint, {
+      ca: join(home, '.mokv', 'ca.pem'),
+      cert: join(home, '.mokv', 'root-client.pem'),
+      key: join(home, '.mokv', 'root-client-key.pem'),
+    });
+    clients.push(client);
+    expect(await failureOf(client)).toMatchObject({
+      code: 'UNAVAILABLE',
+      message: `cannot connect to ${endpoint}: it runs without TLS`,
+      hint: 'if that is meant to be, give tls: false',
+    });
+  },
+);
 
 async function plainClient(endpoint: string): Promise<KvClient> {
   const client = await connect(endpoint, { tls: false });
@@ -113,4 +145,15 @@ async function serverThatSays(text: string): Promise<{ readonly endpoint: string
   const address = server.address();
   const port = typeof address === 'object' && address !== null ? address.port : 0;
   return { endpoint: `127.0.0.1:${port}`, close: () => server.close() };
+}
+
+async function startGrpcJsServer(): Promise<string> {
+  const grpc = new GrpcServer();
+  onTestFinished(() => grpc.forceShutdown());
+  grpc.addService(kvService, {
+    get: (_: unknown, respond: sendUnaryData<object>) => respond(null, item),
+    list: (call: ServerWritableStream<object, object>) => call.write(item, () => call.end()),
+  });
+  const bind = promisify(grpc.bindAsync.bind(grpc));
+  return `127.0.0.1:${await bind('127.0.0.1:0', ServerCredentials.createInsecure())}`;
 }
