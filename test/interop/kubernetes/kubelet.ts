@@ -92,10 +92,7 @@ export class Kubelet {
 
   async #run(): Promise<void> {
     while (!this.#isClosed) {
-      // As for a real kubelet, an object may go between two calls of a pass. Only a failure that stays is a problem.
-      await this.#sync()
-        .catch(() => this.#sync())
-        .catch((error: unknown) => this.problems.push(String(error)));
+      await this.#sync().catch((error: unknown) => this.problems.push(String(error)));
       await delay(limits.syncMs);
     }
   }
@@ -140,12 +137,16 @@ export class Kubelet {
     const binding = { metadata: { name }, target: { name: 'machine' } };
     if ((await api.call('POST', `${this.#path}/pods/${name}/binding`, binding)).status >= 300)
       return undefined;
-    const { status } = await api.json<{ status: { token: string } }>(
+    const answer = await api.call(
       'POST',
       `${this.#path}/serviceaccounts/${pod.spec.serviceAccountName}/token`,
       { spec: { boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name, uid } } },
     );
-    const running = { pod, token: status.token, isReady: false, isStopping: false };
+    // The pod or its service account was deleted or replaced during this pass.
+    if (answer.status === 404 || answer.status === 409) return undefined;
+    if (answer.status >= 300) throw new Error(`no token for ${name}: ${answer.text}`);
+    const token: string = JSON.parse(answer.text).status.token;
+    const running = { pod, token, isReady: false, isStopping: false };
     this.pods.set(uid, running);
     return running;
   }
