@@ -1,13 +1,8 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/**
- * Real processes with real timeouts, on a machine that others may hold up for seconds: such a test is run
- * once more before it counts as failed, and the report names it. What fails elsewhere is a bug:
- * a property that fails prints the seed that repeats it.
- */
+/** No test is retried: an intermittent failure is a bug in the test or a race in mokv. */
 const realProcesses = {
-  retry: 1,
   testTimeout: 120_000,
   hookTimeout: 180_000,
   // A rare failure may be known only by its message, which .ci/run repeats at its end.
@@ -32,6 +27,12 @@ const onOldestNode = {
 
 /** Tests of one module that need another program, such as openssl or zsh. */
 const besideTheCode = 'src/**/*.interop.test.ts';
+
+/** Slow suites for packaging and for the ecosystem, which only `.ci/run --full` runs. */
+const extended = [
+  'test/interop/{container-image,debian,helm-chart,prometheus,soak}.test.ts',
+  'test/system/executable.test.ts',
+];
 
 /**
  * Long files begin first, so that no worker is alone at the end. The others of test/interop come last, because their
@@ -73,15 +74,22 @@ export default defineConfig({
     expect: { requireAssertions: true, poll: { timeout: 20_000, interval: 20 } },
     projects: [
       // `npm test` runs these. They need only Node, and must take less than five minutes on two cores.
-      project('unit', oneProcess, ['{src,scripts,test/bench}/**/*.test.ts'], [besideTheCode]),
+      project(
+        'unit',
+        oneProcess,
+        ['{src,scripts,test/bench,test/support}/**/*.test.ts'],
+        [besideTheCode],
+      ),
       project('scenarios', oneProcess, ['test/scenarios/**/*.test.ts']),
       project('contract', oneProcess, ['test/contract/**/*.test.ts']),
       project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
-      // `npm run test:all` adds these.
+      // `.ci/run` adds these.
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
-      project('system', realProcesses, ['test/system/**/*.test.ts']),
-      project('interop', realProcesses, ['test/interop/**/*.test.ts', besideTheCode]),
+      project('system', realProcesses, ['test/system/**/*.test.ts'], extended),
+      project('interop', realProcesses, ['test/interop/**/*.test.ts', besideTheCode], extended),
+      // `.ci/run --full` adds these.
+      project('extended', realProcesses, extended),
       project('node-20', onOldestNode, [
         'test/node-20/*.test.ts',
         'test/system/{certificates,repl-terminal,restore,revocation,top}.test.ts',
@@ -90,7 +98,6 @@ export default defineConfig({
   },
 });
 
-/** An `exclude` of its own takes the place of --exclude, by which .ci/run shares out the files. */
-function project(name: string, settings: object, include: string[], exclude?: string[]) {
-  return { test: { name, include, ...(exclude && { exclude }), ...settings } };
+function project(name: string, settings: object, include: string[], exclude: string[] = []) {
+  return { test: { name, include, exclude, ...settings } };
 }

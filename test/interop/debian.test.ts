@@ -41,148 +41,143 @@ it.runIf(runsPackages(what) && hasProgram('lintian', 'the checks of the package'
 
 const names = ['n1', 'n2', 'n3'] as const;
 
-/** Each step builds on the one before, so none is tried twice. The commands are those of the manual. */
-describe.skipIf(!isPossible)(
-  'three Debian machines without Node',
-  { retry: 0, timeout: 240_000 },
-  () => {
-    let directory: string;
-    let release: PackagedRelease;
-    let lab: NetworkLab;
-    let workstation: LabMachine;
-    const machines: DebianMachine[] = [];
-    let writer: ChildProcessWithoutNullStreams | undefined;
-    const acknowledged: string[] = [];
-    const failures: string[] = [];
-    /** A fourth machine, which is a member only for a while. */
-    let spare: DebianMachine;
-    const samples = new MarkedSamples('debian');
+/** Each step builds on the one before. The commands are those of the manual. */
+describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 240_000 }, () => {
+  let directory: string;
+  let release: PackagedRelease;
+  let lab: NetworkLab;
+  let workstation: LabMachine;
+  const machines: DebianMachine[] = [];
+  let writer: ChildProcessWithoutNullStreams | undefined;
+  const acknowledged: string[] = [];
+  const failures: string[] = [];
+  /** A fourth machine, which is a member only for a while. */
+  let spare: DebianMachine;
+  const samples = new MarkedSamples('debian');
 
-    const at = (path: string): string => join(directory, path);
-    const first = (): DebianMachine => machines[0] as DebianMachine;
+  const at = (path: string): string => join(directory, path);
+  const first = (): DebianMachine => machines[0] as DebianMachine;
 
-    beforeAll(async () => {
-      directory = mkdtempSync(join(tmpdir(), 'mokv-debian-'));
-      [release] = await Promise.all([packagedRelease(), installDebian(at('debian'))]);
-      mkdirSync(at('home'));
-      lab = await NetworkLab.create();
-      workstation = await lab.machine('10.78.0.2');
-      for (const [index, name] of names.entries()) {
-        machines.push(new DebianMachine(name, await lab.machine(`10.78.0.1${index}`), directory));
-      }
-      spare = new DebianMachine('n4', await lab.machine('10.78.0.3'), directory);
-      publishNames();
-      await Promise.all([...machines, spare].map((machine) => machine.boot()));
-    }, 400_000);
-
-    afterAll(async () => {
-      writer?.kill('SIGKILL');
-      for (const machine of [...machines, spare]) machine?.kill();
-      await lab?.close();
-      rmSync(directory, { recursive: true });
-    });
-
-    /** All machines share this file, which stands in for DNS. */
-    function publishNames(): void {
-      const lines = [...machines, spare].map(({ name, network }) => `${network.address} ${name}\n`);
-      writeFileSync(at('hosts'), `127.0.0.1 localhost\n${lines.join('')}`);
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'mokv-debian-'));
+    [release] = await Promise.all([packagedRelease(), installDebian(at('debian'))]);
+    mkdirSync(at('home'));
+    lab = await NetworkLab.create();
+    workstation = await lab.machine('10.78.0.2');
+    for (const [index, name] of names.entries()) {
+      machines.push(new DebianMachine(name, await lab.machine(`10.78.0.1${index}`), directory));
     }
+    spare = new DebianMachine('n4', await lab.machine('10.78.0.3'), directory);
+    publishNames();
+    await Promise.all([...machines, spare].map((machine) => machine.boot()));
+  }, 400_000);
 
-    /** The command line of a script on the operator's machine. Its `ssh` and `scp` enter the containers. */
-    function onWorkstation(script: string): string[] {
-      const entries = [...machines, spare].map(
-        ({ name, prefix }) => `${name}) ${prefix.join(' ')} sh -c "\${*:2}";;`,
-      );
-      const setting = `
+  afterAll(async () => {
+    writer?.kill('SIGKILL');
+    for (const machine of [...machines, spare]) machine?.kill();
+    await lab?.close();
+    rmSync(directory, { recursive: true });
+  });
+
+  /** All machines share this file, which stands in for DNS. */
+  function publishNames(): void {
+    const lines = [...machines, spare].map(({ name, network }) => `${network.address} ${name}\n`);
+    writeFileSync(at('hosts'), `127.0.0.1 localhost\n${lines.join('')}`);
+  }
+
+  /** The command line of a script on the operator's machine. Its `ssh` and `scp` enter the containers. */
+  function onWorkstation(script: string): string[] {
+    const entries = [...machines, spare].map(
+      ({ name, prefix }) => `${name}) ${prefix.join(' ')} sh -c "\${*:2}";;`,
+    );
+    const setting = `
       mount --bind ${at('hosts')} /etc/hosts
       export HOME=${at('home')} PATH=${release.directory}/bin:/usr/sbin:/usr/bin; cd
       # A loop of the manual that gives up has failed, although its exit code is 0.
       break() { exit 1; }
       ssh() { case $1 in ${entries.join(' ')} esac; }
       scp() { local to=\${*: -1}; cp "\${@:1:$#-1}" ${directory}/\${to%:}/root; }`;
-      const network = ['nsenter', '--net', '--target', `${workstation.holder.pid}`];
-      return [
-        ...network,
-        'unshare',
-        '--mount',
-        'env',
-        '-i',
-        'bash',
-        '--norc',
-        '-ec',
-        `${setting}\n${script}`,
-      ];
-    }
+    const network = ['nsenter', '--net', '--target', `${workstation.holder.pid}`];
+    return [
+      ...network,
+      'unshare',
+      '--mount',
+      'env',
+      '-i',
+      'bash',
+      '--norc',
+      '-ec',
+      `${setting}\n${script}`,
+    ];
+  }
 
-    async function operate(script: string): Promise<string> {
-      const { code, stdout, stderr } = await run(onWorkstation(script));
-      return code === 0 ? stdout : fail([`exit code ${code}`, stdout, stderr]);
-    }
+  async function operate(script: string): Promise<string> {
+    const { code, stdout, stderr } = await run(onWorkstation(script));
+    return code === 0 ? stdout : fail([`exit code ${code}`, stdout, stderr]);
+  }
 
-    /** Follows a page, or one of its sections, on the operator's machine or on a node's. */
-    async function read(section: string, machine?: DebianMachine): Promise<void> {
-      const [page, heading] = section.split('#');
-      const flaws = await follow(samples.under(`docs/${page}`, heading), (script) =>
-        run(machine ? [...machine.prefix, 'bash', '-c', script] : onWorkstation(script)),
-      );
-      if (flaws.length > 0) await fail(flaws);
-    }
+  /** Follows a page, or one of its sections, on the operator's machine or on a node's. */
+  async function read(section: string, machine?: DebianMachine): Promise<void> {
+    const [page, heading] = section.split('#');
+    const flaws = await follow(samples.under(`docs/${page}`, heading), (script) =>
+      run(machine ? [...machine.prefix, 'bash', '-c', script] : onWorkstation(script)),
+    );
+    if (flaws.length > 0) await fail(flaws);
+  }
 
-    async function fail(lines: readonly string[]): Promise<never> {
-      const logs = await Promise.all(machines.map((one) => one.run('journalctl -u mokv -n 15')));
-      throw new Error([...lines, ...logs.map((log) => log.stdout)].join('\n'));
-    }
+  async function fail(lines: readonly string[]): Promise<never> {
+    const logs = await Promise.all(machines.map((one) => one.run('journalctl -u mokv -n 15')));
+    throw new Error([...lines, ...logs.map((log) => log.stdout)].join('\n'));
+  }
 
-    async function lostKeys(): Promise<string[]> {
-      const kept = new Set((await operate('mokv list load/ --keys-only')).split('\n'));
-      return acknowledged.filter((key) => !kept.has(key));
-    }
+  async function lostKeys(): Promise<string[]> {
+    const kept = new Set((await operate('mokv list load/ --keys-only')).split('\n'));
+    return acknowledged.filter((key) => !kept.has(key));
+  }
 
-    /** Stops nodes, and takes their data away. */
-    async function loseDisks(lost: readonly DebianMachine[]): Promise<void> {
-      const script = 'systemctl stop mokv; find /var/lib/mokv -mindepth 1 -delete';
-      await Promise.all(lost.map((machine) => machine.run(script)));
-    }
+  /** Stops nodes, and takes their data away. */
+  async function loseDisks(lost: readonly DebianMachine[]): Promise<void> {
+    const script = 'systemctl stop mokv; find /var/lib/mokv -mindepth 1 -delete';
+    await Promise.all(lost.map((machine) => machine.run(script)));
+  }
 
-    async function moreWrites(): Promise<void> {
-      const target = acknowledged.length + 100;
-      await until('more writes', () => acknowledged.length >= target || undefined, 90_000);
-    }
+  async function moreWrites(): Promise<void> {
+    const target = acknowledged.length + 100;
+    await until('more writes', () => acknowledged.length >= target || undefined, 90_000);
+  }
 
-    function onAll(script: string): Promise<string[]> {
-      return Promise.all(
-        machines.map(async (machine) => (await machine.run(script)).stdout.trim()),
-      );
-    }
+  function onAll(script: string): Promise<string[]> {
+    return Promise.all(machines.map(async (machine) => (await machine.run(script)).stdout.trim()));
+  }
 
-    const mainPids = (): Promise<string[]> => onAll('systemctl show -P MainPID mokv');
+  const mainPids = (): Promise<string[]> => onAll('systemctl show -P MainPID mokv');
 
-    /** Each machine numbers its own processes, so an id says nothing about another machine. */
-    async function notRestarted(pidsBefore: readonly string[]): Promise<string[]> {
-      const pids = await mainPids();
-      return names.filter((_, index) => ['0', pidsBefore[index]].includes(pids[index]));
-    }
+  /** Each machine numbers its own processes, so an id says nothing about another machine. */
+  async function notRestarted(pidsBefore: readonly string[]): Promise<string[]> {
+    const pids = await mainPids();
+    return names.filter((_, index) => ['0', pidsBefore[index]].includes(pids[index]));
+  }
 
-    it('form a cluster from one configuration', async () => {
-      writePreviousPackage(release.deb, at('home/mokv_previous.deb'));
-      await read('first-cluster.md');
-      expect(await onAll('command -v node nodejs || systemctl is-active mokv')).toEqual(
-        names.map(() => 'active'),
-      );
-      const [command = '', ...args] = onWorkstation(
-        `exec ${process.execPath} --no-warnings ${import.meta.dirname}/debian/writer.ts`,
-      );
-      writer = spawn(command, args);
-      writer.stderr.pipe(process.stderr);
-      createInterface(writer.stdout).on('line', (line) =>
-        (line.startsWith('!') ? failures : acknowledged).push(line),
-      );
-      await moreWrites();
-    });
+  it('form a cluster from one configuration', async () => {
+    writePreviousPackage(release.deb, at('home/mokv_previous.deb'));
+    await read('first-cluster.md');
+    expect(await onAll('command -v node nodejs || systemctl is-active mokv')).toEqual(
+      names.map(() => 'active'),
+    );
+    const [command = '', ...args] = onWorkstation(
+      `exec ${process.execPath} --no-warnings ${import.meta.dirname}/debian/writer.ts`,
+    );
+    writer = spawn(command, args);
+    writer.stderr.pipe(process.stderr);
+    createInterface(writer.stdout).on('line', (line) =>
+      (line.startsWith('!') ? failures : acknowledged).push(line),
+    );
+    await moreWrites();
+  });
 
-    it('run the node in a sandbox, and have its manual', async () => {
-      await read('running/systemd.md', first());
-      const { stdout } = await first().run(`
+  it('run the node in a sandbox, and have its manual', async () => {
+    await read('running/systemd.md', first());
+    const { stdout } = await first().run(`
       systemd-analyze verify mokv.service 2>&1
       systemd-analyze security mokv.service --offline=true | tail -1
       pid=$(systemctl show -P MainPID mokv)
@@ -191,164 +186,161 @@ describe.skipIf(!isPossible)(
       findmnt --task $pid --noheadings --output VFS-OPTIONS / | cut -d, -f1
       systemctl show -P StatusText mokv
       man mokv-get | grep -c 'mokv get'`);
-      expect(stdout.trim().split('\n')).toEqual([
-        expect.stringMatching(/Overall exposure level for mokv.service: 1\.\d OK/),
-        'Name:\tmokv',
-        'CapEff:\t0000000000000000',
-        'NoNewPrivs:\t1',
-        'Seccomp:\t2',
-        'mokv',
-        'ro',
-        expect.stringMatching(/^ready/i),
-        expect.stringMatching(/^[1-9]/),
-      ]);
-    });
+    expect(stdout.trim().split('\n')).toEqual([
+      expect.stringMatching(/Overall exposure level for mokv.service: 1\.\d OK/),
+      'Name:\tmokv',
+      'CapEff:\t0000000000000000',
+      'NoNewPrivs:\t1',
+      'Seccomp:\t2',
+      'mokv',
+      'ro',
+      expect.stringMatching(/^ready/i),
+      expect.stringMatching(/^[1-9]/),
+    ]);
+  });
 
-    it('are neither reloaded nor restarted by an upgrade with a bad configuration', async () => {
-      const before = await mainPids();
-      const bad = await first().run(
-        'echo "log-level: loud" >> /etc/mokv/mokv.yaml; systemctl reload mokv',
-      );
-      const upgrade = await first().run('/var/lib/dpkg/info/mokv.postinst configure 0');
-      const good = await first().run(
-        'sed -i s/loud/info/ /etc/mokv/mokv.yaml; systemctl reload mokv',
-      );
-      expect([bad.code, upgrade.code, good.code]).toEqual([1, 1, 0]);
-      const log = await until('the reload', async () => {
-        const { stdout } = await first().run('journalctl -u mokv');
-        // The first one was that of systemd.md.
-        return stdout.split('"msg":"reloaded"').length > 2 ? stdout : undefined;
-      });
-      expect(log).toContain('/etc/mokv/mokv.yaml:7: log-level');
-      expect(await mainPids()).toEqual(before);
+  it('are neither reloaded nor restarted by an upgrade with a bad configuration', async () => {
+    const before = await mainPids();
+    const bad = await first().run(
+      'echo "log-level: loud" >> /etc/mokv/mokv.yaml; systemctl reload mokv',
+    );
+    const upgrade = await first().run('/var/lib/dpkg/info/mokv.postinst configure 0');
+    const good = await first().run(
+      'sed -i s/loud/info/ /etc/mokv/mokv.yaml; systemctl reload mokv',
+    );
+    expect([bad.code, upgrade.code, good.code]).toEqual([1, 1, 0]);
+    const log = await until('the reload', async () => {
+      const { stdout } = await first().run('journalctl -u mokv');
+      // The first one was that of systemd.md.
+      return stdout.split('"msg":"reloaded"').length > 2 ? stdout : undefined;
     });
+    expect(log).toContain('/etc/mokv/mokv.yaml:7: log-level');
+    expect(await mainPids()).toEqual(before);
+  });
 
-    it('come back after a crash of all, with new addresses', async () => {
-      expect(failures).toEqual([]);
-      for (const machine of machines) machine.kill();
-      for (const [index, { network }] of machines.entries())
-        await network.setAddress(`10.78.0.2${index}`);
-      publishNames();
-      await Promise.all(machines.map((machine) => machine.boot()));
-      await operate('mokv wait --nodes 3');
-      await moreWrites();
-      expect((await operate('mokv servers')).match(/10\.78\.0\.\d+/g)?.sort()).toEqual(
-        machines.map(({ network }) => network.address),
-      );
-      failures.length = 0;
-    });
+  it('come back after a crash of all, with new addresses', async () => {
+    expect(failures).toEqual([]);
+    for (const machine of machines) machine.kill();
+    for (const [index, { network }] of machines.entries())
+      await network.setAddress(`10.78.0.2${index}`);
+    publishNames();
+    await Promise.all(machines.map((machine) => machine.boot()));
+    await operate('mokv wait --nodes 3');
+    await moreWrites();
+    expect((await operate('mokv servers')).match(/10\.78\.0\.\d+/g)?.sort()).toEqual(
+      machines.map(({ network }) => network.address),
+    );
+    failures.length = 0;
+  });
 
-    it('take a fourth node in and out without a failed write', async () => {
-      cpSync(at('home/mokv_previous.deb'), join(spare.root, 'root/mokv_previous.deb'));
-      await read('install.md#Debian package', spare);
-      await read('running/members.md');
-      expect(await operate('mokv member list -o name | sort')).toBe('n1\nn2\nn3\n');
-      expect(failures).toEqual([]);
-    });
+  it('take a fourth node in and out without a failed write', async () => {
+    cpSync(at('home/mokv_previous.deb'), join(spare.root, 'root/mokv_previous.deb'));
+    await read('install.md#Debian package', spare);
+    await read('running/members.md');
+    expect(await operate('mokv member list -o name | sort')).toBe('n1\nn2\nn3\n');
+    expect(failures).toEqual([]);
+  });
 
-    it('replace a lost disk without a failed write', async () => {
-      await read('running/recovery.md#One node lost its disk');
-      expect(await operate('mokv -e n2:8400 get greeting --consistency stale')).toBe('hello');
-      await moreWrites();
-      expect(failures).toEqual([]);
-    });
+  it('replace a lost disk without a failed write', async () => {
+    await read('running/recovery.md#One node lost its disk');
+    expect(await operate('mokv -e n2:8400 get greeting --consistency stale')).toBe('hello');
+    await moreWrites();
+    expect(failures).toEqual([]);
+  });
 
-    it('get new certificates and a new CA without a restart or a failed write', async () => {
-      const before = await mainPids();
-      const peers = await onAll('cat /etc/mokv/certs/peer.pem');
-      await read('running/certificates.md#Renew the certificates');
-      const renewed = await onAll('cat /etc/mokv/certs/peer.pem');
-      expect(renewed.filter((peer) => peers.includes(peer))).toEqual([]);
-      const [oldCa] = await onAll('cat /etc/mokv/certs/ca.pem');
-      await read('running/certificates.md#Change the CA');
-      const newCa = readFileSync(at('home/.mokv/ca.pem'), 'utf8').trim();
-      expect(newCa).not.toContain(oldCa);
-      expect(await onAll('cat /etc/mokv/certs/ca.pem')).toEqual(names.map(() => newCa));
-      await moreWrites();
-      expect({ failures, pids: await mainPids() }).toEqual({ failures: [], pids: before });
-    });
+  it('get new certificates and a new CA without a restart or a failed write', async () => {
+    const before = await mainPids();
+    const peers = await onAll('cat /etc/mokv/certs/peer.pem');
+    await read('running/certificates.md#Renew the certificates');
+    const renewed = await onAll('cat /etc/mokv/certs/peer.pem');
+    expect(renewed.filter((peer) => peers.includes(peer))).toEqual([]);
+    const [oldCa] = await onAll('cat /etc/mokv/certs/ca.pem');
+    await read('running/certificates.md#Change the CA');
+    const newCa = readFileSync(at('home/.mokv/ca.pem'), 'utf8').trim();
+    expect(newCa).not.toContain(oldCa);
+    expect(await onAll('cat /etc/mokv/certs/ca.pem')).toEqual(names.map(() => newCa));
+    await moreWrites();
+    expect({ failures, pids: await mainPids() }).toEqual({ failures: [], pids: before });
+  });
 
-    it('are upgraded without a failed write', async () => {
-      const before = await mainPids();
-      rmSync(at('home/mokv_previous.deb'));
-      cpSync(release.deb, at(`home/${basename(release.deb)}`));
-      await read('running/upgrades.md#Upgrade');
-      await moreWrites();
-      expect(await onAll('dpkg-query --show mokv')).not.toContainEqual(
-        expect.stringContaining('~'),
-      );
-      expect(await notRestarted(before)).toEqual([]);
-      expect(failures).toEqual([]);
-    });
+  it('are upgraded without a failed write', async () => {
+    const before = await mainPids();
+    rmSync(at('home/mokv_previous.deb'));
+    cpSync(release.deb, at(`home/${basename(release.deb)}`));
+    await read('running/upgrades.md#Upgrade');
+    await moreWrites();
+    expect(await onAll('dpkg-query --show mokv')).not.toContainEqual(expect.stringContaining('~'));
+    expect(await notRestarted(before)).toEqual([]);
+    expect(failures).toEqual([]);
+  });
 
-    it('are restarted and drained without a failed write', async () => {
-      const before = await mainPids();
-      await read('running/upgrades.md#Restart every node');
-      expect(await notRestarted(before)).toEqual([]);
-      await read('running/upgrades.md#Take a node out of service');
-      await moreWrites();
-      expect(failures).toEqual([]);
-    });
+  it('are restarted and drained without a failed write', async () => {
+    const before = await mainPids();
+    await read('running/upgrades.md#Restart every node');
+    expect(await notRestarted(before)).toEqual([]);
+    await read('running/upgrades.md#Take a node out of service');
+    await moreWrites();
+    expect(failures).toEqual([]);
+  });
 
-    it('start a node again that hangs', async () => {
-      await first().run(`
+  it('start a node again that hangs', async () => {
+    await first().run(`
       mkdir /etc/systemd/system/mokv.service.d
       printf '[Service]\\nWatchdogSec=6s\\n' > /etc/systemd/system/mokv.service.d/short.conf
       systemctl daemon-reload; systemctl restart mokv`);
-      const property = async (name: string): Promise<string> =>
-        (await first().run(`systemctl show -P ${name} mokv`)).stdout.trim();
-      const started = await property('WatchdogTimestampMonotonic');
-      await until(
-        'a sign of life',
-        async () => (await property('WatchdogTimestampMonotonic')) !== started || undefined,
-      );
-      await first().run('kill -STOP $(systemctl show -P MainPID mokv)');
-      await until('the restart', async () => (await property('NRestarts')) === '1' || undefined);
-      await operate('mokv wait --nodes 3');
-      expect((await first().run('journalctl -u mokv')).stdout).toContain('Watchdog timeout');
-    });
+    const property = async (name: string): Promise<string> =>
+      (await first().run(`systemctl show -P ${name} mokv`)).stdout.trim();
+    const started = await property('WatchdogTimestampMonotonic');
+    await until(
+      'a sign of life',
+      async () => (await property('WatchdogTimestampMonotonic')) !== started || undefined,
+    );
+    await first().run('kill -STOP $(systemctl show -P MainPID mokv)');
+    await until('the restart', async () => (await property('NRestarts')) === '1' || undefined);
+    await operate('mokv wait --nodes 3');
+    expect((await first().run('journalctl -u mokv')).stdout).toContain('Watchdog timeout');
+  });
 
-    it('have every acknowledged write, and a backup', async () => {
-      const ended = once(writer as ChildProcessWithoutNullStreams, 'close');
-      writer?.stdin.end();
-      await ended;
-      expect(await lostKeys()).toEqual([]);
-      await operate('mokv hash --all');
-      expect((await onAll('ls /var/backups/mokv')).join('')).not.toBe('');
-    });
+  it('have every acknowledged write, and a backup', async () => {
+    const ended = once(writer as ChildProcessWithoutNullStreams, 'close');
+    writer?.stdin.end();
+    await ended;
+    expect(await lostKeys()).toEqual([]);
+    await operate('mokv hash --all');
+    expect((await onAll('ls /var/backups/mokv')).join('')).not.toBe('');
+  });
 
-    it('come back from one disk, and then from a backup', async () => {
-      await operate('mokv snapshot save backup.snap');
-      await loseDisks(machines.slice(1));
-      await read('running/recovery.md#A majority is lost');
-      expect(await lostKeys()).toEqual([]);
-      await loseDisks(machines);
-      await read('running/recovery.md#All nodes are lost');
-      expect(await lostKeys()).toEqual([]);
-    });
+  it('come back from one disk, and then from a backup', async () => {
+    await operate('mokv snapshot save backup.snap');
+    await loseDisks(machines.slice(1));
+    await read('running/recovery.md#A majority is lost');
+    expect(await lostKeys()).toEqual([]);
+    await loseDisks(machines);
+    await read('running/recovery.md#All nodes are lost');
+    expect(await lostKeys()).toEqual([]);
+  });
 
-    it('keep their data when the package is purged, and serve it from the archive', async () => {
-      const purged = await first().run(
-        'apt-get purge -y mokv; ! systemctl is-active mokv; ! command -v mokv',
-      );
-      expect(purged).toMatchObject({
-        code: 0,
-        stdout: expect.stringContaining('/var/lib/mokv is kept'),
-      });
-      cpSync(release.archive, join(first().root, 'root', basename(release.archive)));
-      await read('install.md#Archive', first());
-      const installed = await first().run('cp mokv.yaml /etc/mokv; systemctl enable --now mokv');
-      expect(installed.code).toBe(0);
-      expect(
-        await operate('mokv wait --nodes 3 -q; mokv -e n1:8400 get greeting --consistency stale'),
-      ).toBe('hello');
+  it('keep their data when the package is purged, and serve it from the archive', async () => {
+    const purged = await first().run(
+      'apt-get purge -y mokv; ! systemctl is-active mokv; ! command -v mokv',
+    );
+    expect(purged).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('/var/lib/mokv is kept'),
     });
+    cpSync(release.archive, join(first().root, 'root', basename(release.archive)));
+    await read('install.md#Archive', first());
+    const installed = await first().run('cp mokv.yaml /etc/mokv; systemctl enable --now mokv');
+    expect(installed.code).toBe(0);
+    expect(
+      await operate('mokv wait --nodes 3 -q; mokv -e n1:8400 get greeting --consistency stale'),
+    ).toBe('hello');
+  });
 
-    it('have run every sample that is meant for them', () => {
-      expect(samples.left).toEqual([]);
-    });
-  },
-);
+  it('have run every sample that is meant for them', () => {
+    expect(samples.left).toEqual([]);
+  });
+});
 
 /**
  * No release has a package yet, so this is the present one with a lower version. test/system/upgrade.test.ts upgrades

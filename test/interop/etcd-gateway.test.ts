@@ -19,7 +19,7 @@ const setups = [
 // Each test goes on with what those before it have left in both clusters, so none can be repeated.
 const gatewayTests = describe.runIf(hasEtcdPrograms("comparisons with etcd's gateway"));
 
-gatewayTests.each(setups)('JSON over $version, $security', { retry: 0 }, (setup) => {
+gatewayTests.each(setups)('JSON over $version, $security', (setup) => {
   const cleanups: (() => unknown)[] = [];
   let etcd: HttpClient;
   let mokv: HttpClient;

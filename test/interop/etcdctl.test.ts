@@ -8,7 +8,7 @@ import { Etcdctl, withoutIdsAndTimes } from './etcd/etcdctl.ts';
 import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
 
 // Each test goes on with what those before it have left in both clusters, so none can be repeated.
-describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', { retry: 0 }, () => {
+describe.runIf(hasEtcdPrograms('tests with etcdctl'))('etcdctl', () => {
   const clusters: Cluster[] = [];
   let etcd: Etcdctl;
   let mokv: Etcdctl;

@@ -4,21 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { until } from '../support/poll.ts';
-import { hasProgram } from '../support/prerequisites.ts';
+import { canRun, hasProgram } from '../support/prerequisites.ts';
 
 export function hasGo(what = 'tests against the real hashicorp/raft'): boolean {
   return hasProgram('go', what);
 }
 
-/** Whether the modules of a Go program are in Go's cache or can be fetched; says so when not. */
+/** Whether the modules of a Go program are in Go's cache or can be fetched. */
 export function hasGoModules(directory: string, what: string): boolean {
-  try {
-    execFileSync('go', ['mod', 'download'], { cwd: directory, stdio: 'ignore' });
-    return true;
-  } catch {
-    process.stderr.write(`${what} are skipped: their Go modules cannot be fetched\n`);
-    return false;
-  }
+  return canRun('go', what, ['go', '-C', directory, 'mod', 'download']);
 }
 
 /**

@@ -101,7 +101,7 @@ describe.skipIf(!hasHelm)('the chart', () => {
 });
 
 // The tests are the life of one release, so that none of them can be repeated alone.
-describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
+describe.skipIf(!isPossible)('a release of the chart', () => {
   const ending: (() => unknown)[] = [];
   let cluster: TestCluster;
   let client: KvClient;

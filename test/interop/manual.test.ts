@@ -1,12 +1,12 @@
 // Runs the samples of the documentation that no other test takes. docs/internals/testing.md has the rules.
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { follow, inBackground, programOf } from '../support/manual/reader.ts';
 import { pages, type Sample, samplesOf } from '../support/manual/samples.ts';
-import { hasProgram } from '../support/prerequisites.ts';
+import { canRun } from '../support/prerequisites.ts';
 import { type CommandResult, compileCache } from '../support/processes/mokv-process.ts';
 import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
 
@@ -109,7 +109,8 @@ async function providePrograms(text: string, directory: string): Promise<string 
   return ['coredns', 'curl', 'dig', 'grpcurl', 'jq', 'nginx', 'openssl', 'promtool']
     .filter(calls)
     .find(
-      (name) => spawnSync('sh', ['-c', `PATH=$PATH:/usr/sbin; command -v ${name}`]).status !== 0,
+      (name) =>
+        !canRun(name, `samples with ${name}`, ['bash', '-c', `PATH=$PATH:/usr/sbin; type ${name}`]),
     );
 }
 
@@ -138,9 +139,5 @@ function run(
 
 function hasOwnMachines(): boolean {
   const what = 'the samples of the documentation';
-  if (!hasProgram('unshare', what, '--version')) return false;
-  const [command = '', ...args] = ownMachine;
-  const { status, stderr } = spawnSync(command, [...args, 'sh', '-ec', boot], { encoding: 'utf8' });
-  if (status !== 0) process.stderr.write(`${what} are skipped: they need namespaces: ${stderr}`);
-  return status === 0;
+  return canRun('namespaces', what, [...ownMachine, 'sh', '-ec', boot]);
 }

@@ -7,7 +7,7 @@ import { soak } from './soak/workload.ts';
 const plan = { seconds: 35, restMs: 5000, ttlSeconds: 20, pauseSeconds: 35, patienceSeconds: 30 };
 const fastClock = `NODE_OPTIONS=--import=${new URL('soak/fast-clock.ts', import.meta.url)}`;
 
-const { clients, missing } = await installClients();
+const { clients, skipped } = await installClients();
 const names = clients.map(({ name }) => name).join(', ');
 
 it(`${names} keep their watches, leases and locks`, { timeout: 300_000 }, async () => {
@@ -25,4 +25,4 @@ it(`${names} keep their watches, leases and locks`, { timeout: 300_000 }, async 
   expect(finished).toHaveLength(8 * clients.length);
 });
 
-for (const name of missing) it.skip(`${name} keeps its watches, leases and locks`);
+for (const name of skipped) it.skip(`${name} keeps its watches, leases and locks`);

@@ -33,7 +33,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 const hasTmux = hasProgram('tmux', 'the tests of the installs', '-V');
 
-describe.runIf(hasTmux)('mokv serves, sets, gets and shows', { retry: 0, timeout: 900_000 }, () => {
+describe.runIf(hasTmux)('mokv serves, sets, gets and shows', { timeout: 900_000 }, () => {
   it('from the tarball, installed globally as the page says', async () => {
     const prefix = join(directory, 'of-tarball');
     const page = samples.under('docs/install.md', 'From a tarball');

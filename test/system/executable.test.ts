@@ -20,13 +20,8 @@ import { NetworkLab } from '../support/processes/network-lab.ts';
 import { packagedRelease, runsPackages } from '../support/processes/packaged-release.ts';
 import { ProgramProcess } from '../support/processes/program-process.ts';
 
-const shortcoming = await NetworkLab.shortcoming();
-
-if (shortcoming !== undefined) {
-  it('runs in an empty root file system', (context) => context.skip(shortcoming));
-}
-
-const isPossible = shortcoming === undefined && runsPackages('the tests of the executable');
+const what = 'the tests of the executable';
+const isPossible = runsPackages(what) && (await NetworkLab.isAvailable(what));
 
 describe.skipIf(!isPossible)('the executable in a root file system with only its libraries', () => {
   let root: string;

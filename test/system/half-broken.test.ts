@@ -93,11 +93,9 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
   });
 });
 
-const shortcoming = await NetworkLab.shortcoming();
-if (shortcoming !== undefined)
-  process.stderr.write(`the tests of links are skipped: ${shortcoming}\n`);
+const hasLab = await NetworkLab.isAvailable('the tests of bad links');
 
-it.runIf(shortcoming === undefined).concurrent(
+it.runIf(hasLab).concurrent(
   'a leader whose port drops large packets gives way, and the next one names the link',
   async (context) => {
     const { lab, machines } = await createLab(context);
@@ -128,9 +126,7 @@ it.runIf(shortcoming === undefined).concurrent(
 /** The release that takes least time to build. */
 const released = '321f01d';
 
-it.runIf(
-  shortcoming === undefined && hasReleased(released, 'the tests of moving watches'),
-).concurrent(
+it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurrent(
   'a watch leaves a node that is cut off or frozen, and says so when there is no other',
   async (context) => {
     const build = await buildReleased(released);

@@ -3,6 +3,7 @@ import { chmod, chown, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { hasRoot } from '../support/prerequisites.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { withoutPrivileges } from '../support/processes/unprivileged.ts';
 
@@ -56,10 +57,7 @@ it('a node with read-only files says where to change them, and changes nothing',
   expect(JSON.parse(stdout).keys).toHaveLength(1);
 });
 
-const isRoot = process.getuid?.() === 0;
-if (!isRoot) process.stderr.write('a test of a volume is skipped: only root can give files away\n');
-
-it.skipIf(!isRoot)(
+it.runIf(hasRoot('the tests of volumes owned by another user'))(
   'a node lives on the root of a volume of another user, as fsGroup leaves it',
   async () => {
     const volume = join(home, 'data');

@@ -11,14 +11,10 @@ const names = ['n1', 'n2', 'n3'] as const;
 const first = ['10.77.0.11', '10.77.0.12', '10.77.0.13'] as const;
 const second = ['10.77.0.21', '10.77.0.22', '10.77.0.23'] as const;
 
-const shortcoming = await NetworkLab.shortcoming();
-
-if (shortcoming !== undefined) {
-  it('moves members between networks', (context) => context.skip(shortcoming));
-}
+const hasLab = await NetworkLab.isAvailable('the tests of changing addresses');
 
 /** What each of them does builds on the one before. */
-describe.skipIf(shortcoming !== undefined)('three nodes whose machines get other addresses', () => {
+describe.runIf(hasLab)('three nodes whose machines get other addresses', () => {
   let home: string;
   let lab: NetworkLab;
   let nodes: readonly Node[];

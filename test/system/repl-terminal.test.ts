@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { hasProgram } from '../support/prerequisites.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { Terminal } from '../support/processes/terminal.ts';
@@ -24,11 +24,6 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     for (const key of ['a', 'long/key']) {
       expect(await node.run(['set', key, '1'])).toMatchObject({ code: 0 });
     }
-  });
-
-  // A second attempt must not find the keys of the first.
-  beforeEach(async () => {
-    await node.run(['delete', 'zz', 'p', 'numbers']);
   });
 
   afterEach(async () => {

@@ -1,9 +1,11 @@
 // What a kill cannot show: that a write has reached the disk, and whole, before it is acknowledged.
+
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { durableIn, newDataDirectory, removeDataDirectories } from '../support/data-directory.ts';
+import { canRun } from '../support/prerequisites.ts';
 
 afterEach(removeDataDirectories);
 
@@ -24,7 +26,7 @@ const meanings: readonly (readonly [RegExp, string])[] = [
 ];
 
 it('syncs frames, heads and names in their order before it acknowledges a write', async (test) => {
-  test.skip(spawnSync('strace', ['true']).status !== 0, 'it needs strace, and ptrace');
+  test.skip(!canRun('strace', 'the tests of system calls', ['strace', 'true']));
   const dir = await newDataDirectory();
   const calls = '-etrace=openat,write,pwritev,fsync,fdatasync,/unlink';
   spawnSync('strace', ['-fy', '--seccomp-bpf', calls, `-o${dir}.trace`, ...writeLog, dir]);

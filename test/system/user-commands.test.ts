@@ -12,7 +12,6 @@ import type { NodeProcess } from '../support/processes/mokv-process.ts';
 import { createThreeNodes, formCluster, untilReady } from '../support/processes/node-clusters.ts';
 
 // In order: each test goes on with the users of those before it.
-const once = { retry: 0 };
 let home: string;
 let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
 const secrets: string[] = [];
@@ -76,7 +75,7 @@ async function watching(options: CommandRun) {
   return { ended };
 }
 
-it('a colleague reads a prefix with one file, and nothing else', once, async () => {
+it('a colleague reads a prefix with one file, and nothing else', async () => {
   await must('set config/prod/a 1');
   expect((await run('user add bob --out ~/missing/bob.mokv')).exit).toBe(2);
   await must('user add bob --read config/prod/ --write jobs/ --out ~/bob.mokv -j');
@@ -95,7 +94,7 @@ it('a colleague reads a prefix with one file, and nothing else', once, async () 
   expect(await must('acl explain bob read config/prod/a')).toContain('(cluster)');
 });
 
-it('a job has its file in a variable, until the token is revoked', once, async () => {
+it('a job has its file in a variable, until the token is revoked', async () => {
   await must('role add readers --read config/ -j');
   const access = await must('user add ci --role readers --credential token --out -');
   const job = { environment: { access } };
@@ -105,7 +104,7 @@ it('a job has its file in a variable, until the token is revoked', once, async (
   expect(await ended).toMatchObject({ exit: 5, stderr: expect.stringContaining('revoked') });
 });
 
-it('the library keeps its watch when its token file is replaced', once, async () => {
+it('the library keeps its watch when its token file is replaced', async () => {
   const [first, second] = [await newToken('bob'), await newToken('bob')];
   const tokenFile = join(home, 'token');
   await writeFile(tokenFile, `\uFEFF${first}\r\n`);
@@ -120,31 +119,25 @@ it('the library keeps its watch when its token file is replaced', once, async ()
   await until('the change', () => keys.get('b'));
 });
 
-it(
-  'the library sends a token only to a verified server, and never with a certificate',
-  once,
-  async () => {
-    const [token, target] = [await newToken('ci'), nodes[0].endpoint];
-    const other = Buffer.from(
-      (await createAuthority(builtInProfiles.ca, new Date())).certificatePem,
-    );
-    vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
-    onTestFinished(() => void vi.unstubAllEnvs());
-    for (const authority of [other, 'system']) {
-      await using client = await connect(target, { ca: authority, token });
-      await expect(client.access.whoAmI()).rejects.toThrow('cannot connect');
-    }
-    for (const wrong of [
-      { token, tls: false },
-      { token, ca: ca(), cert: 'c', key: 'k' },
-      { token: undefined },
-    ] as object[]) {
-      await expect(connect(target, wrong)).rejects.toMatchObject({ code: 'USAGE' });
-    }
-  },
-);
+it('the library sends a token only to a verified server, and never with a certificate', async () => {
+  const [token, target] = [await newToken('ci'), nodes[0].endpoint];
+  const other = Buffer.from((await createAuthority(builtInProfiles.ca, new Date())).certificatePem);
+  vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const authority of [other, 'system']) {
+    await using client = await connect(target, { ca: authority, token });
+    await expect(client.access.whoAmI()).rejects.toThrow('cannot connect');
+  }
+  for (const wrong of [
+    { token, tls: false },
+    { token, ca: ca(), cert: 'c', key: 'k' },
+    { token: undefined },
+  ] as object[]) {
+    await expect(connect(target, wrong)).rejects.toMatchObject({ code: 'USAGE' });
+  }
+});
 
-it('a password is typed twice, or piped', once, async () => {
+it('a password is typed twice, or piped', async () => {
   secrets.push('correct horse');
   expect((await run('user passwd bob', { typed: 'one\rtwo\r' })).exit).toBe(2);
   expect((await run('user passwd bob', { stdin: '\n' })).exit).toBe(2);
@@ -159,7 +152,7 @@ it('a password is typed twice, or piped', once, async () => {
   );
 });
 
-it('all survives a restart, and a node without tokens says so', once, async () => {
+it('all survives a restart, and a node without tokens says so', async () => {
   const token = await newToken('ci');
   await must('token create ci --ttl never --out ~/ci.mokv -j');
   const before = await must('user list -j');
@@ -185,7 +178,7 @@ it('all survives a restart, and a node without tokens says so', once, async () =
   expect(await must('user add eve --out ~/eve.mokv')).toContain('with token');
 });
 
-it('removing a user ends its watch, and no node has written a secret down', once, async () => {
+it('removing a user ends its watch, and no node has written a secret down', async () => {
   const { ended } = await watching(asBob());
   expect(await must('user remove bob')).toMatch(/mokv cert revoke [0-9A-F]+\n/);
   expect((await ended).exit).toBe(5);

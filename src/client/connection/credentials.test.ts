@@ -2,7 +2,7 @@ import { chmod, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { issued } from '../../../test/support/issued-certificate.ts';
-import { rootReadsAll } from '../../../test/support/prerequisites.ts';
+import { asOwnerOf } from '../../../test/support/processes/unprivileged.ts';
 import { makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { issueIdentity } from '../../pki/authority.ts';
 import { readAuthority, writeKeyedCertificate } from '../../pki/certificate-files.ts';
@@ -84,9 +84,11 @@ it('knows why a server will refuse a certificate, or none will be trusted', asyn
   expect(authorityDefect()).toBe(`${files.cacert} holds no certificate of a CA`);
 });
 
-it.skipIf(rootReadsAll())('says when a file may not be read', async () => {
+it('says when a file may not be read', async () => {
   await chmod(file('text.pem'), 0o000);
-  await expect(readCredentials(identity({ key: 'text.pem' }))).rejects.toMatchObject({
+  await expect(
+    asOwnerOf(home, () => readCredentials(identity({ key: 'text.pem' }))),
+  ).rejects.toMatchObject({
     code: 'FILE_PERMISSION',
   });
 });

@@ -3,7 +3,7 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { rootReadsAll } from '../../../test/support/prerequisites.ts';
+import { asOwnerOf } from '../../../test/support/processes/unprivileged.ts';
 import {
   createAuthority,
   type Identity,
@@ -309,8 +309,8 @@ describe('checkTlsFiles with damaged files', () => {
     },
   );
 
-  it.skipIf(rootReadsAll())('refuses a key that may not be read', async () => {
+  it('refuses a key that may not be read', async () => {
     await install('server-key.pem', server.keyPem, 0o000);
-    await expect(check()).rejects.toMatchObject({ code: 'FILE_PERMISSION' });
+    await expect(asOwnerOf(home, check)).rejects.toMatchObject({ code: 'FILE_PERMISSION' });
   });
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { rootReadsAll } from '../../../test/support/prerequisites.ts';
+import { asOwnerOf } from '../../../test/support/processes/unprivileged.ts';
 import { parseConfigText, readConfigFile } from './config-file.ts';
 
 const run = promisify(execFile);
@@ -48,10 +48,10 @@ describe('readConfigFile', () => {
     });
   });
 
-  it.skipIf(rootReadsAll())('refuses a file that may not be read', async () => {
+  it('refuses a file that may not be read', async () => {
     await writeFile(path, '');
     await chmod(path, 0);
-    await expect(readConfigFile(path)).rejects.toMatchObject({
+    await expect(asOwnerOf(directory, () => readConfigFile(path))).rejects.toMatchObject({
       code: 'FILE_PERMISSION',
       message: `cannot read ${path}: permission denied`,
     });

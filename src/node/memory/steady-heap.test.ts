@@ -74,9 +74,7 @@ const briefObjects = `
   result.collections = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length;
 `;
 
-it('keeps both generations smaller than V8 would', {
-  timeout: 30_000,
-}, async () => {
+it('keeps both generations smaller than V8 would', async () => {
   const [steady, plain] = await Promise.all([run(objects, 4096, 1024), run(objects, 4096)]);
   // On its own V8 stops at 64 or 128 MiB, not the same in every run.
   expect(plain.new_space).toBeGreaterThanOrEqual(64 * mebibyte);

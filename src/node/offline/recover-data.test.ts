@@ -101,7 +101,8 @@ describe('a recovered data directory', () => {
 });
 
 describe('looking at a data directory', () => {
-  it.runIf(process.getuid?.() === 0)('leaves it to the user that runs the node', async () => {
+  it('leaves it to the user that runs the node', async ({ skip }) => {
+    skip(process.getuid?.() !== 0, 'only root can change the owner of a file');
     const dir = await dataOfThree();
     const user = 12_345;
     const files = async () => ['.', ...(await readdir(dir, { recursive: true }))];

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { prepareDevCluster } from '../../../src/cli/nodes/dev-cluster.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
 import { etcdTlsFlags } from '../../interop/etcd/clusters.ts';
-import { etcdProgram, hasEtcdPrograms } from '../../interop/etcd/programs.ts';
+import { etcdProgram } from '../../interop/etcd/programs.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { clientFilesIn } from './client-files.ts';
 import { withEtcdApi } from './etcd-api.ts';
@@ -23,7 +23,7 @@ const httpFlag = '--listen-client-http-urls';
 
 /** Built from the Go modules of test/interop/etcd; without Go, the one on PATH. */
 export async function etcdCommand(name: 'etcd' | 'etcdctl'): Promise<string> {
-  return hasEtcdPrograms(`Builds of ${name}`) ? await etcdProgram(name) : name;
+  return spawnSync('go', ['version']).status === 0 ? etcdProgram(name) : name;
 }
 
 export async function etcdContender(): Promise<Contender> {

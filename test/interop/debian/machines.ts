@@ -2,19 +2,17 @@ import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { until } from '../../support/poll.ts';
-import { hasProgram } from '../../support/prerequisites.ts';
+import { hasProgram, hasRoot } from '../../support/prerequisites.ts';
 import type { CommandResult } from '../../support/processes/mokv-process.ts';
 import type { LabMachine } from '../../support/processes/network-lab.ts';
 
 const execute = promisify(execFile);
 
-/** Whether Debian can be booted here. Says so when not, because tests are skipped then. */
 export function canBootDebian(what: string): boolean {
-  if (process.getuid?.() !== 0) {
-    process.stderr.write(`${what} are skipped: they need root\n`);
-    return false;
-  }
-  return ['mmdebstrap', 'podman', 'runc'].every((name) => hasProgram(name, what, '--version'));
+  return (
+    hasRoot(what) &&
+    ['mmdebstrap', 'podman', 'runc'].every((name) => hasProgram(name, what, '--version'))
+  );
 }
 
 /** Installs a small Debian with systemd and without Node into a directory. */

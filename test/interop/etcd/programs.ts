@@ -12,7 +12,7 @@ const tools = {
 /** The time limit for a hook that builds: with an empty cache that takes minutes. */
 export const buildMs = 900_000;
 
-/** Whether the programs can be built here. Says that `what` are skipped when not. */
+/** Whether the programs can be built here. */
 export function hasEtcdPrograms(what: string): boolean {
   return hasGo(what) && hasGoModules(goDirectory, what);
 }

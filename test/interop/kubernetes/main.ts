@@ -20,7 +20,7 @@ const inFlight = 16;
 const { values } = parseArgs({
   options: { apiserver: { type: 'string' }, etcd: { type: 'boolean' }, log: { type: 'string' } },
 });
-const what = 'The checks with Kubernetes';
+const what = 'the checks with Kubernetes';
 if (!(values.apiserver ? hasProgram(values.apiserver, what, '--version') : hasGo(what))) {
   process.exit(1);
 }

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { hasProgram } from '../../support/prerequisites.ts';
+import { hasProgram, missing } from '../../support/prerequisites.ts';
 import type { Program } from '../../support/processes/program-process.ts';
 import type { Cluster } from '../etcd/clusters.ts';
 import { etcdProgram, hasEtcdPrograms } from '../etcd/programs.ts';
@@ -17,7 +17,7 @@ export interface Client {
   program(url: string, files: Files): Program;
 }
 
-/** Each gives undefined, and says why, if its client is not to be had. */
+/** Each returns undefined if its client is missing and excused. */
 const installers = {
   clientv3: installClientv3,
   'python-etcd3': installPythonEtcd3,
@@ -31,15 +31,15 @@ const lightJava = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 const run = promisify(execFile);
 
 /** The clients that this machine has or can install, and the names of the others. */
-export async function installClients(): Promise<{ clients: Client[]; missing: string[] }> {
+export async function installClients(): Promise<{ clients: Client[]; skipped: string[] }> {
   const clients: Client[] = [];
-  const missing: string[] = [];
+  const skipped: string[] = [];
   for (const [name, install] of Object.entries(installers)) {
     const program = await install(`the parts of ${name} in the soak`);
     if (program) clients.push({ name, program });
-    else missing.push(name);
+    else skipped.push(name);
   }
-  return { clients, missing };
+  return { clients, skipped };
 }
 
 async function installClientv3(what: string) {
@@ -97,7 +97,7 @@ export async function fetched(
   } catch (error) {
     await rm(unfinished, { recursive: true, force: true });
     if (existsSync(directory)) return directory; // another run was faster
-    process.stderr.write(`${what} are skipped: their packages cannot be fetched\n${error}\n`);
+    missing('registries', what, `cannot fetch their packages: ${error}`);
     return undefined;
   }
   return directory;

@@ -34,9 +34,9 @@ const metrics = [
   'mokv_raft_term',
 ];
 
-const { clients, missing } = await installClients();
+const { clients, skipped } = await installClients();
 // etcd is built from the module of clientv3.
-if (missing.includes('clientv3')) {
+if (skipped.includes('clientv3')) {
   say('INCOMPLETE: without Go there is no etcd to compare with');
   process.exit(2);
 }
@@ -66,9 +66,9 @@ for (const notice of differences) say(`ONLY ON MOKV: ${notice}`);
 say(
   `noticed on mokv: ${onMokv.size}, on etcd: ${onEtcd.size}, on mokv alone: ${differences.length}`,
 );
-if (missing.length > 0) say(`INCOMPLETE: ${missing.join(' and ')} did not run`);
+if (skipped.length > 0) say(`INCOMPLETE: ${skipped.join(' and ')} did not run`);
 if (differences.length > 0) process.exitCode = 1;
-else if (missing.length > 0) process.exitCode = 2;
+else if (skipped.length > 0) process.exitCode = 2;
 
 /** Without the numbers, which differ from one cluster to the next. */
 async function noticedOn(store: string, cluster: Cluster, clients: readonly Client[]) {

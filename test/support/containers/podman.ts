@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { MarkedSamples } from '../manual/samples.ts';
 import { until } from '../poll.ts';
-import { hasProgram } from '../prerequisites.ts';
+import { hasProgram, hasRoot } from '../prerequisites.ts';
 import { packagedRelease, runsPackages } from '../processes/packaged-release.ts';
 import { pageShell } from './page-shell.ts';
 
@@ -37,15 +37,14 @@ const libraries = [
   ),
 ];
 
-/** Whether containers can be built and run here. Says so when not, because tests are skipped then. */
+/** Whether containers can be built and run here. Only root can reach their addresses. */
 export function runsContainers(what: string): boolean {
   const programs = [program, 'runc', 'iptables', 'dpkg'];
-  if (!runsPackages(what) || !programs.every((name) => hasProgram(name, what, '--version')))
-    return false;
-  const isRoot = process.getuid?.() === 0;
-  if (!isRoot)
-    process.stderr.write(`${what} are skipped: only root reaches the addresses of containers\n`);
-  return isRoot;
+  return (
+    runsPackages(what) &&
+    hasRoot(what) &&
+    programs.every((name) => hasProgram(name, what, '--version'))
+  );
 }
 
 /** podman with the image of the Containerfile in a temporary store, and a network that leads nowhere else. */

@@ -2,6 +2,7 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
 import { until } from '../poll.ts';
+import { missing } from '../prerequisites.ts';
 
 const execute = promisify(execFile);
 
@@ -17,14 +18,13 @@ export class NetworkLab {
     this.#holder = holder;
   }
 
-  /** The reason why the tests cannot create namespaces here; undefined if they can. */
-  static async shortcoming(): Promise<string | undefined> {
+  static async isAvailable(what: string): Promise<boolean> {
     try {
       const lab = await NetworkLab.create();
       await lab.close();
-      return undefined;
+      return true;
     } catch (error) {
-      return `network namespaces cannot be made here: ${error instanceof Error ? error.message : error}`;
+      return missing('namespaces', what, `cannot create network namespaces: ${error}`);
     }
   }
 

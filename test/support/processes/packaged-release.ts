@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { version } from '../../../src/shared/version.ts';
+import { missing } from '../prerequisites.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -13,11 +14,10 @@ export interface PackagedRelease {
   readonly deb: string;
 }
 
-/** Whether what `npm run package` makes runs on this machine. Says so when not, because tests are skipped then. */
+/** Whether what `npm run package` makes runs on this machine. */
 export function runsPackages(what: string): boolean {
   const runs = process.platform === 'linux' && process.arch === 'x64';
-  if (!runs) process.stderr.write(`${what} are skipped: they need Linux on x64\n`);
-  return runs;
+  return runs || missing('linux-x64', what, 'the packages are built for Linux on x64');
 }
 
 /** Packs dist/ as `npm run package` does, once for all test files that ask after a build. */

@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { canRun } from '../prerequisites.ts';
 
 const execute = promisify(execFile);
 
@@ -37,16 +38,9 @@ export function sampleFacts(commit: string): SampleFacts {
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** Whether git has this commit here, which a shallow clone and an unpacked archive lack; says so when not. */
+/** Whether git has this commit here, which a shallow clone and an unpacked archive lack. */
 export function hasReleased(commit: string, what: string): boolean {
-  try {
-    execFileSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root, stdio: 'pipe' });
-    return true;
-  } catch (error) {
-    const reason = error instanceof Error ? error.message.trim() : error;
-    process.stderr.write(`${what} are skipped: they need the history of mokv. ${reason}\n`);
-    return false;
-  }
+  return canRun('git-history', what, ['git', '-C', root, 'cat-file', '-e', `${commit}^{commit}`]);
 }
 
 export interface ReleasedBuild {

@@ -1,11 +1,10 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { canRun } from '../prerequisites.ts';
 
-/** Whether `slowDisk` works here. Says so when it does not, because tests are skipped then. */
+/** Whether `slowDisk` works here. */
 export function canSlowDisks(): boolean {
-  if (spawnSync('strace', [...delayBy(1), 'true']).status === 0) return true;
-  process.stderr.write('the tests of slow disks are skipped: they need strace, and ptrace\n');
-  return false;
+  return canRun('strace', 'the tests of slow disks', ['strace', ...delayBy(1), 'true']);
 }
 
 /**
