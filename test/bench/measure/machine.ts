@@ -27,6 +27,7 @@ function stolenMs(): number {
 export async function scratchDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'mokv-bench-'));
   process.once('exit', () => rmSync(directory, { recursive: true, maxRetries: 5 }));
-  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+  // Not `once`: npm forwards Ctrl-C, and without a listener that second signal would interrupt the cleanup.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));
   return directory;
 }

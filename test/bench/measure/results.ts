@@ -72,8 +72,14 @@ export function summarised(rounds: readonly Measured[]): Summary {
 }
 
 export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  const middle = sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
-  if (sorted.length % 2 === 1) return middle;
-  return (middle + (sorted[sorted.length / 2 - 1] ?? Number.NaN)) / 2;
+  return quantile(values, 0.5);
+}
+
+/** Interpolates linearly between the two nearest values. */
+export function quantile(values: readonly number[], share: number): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  const position = share * (sorted.length - 1);
+  const below = sorted[Math.floor(position)] ?? Number.NaN;
+  const above = sorted[Math.ceil(position)] ?? Number.NaN;
+  return below === above ? below : below + (above - below) * (position % 1);
 }

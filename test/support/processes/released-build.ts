@@ -48,28 +48,43 @@ export interface ReleasedBuild {
   remove(): void;
 }
 
-/** Builds the mokv.js of a released commit with its own script, and with the versions of its own lock file. */
-export async function buildReleased(commit: string): Promise<ReleasedBuild> {
-  const home = mkdtempSync(join(tmpdir(), 'mokv-released-'));
+interface BuildOptions {
+  /** Where the build directory is created. */
+  readonly parent?: string;
+  /** Kills the running build step. */
+  readonly signal?: AbortSignal;
+}
+
+/** Builds the mokv.js of any commit with its own script, and with the versions of its own lock file. */
+export async function buildReleased(
+  commit: string,
+  { parent = tmpdir(), signal }: BuildOptions = {},
+): Promise<ReleasedBuild> {
+  const home = mkdtempSync(join(parent, 'mokv-released-'));
   const remove = (): void => rmSync(home, { recursive: true });
   try {
     const archive = join(home, 'source.tar');
-    await execute('git', ['archive', '--output', archive, commit], { cwd: root });
-    await execute('tar', ['-xf', archive], { cwd: home });
-    await provideModules(home);
-    await execute(process.execPath, ['scripts/build.ts'], { cwd: home });
-    return { path: join(home, 'dist/mokv.js'), remove };
+    await execute('git', ['archive', '--output', archive, commit], { cwd: root, signal });
+    await execute('tar', ['-xf', archive], { cwd: home, signal });
+    await provideModules(home, signal);
+    return { path: await buildCheckout(home, signal), remove };
   } catch (error) {
     remove();
     throw error;
   }
 }
 
+/** Runs a checkout's build script, and returns the path of its mokv.js. */
+export async function buildCheckout(checkout: string, signal?: AbortSignal): Promise<string> {
+  await execute(process.execPath, ['scripts/build.ts'], { cwd: checkout, signal });
+  return join(checkout, 'dist/mokv.js');
+}
+
 /** 321f01d loads it only with --reflection, and does not bundle it. */
 const unneeded = ['@grpc/reflection'];
 
 /** Lends the modules of this checkout that are those of the release, which halves the time of a build. */
-async function provideModules(home: string): Promise<void> {
+async function provideModules(home: string, signal?: AbortSignal): Promise<void> {
   const { packages } = JSON.parse(readFileSync(join(home, 'package-lock.json'), 'utf8'));
   const { dependencies, optionalDependencies, devDependencies } = packages[''];
   const needed = Object.entries({
@@ -80,7 +95,7 @@ async function provideModules(home: string): Promise<void> {
   const differing = needed.filter(
     ([name]) => installedVersion(name) !== packages[`node_modules/${name}`].version,
   );
-  await installOnly(Object.fromEntries(differing), home);
+  if (differing.length > 0) await installOnly(Object.fromEntries(differing), home, signal);
   // 321f01d loads classic-level, which it names only through level.
   for (const name of [...needed.map(([name]) => name), 'classic-level']) {
     const path = join(home, 'node_modules', name);
@@ -90,7 +105,11 @@ async function provideModules(home: string): Promise<void> {
 }
 
 /** Of a lock file, npm installs what the manifest needs. */
-async function installOnly(dependencies: object, home: string): Promise<void> {
+async function installOnly(
+  dependencies: object,
+  home: string,
+  signal?: AbortSignal,
+): Promise<void> {
   const path = join(home, 'package.json');
   const manifest = readFileSync(path);
   writeFileSync(path, JSON.stringify({ dependencies }));
@@ -102,7 +121,7 @@ async function installOnly(dependencies: object, home: string): Promise<void> {
     '--no-audit',
     '--no-fund',
   ];
-  await execute('npm', ['ci', '--prefix', home, ...flags], { cwd: home });
+  await execute('npm', ['ci', '--prefix', home, ...flags], { cwd: home, signal });
   writeFileSync(path, manifest);
 }
 

@@ -1,0 +1,58 @@
+import { parseArgs } from 'node:util';
+import { type Cell, cells } from '../measure/cells.ts';
+import { chosen, countOf } from '../settings.ts';
+
+export const workload = { nodes: 3, security: 'TLS', valueBytes: 128 } as const;
+
+const inFlightMax = 128;
+const defaultLoads = 'set,get,pipeline';
+const full = { rounds: 11, warmUpRounds: 2, warmUpMs: 200, measuredMs: 1500, keys: 100_000 };
+const quick = { rounds: 1, warmUpRounds: 0, warmUpMs: 200, measuredMs: 500, keys: 2000 };
+
+/** Each scenario of `npm run bench`, at its highest concurrency up to `inFlightMax`. */
+const loads: readonly Cell[] = cells
+  .filter(({ nodes, security }) => nodes === workload.nodes && security === workload.security)
+  .filter(
+    ({ valueBytes, inFlight }) => valueBytes === workload.valueBytes && inFlight <= inFlightMax,
+  )
+  .filter((cell, _, all) =>
+    all.every(({ scenario, inFlight }) => scenario !== cell.scenario || inFlight <= cell.inFlight),
+  );
+const loadNames = loads.map(({ scenario }) => scenario);
+
+export interface CompareSettings extends Readonly<typeof full> {
+  readonly revision: string;
+  readonly loads: readonly Cell[];
+}
+
+export const usage = `Usage: npm run bench:compare -- COMMIT [OPTIONS]
+Reports the working tree's server CPU per operation relative to COMMIT, loading both clusters simultaneously. Linux only.
+  COMMIT        any git revision, such as HEAD~1 or main; HEAD on a clean tree shows the noise
+  --only NAMES  comma-separated loads (${defaultLoads}), out of:
+                ${loadNames.join(', ')}
+  --rounds N    measured rounds per load (${full.rounds})
+  --quick       one short round with few keys, as a smoke test
+`;
+
+/** Returns undefined for `--help`. */
+export function parseSettings(args: readonly string[]): CompareSettings | undefined {
+  const text = { type: 'string' } as const;
+  const flag = { type: 'boolean' } as const;
+  const { values, positionals } = parseArgs({
+    args: [...args],
+    options: { only: text, rounds: text, quick: flag, help: flag },
+    allowPositionals: true,
+  });
+  if (values.help) return undefined;
+  const [revision, extra] = positionals;
+  if (!revision) throw new Error('missing argument: COMMIT');
+  if (extra !== undefined) throw new Error(`unexpected argument "${extra}" after COMMIT`);
+  const base = values.quick ? quick : full;
+  const names = chosen('--only', values.only ?? defaultLoads, loadNames);
+  return {
+    ...base,
+    revision,
+    rounds: countOf('--rounds', values.rounds ?? `${base.rounds}`),
+    loads: loads.filter(({ scenario }) => names.includes(scenario)),
+  };
+}
