@@ -34,9 +34,9 @@ export class KeyCluster {
   }
 
   /** Starts three nodes that run this mokv.js. */
-  static async start(program?: string): Promise<KeyCluster> {
+  static async start(program?: string, flags?: readonly string[]): Promise<KeyCluster> {
     const home = await mkdtemp(join(tmpdir(), 'mokv-keys-'));
-    const nodes = await startThreeNodes(home, program);
+    const nodes = await startThreeNodes(home, program, flags);
     const file = (name: string): string => join(home, '.mokv', name);
     const credentials = await readCredentials({
       cacert: file('ca.pem'),

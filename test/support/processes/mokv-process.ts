@@ -130,7 +130,9 @@ export class NodeProcess {
 
   /** The same node with additional flags for its next start. */
   with(...flags: readonly string[]): NodeProcess {
-    return new NodeProcess(this.home, this.ports, [...this.#flags, ...flags]);
+    const node = new NodeProcess(this.home, this.ports, [...this.#flags, ...flags]);
+    node.program = this.program;
+    return node;
   }
 
   get endpoint(): string {

@@ -15,8 +15,10 @@ import { mokv, NodeProcess, presentProgram } from './mokv-process.ts';
 export async function startThreeNodes(
   home: string,
   program = presentProgram,
+  flags: readonly string[] = [],
 ): Promise<readonly NodeProcess[]> {
-  const nodes = await createThreeNodes(home, program);
+  const [first, second, third] = await createThreeNodes(home, program);
+  const nodes: ThreeNodes = [first.with(...flags), second.with(...flags), third.with(...flags)];
   try {
     await formCluster(home, nodes);
   } catch (error) {
