@@ -1,13 +1,13 @@
 import { globSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../support/free-port.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
-import { releasedCommits, releasedSamples } from '../support/processes/released-build.ts';
+import { releasedSamples } from '../support/processes/released-build.ts';
 import { runProgram } from '../support/processes/source-program.ts';
-import { comparison, typedEntries, typeErrors } from '../support/released/types.ts';
+import { comparison, typeErrors } from '../support/released/types.ts';
 
 const built = (entry: string): string => join(import.meta.dirname, `../../dist/${entry}.d.ts`);
 const programs = (pattern: string): string[] => globSync(pattern, { cwd: releasedSamples }).sort();
@@ -15,10 +15,8 @@ const programs = (pattern: string): string[] => globSync(pattern, { cwd: release
 describe('the declarations of the build', () => {
   it('compile the programs of each release, and have all that its own had', () => {
     const files = programs('*/{.,programs}/*.ts').map((file) => join(releasedSamples, file));
-    const comparisons = releasedCommits.flatMap((commit) =>
-      typedEntries.map((entry) =>
-        comparison(join(releasedSamples, commit, `types/${entry}.d.ts`), built(entry)),
-      ),
+    const comparisons = programs('*/types/*.d.ts').map((file) =>
+      comparison(join(releasedSamples, file), built(basename(file, '.d.ts'))),
     );
     expect(typeErrors(files, comparisons)).toBe('');
   });

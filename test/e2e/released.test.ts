@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { exitCodeOf } from '../../src/cli/exit-codes.ts';
 import { type CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
 import {
   releasedCommits,
@@ -20,12 +21,28 @@ interface Exported {
   readonly lease_id?: string;
 }
 
+/** A line of `mokv user list`, `role list` or `token list`. */
+interface Subject {
+  readonly certificates?: readonly { readonly expires_ms: number }[];
+}
+
+type Run = (...args: readonly string[]) => Promise<CommandResult>;
+
+/** The command that printed each sample file. Older releases lack some of the files. */
+const listings = {
+  'one-node.history.ndjson': ['history', 'config'],
+  'one-node.retention.ndjson': ['retention', 'list'],
+} as const;
+
 describe.each(releasedCommits)('what %s has stored', (commit) => {
   const sample = (file: string): string => join(releasedSamples, commit, file);
   const backup = sample('backup.mokv');
   const stored = itemsIn(readFileSync(sample('one-node.ndjson'), 'utf8'));
   const { requestId, leaseEndsAtMs } = sampleFacts(commit);
   const contents = stored.filter(isAlive);
+  const has = (file: string): boolean => existsSync(sample(file));
+  const recorded = <Line = object>(file: string): readonly Line[] =>
+    itemsIn<Line>(readFileSync(sample(file), 'utf8'));
   let home: string;
   let node: NodeProcess;
 
@@ -49,10 +66,12 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
   it('opens whole, and again after a restart', async () => {
     execFileSync('tar', ['-xzf', sample('one-node.tar.gz'), '-C', home]);
     await node.start();
-    expect(await exported()).toEqual(contents);
-    expect(await node.end('SIGTERM')).toBe(0);
-    await node.start();
-    expect(await exported()).toEqual(contents);
+    await expectAcrossRestarts(run, async () => {
+      expect(await exported()).toEqual(contents);
+      for (const [file, command] of Object.entries(listings)) {
+        if (has(file)) expect(await list(run, command)).toEqual(recorded(file));
+      }
+    });
   });
 
   it('still knows the answer to a write that is sent again', async () => {
@@ -63,13 +82,33 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
     expect(stdout).toBe(`OK rev ${once?.rev}\n`);
   });
 
-  const history = sample('one-node.history.ndjson');
-  if (existsSync(history)) {
-    it('still has the changes of a key from before its snapshot', async () => {
-      execFileSync('tar', ['-xzf', sample('one-node.tar.gz'), '-C', home]);
+  if (has('users.tar.gz')) {
+    it('keeps its users, roles and tokens across restarts, and enforces their permissions', async () => {
+      execFileSync('tar', ['-xzf', sample('users.tar.gz'), '-C', home]);
+      node = await NodeProcess.create(home, [
+        '--node-name',
+        'n1',
+        '--data-dir',
+        join(home, 'users'),
+      ]);
       await node.start();
-      const { stdout } = await run('history', 'config', '-o', 'ndjson');
-      expect(itemsIn(stdout)).toEqual(itemsIn(readFileSync(history, 'utf8')));
+      const asRoot: Run = (...args) => node.run(args);
+      await expectAcrossRestarts(asRoot, async () => {
+        for (const kind of ['user', 'role', 'token']) {
+          const subjects = await list<Subject>(asRoot, [kind, 'list']);
+          const expected = recorded<Subject>(`users.${kind}.ndjson`);
+          expect(subjects.map(dropExpiredCertificates)).toEqual(
+            expected.map(dropExpiredCertificates),
+          );
+        }
+      });
+      expect(await asRoot('cert', 'client', 'sample')).toMatchObject({ code: 0 });
+      const asUser: Run = (...args) => node.run(args, { env: node.credentials('sample') });
+      expect(await asUser('set', 'jobs/1', 'a')).toMatchObject({ code: 0 });
+      expect(await asUser('count', 'bulk/')).toMatchObject({ code: 0 });
+      expect(await asUser('set', 'bulk/1', 'a')).toMatchObject({
+        code: exitCodeOf('PERMISSION_DENIED', 'client'),
+      });
     });
   }
 
@@ -86,7 +125,25 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
       )
       .filter(isAlive);
     expect((await exported()).map(withoutRevisions)).toEqual(restored.map(withoutRevisions));
+    // A backup has history only for keys with a retention rule.
+    if (!has('one-node.retention.ndjson')) return;
+    for (const [file, command] of Object.entries(listings)) {
+      expect((await list(run, command)).map(withoutRevisions)).toEqual(
+        recorded(file).map(withoutRevisions),
+      );
+    }
   });
+
+  /** Checks the data as the release left it, after a restart, and after a restart from this build's snapshot. */
+  async function expectAcrossRestarts(admin: Run, check: () => Promise<void>): Promise<void> {
+    await check();
+    for (const compacts of [false, true]) {
+      if (compacts) expect(await admin('raft', 'compact', 'n1')).toMatchObject({ code: 0 });
+      expect(await node.end('SIGTERM')).toBe(0);
+      await node.start();
+      await check();
+    }
+  }
 
   async function exported(): Promise<readonly Exported[]> {
     return itemsIn(Buffer.from((await run('export')).stdout, 'latin1').toString());
@@ -97,8 +154,19 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
   }
 });
 
+async function list<Line = object>(run: Run, command: readonly string[]): Promise<readonly Line[]> {
+  const result = await run(...command, '-o', 'ndjson');
+  expect(result).toMatchObject({ code: 0 });
+  return itemsIn<Line>(result.stdout);
+}
+
+/** The samples outlive their certificates, which a node may then forget. */
+function dropExpiredCertificates({ certificates, ...subject }: Subject): object {
+  return { ...subject, certificates: certificates?.filter((one) => one.expires_ms > Date.now()) };
+}
+
 /** Without the time that is left, which depends on when it was asked for. */
-function itemsIn(ndjson: string): readonly Exported[] {
+function itemsIn<Line = Exported>(ndjson: string): readonly Line[] {
   return ndjson
     .trimEnd()
     .split('\n')
@@ -113,7 +181,7 @@ function isAlive({ expires_at_ms: expiresAtMs }: Exported): boolean {
   return expiresAtMs === undefined || expiresAtMs > Date.now();
 }
 
-/** All that is restored was last changed at the revision at which it was restored. */
-function withoutRevisions(item: Exported): object {
-  return { ...item, rev: 0 };
+/** A restore resets the revision of every key, and the start of every retention rule. */
+function withoutRevisions(item: object): object {
+  return { ...item, since_rev: 0, since_ms: 0, rev: 0 };
 }

@@ -18,9 +18,9 @@ const checkout = resolve(directory);
 const lists = { ...(await declaredLists(checkout)), ...(await servedLists(checkout)) };
 const files = [
   ...typedEntries.map((entry) => [`types/${entry}.d.ts`, frozenTypes(checkout, entry)] as const),
-  ...Object.entries(lists).map(
-    ([name, facts]) => [`lists/${name}.txt`, formatList(facts)] as const,
-  ),
+  ...Object.entries(lists)
+    .filter(([, facts]) => facts.length > 0)
+    .map(([name, facts]) => [`lists/${name}.txt`, formatList(facts)] as const),
 ];
 for (const [name, text] of files) {
   const path = join(import.meta.dirname, commit, name);

@@ -1,10 +1,11 @@
-import { globSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import type { Command, Option } from 'commander';
 import protobuf from 'protobufjs';
+import { parse } from 'yaml';
 import type { Fact } from './list.ts';
 
 /** The tables of a checkout. The program does not print all that they hold, such as hidden flags. */
@@ -31,6 +32,7 @@ export async function declaredLists(checkout: string): Promise<Record<string, Fa
     commands: await commands(checkout),
     configuration: await configuration(checkout),
     'exit-codes': await exitCodes(checkout),
+    openapi: openApi(checkout),
     protobuf: protobufs(checkout),
     schemas: await schemas(checkout),
   };
@@ -119,6 +121,8 @@ interface JsonSchema {
   readonly type?: string | readonly string[];
   readonly const?: unknown;
   readonly enum?: readonly unknown[];
+  readonly $ref?: string;
+  readonly allOf?: readonly JsonSchema[];
   readonly anyOf?: readonly JsonSchema[];
   readonly oneOf?: readonly JsonSchema[];
   readonly items?: JsonSchema;
@@ -172,6 +176,65 @@ function wordsOf(schema: JsonSchema): string[] {
   const own = schema.enum ?? ('const' in schema ? [schema.const] : []);
   const words = own.map((word) => encodeURI(String(word)));
   return [...words, ...(schema.anyOf ?? schema.oneOf ?? []).flatMap(wordsOf)];
+}
+
+interface HttpOperation {
+  readonly operationId: string;
+  readonly parameters?: readonly {
+    name: string;
+    in: string;
+    required?: boolean;
+    schema: JsonSchema;
+  }[];
+  readonly responses: Readonly<Record<string, { headers?: object; content?: object }>>;
+}
+
+interface OpenApiDocument {
+  readonly paths?: Readonly<Record<string, Readonly<Record<string, HttpOperation>>>>;
+  readonly components?: { readonly schemas: Readonly<Record<string, JsonSchema>> };
+}
+
+/** Empty before 0.3.0, which added the HTTP API. */
+function readOpenApi(checkout: string): OpenApiDocument {
+  const file = join(checkout, 'proto/openapi.yaml');
+  return existsSync(file) ? parse(readFileSync(file, 'utf8')) : {};
+}
+
+export function httpOperations(
+  checkout: string,
+): (HttpOperation & { method: string; path: string })[] {
+  return Object.entries(readOpenApi(checkout).paths ?? {}).flatMap(([path, methods]) =>
+    Object.entries(methods)
+      .filter(([method]) => method !== 'parameters')
+      .map(([method, operation]) => ({ ...operation, method: method.toUpperCase(), path })),
+  );
+}
+
+/** The HTTP API's parameters, responses and JSON fields. The gateway tests check the server against the same file. */
+function openApi(checkout: string): Fact[] {
+  return [
+    ...httpOperations(checkout).flatMap(({ method, path, ...operation }) =>
+      describeOperation(operation).map((item): Fact => [`${method} ${path}`, item]),
+    ),
+    ...Object.entries(readOpenApi(checkout).components?.schemas ?? {}).flatMap(([name, schema]) =>
+      (schema.allOf ?? [schema]).flatMap((part): Fact[] =>
+        part.$ref ? [[name, `extends=${part.$ref}`]] : factsOfSchema(part, name),
+      ),
+    ),
+  ];
+}
+
+function describeOperation({ operationId, parameters = [], responses }: HttpOperation): string[] {
+  return [
+    `id=${operationId}`,
+    ...parameters.map(
+      (one) => `${one.in}.${one.name}${one.required ? '!' : ''}:${typeOf(one.schema)}`,
+    ),
+    ...Object.entries(responses).flatMap(([status, { headers, content }]) => [
+      status,
+      ...Object.keys({ ...headers, ...content }).map((name) => `${status}=${name}`),
+    ]),
+  ];
 }
 
 /** The files in `proto/`, with the methods of their services, the fields of their messages, and their enumerations. */

@@ -9,7 +9,7 @@ import { statusCodes } from '../../../src/api/status.ts';
 import type { NodeProcess } from '../processes/mokv-process.ts';
 import { createThreeNodes } from '../processes/node-clusters.ts';
 import { RawClient } from '../raw-client.ts';
-import { load, protobufs } from './declared-lists.ts';
+import { httpOperations, load, protobufs } from './declared-lists.ts';
 import type { Fact } from './list.ts';
 
 /** No table has the pages, so each of these is tried on both ports. */
@@ -31,7 +31,6 @@ export async function servedLists(checkout: string): Promise<Record<string, Fact
   try {
     const [first, peer] = await createThreeNodes(home, program);
     const leader = first.with(...(await featureFlags(checkout, first)));
-    leader.program = program;
     nodes = [leader, peer];
     peer.spawn();
     await leader.start();
@@ -96,10 +95,11 @@ async function routes(checkout: string, node: NodeProcess): Promise<Fact[]> {
     }
     const requests = [
       ...pages.map((path) => ['GET', path] as const),
+      ...httpOperations(checkout).map(({ method, path }) => [method, path] as const),
       ...(await etcdPaths(checkout)).map((path) => ['POST', path] as const),
     ];
     for (const [method, path] of requests) {
-      const headers = await ask(session, method, path);
+      const headers = await ask(session, method, encodeURI(path));
       if (!noRoute.includes(Number(headers[':status']))) facts.push([`rpc-port ${path}`, method]);
     }
   } finally {
@@ -123,16 +123,16 @@ async function etcdPaths(checkout: string): Promise<string[]> {
     .flatMap((path) => [`/v3/${path}`, `/v3beta/${path}`]);
 }
 
-/** Sends an empty request, and reads only the head of the answer. */
+/** Sends an empty request, and reads only the head of the answer. `method` is an HTTP method or `gRPC`. */
 async function ask(
   session: ClientHttp2Session,
-  method: 'gRPC' | 'GET' | 'POST',
+  method: string,
   path: string,
 ): Promise<IncomingHttpHeaders> {
   const grpc = { ':method': 'POST', 'content-type': 'application/grpc', te: 'trailers' };
   const head = method === 'gRPC' ? grpc : { ':method': method };
   const stream = session.request({ ...head, ':path': path });
-  if (method !== 'GET') stream.end(method === 'gRPC' ? Buffer.alloc(5) : '{}');
+  if (!stream.writableEnded) stream.end(method === 'gRPC' ? Buffer.alloc(5) : '{}');
   const [headers] = await once(stream, 'response');
   stream.resume().close();
   return headers;

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** The entries that export something, by the names of their files. */
-export const typedEntries = ['client', 'node'] as const;
+export const typedEntries = ['client', 'node', 'grpc-js'] as const;
 
 /**
  * The declarations of an entry of a build, without comments. A class with private members is assignable to no other, so
