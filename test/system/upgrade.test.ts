@@ -19,6 +19,7 @@ import {
   releasedSamples,
 } from '../support/processes/released-build.ts';
 import { RawClient } from '../support/raw-client.ts';
+import { createUserState } from '../support/released/user-state.ts';
 
 /** Orderly stops of the released leader that the pauses of an upgrade are compared with. */
 const stopsOfLeader = 2;
@@ -35,6 +36,10 @@ for (const commit of releasedCommits) {
 }
 
 function upgradesFrom(commit: string): void {
+  const hasEtcdApi = commit !== '321f01d';
+  /** Users came in 0.3.0, together with tokens, authors, counters and retention. */
+  const hasUsers = hasEtcdApi && commit !== '1af3074';
+  const backup = join(releasedSamples, commit, 'backup.mokv');
   let released: ReleasedBuild;
   let cluster: KeyCluster;
   let client: KvClient;
@@ -47,7 +52,10 @@ function upgradesFrom(commit: string): void {
   afterAll(() => released.remove());
 
   beforeEach(async () => {
-    cluster = await KeyCluster.start(released.path);
+    cluster = await KeyCluster.start(
+      released.path,
+      hasUsers ? ['--client-auth=certificate,token'] : [],
+    );
     client = cluster.client({ timeoutMs: 30_000 });
     load = new KeyLoad(cluster, {
       random: seededRandom(1),
@@ -75,6 +83,7 @@ function upgradesFrom(commit: string): void {
           remainingMs: 0,
         }));
       const kept = await keptItems();
+      const expectUserState = hasUsers ? await createUserState(cluster, 'ann') : undefined;
       await load.start();
       const stopMs = await load.longestWriteMs(async () => {
         for (let stop = 0; stop < stopsOfLeader; stop += 1) {
@@ -92,6 +101,7 @@ function upgradesFrom(commit: string): void {
       expect(await cluster.states()).toSatisfy(isOneState);
       await cluster.restartAll();
       await expectHealthyLoad();
+      await expectUserState?.();
       await expectEqualHashes();
       expect(await keptItems()).toEqual(kept);
       expect(await sendOnce()).toEqual(once);
@@ -99,7 +109,7 @@ function upgradesFrom(commit: string): void {
       const follower = await cluster.follower();
       expect(await follower.run(['set', 'late', '3'], ofRelease)).toMatchObject({ code: 0 });
       expect(await follower.run(['get', 'late'], ofRelease)).toMatchObject({ stdout: '3' });
-      expect((await client.get('kept/once')).author).toBeUndefined();
+      expect((await client.get('kept/once')).author?.user).toBe(hasUsers ? 'root' : undefined);
       expect((await client.get('late')).author?.user).toBe('root');
       await client.retention.set('late', { versions: 2 });
       expect((await client.increment('late')).counter).toBe(4n);
@@ -110,8 +120,9 @@ function upgradesFrom(commit: string): void {
   );
 
   it(
-    'takes a node back that led it with the present program and wrote a snapshot',
+    'takes a node back that led it with the present program and wrote a snapshot, and works with mixed versions',
     async () => {
+      const expectUserState = hasUsers ? await createUserState(cluster, 'ann') : undefined;
       await load.start();
       const [, node, other] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
       await restart(node, presentProgram);
@@ -123,74 +134,89 @@ function upgradesFrom(commit: string): void {
       await cluster.makeLeader(node);
       await untilChanges(200);
       await expectHealthyLoad();
-      const stdin = JSON.stringify({ applied: Array.from({ length: 129 }, () => 'v') });
-      expect(await other.run(['apply', '-'], { stdin })).toMatchObject({
-        code: 0,
-        stderr: expect.stringContaining('this takes 2 revisions'),
-      });
+      // The remaining checks share this mixed cluster, because starting one takes longer than they do.
+      if (hasEtcdApi) await expectForwarding(node, other);
+      if (expectUserState) await expectUserFeatures(node, other, expectUserState);
+      else await expectNoUserFeatures(node, other);
       // The older nodes must come to the same keys, however many of them a new leader takes at once.
       await cluster.makeLeader(other);
-      await client.set('n', '1', { note: 'lost' });
-      expect((await client.get('n')).author).toBeUndefined();
-      for (const line of ['incr n', 'user add bob --read a/']) {
-        expect(await other.run(line.split(' '))).toMatchObject({
-          stderr: expect.stringContaining('not every member'),
-        });
-      }
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
-      expect(await other.run(['apply', '-'], { stdin: long })).toMatchObject({ code: 0 });
+      const applied = await other.run(['apply', '-'], { stdin: long });
+      expect(applied.code, applied.stderr).toBe(0);
       await expectEqualHashes();
+      await expectRestore(other);
     },
     timeoutMs,
   );
 
-  it('jumps with the backup of another cluster under a new leader, but cannot keep its versions or users', async () => {
-    const backup = join(releasedSamples, commit, 'backup.mokv');
-    const read = () => snapshotData(backup);
-    const refusesUsers = () =>
+  if (!hasEtcdApi) gainsFeatures();
+
+  /** Followers forward mokv's and etcd's API between both versions, whichever of them leads. */
+  async function expectForwarding(old: NodeProcess, upgraded: NodeProcess): Promise<void> {
+    for (const [leader, follower] of [
+      [old, upgraded],
+      [upgraded, old],
+    ] as const) {
+      await cluster.makeLeader(leader);
+      const unaware = new RawClient(follower.endpoint, cluster.home);
+      const key = Buffer.from(`through/${cluster.nameOf(follower)}`);
+      await until('a write through a follower', () =>
+        unaware.set(key.toString(), '1').catch(() => undefined),
+      );
+      const put = { key, value: Buffer.from('2'), prevKv: true };
+      const { prevKv } = await unaware.unary(kvMethods.put, put, 30_000);
+      expect(prevKv?.value).toEqual(Buffer.from('1'));
+      unaware.close();
+    }
+  }
+
+  /** The state that either version created works while the other one leads. */
+  async function expectUserFeatures(
+    old: NodeProcess,
+    upgraded: NodeProcess,
+    expectOldState: () => Promise<void>,
+  ): Promise<void> {
+    await cluster.makeLeader(upgraded);
+    await expectOldState();
+    const expectNewState = await createUserState(cluster, 'bob');
+    await cluster.makeLeader(old);
+    await expectOldState();
+    await expectNewState();
+  }
+
+  /** A member older than 0.3.0 turns that release's features off for the whole cluster. */
+  async function expectNoUserFeatures(old: NodeProcess, upgraded: NodeProcess): Promise<void> {
+    const rejectsUsers = (): Promise<void> =>
       expect(
-        cluster.client().cluster.restoreSnapshot({ read }, { withUsers: true }),
+        cluster
+          .client()
+          .cluster.restoreSnapshot({ read: () => snapshotData(backup) }, { withUsers: true }),
       ).rejects.toThrow('not every member of the cluster can take users');
-    await refusesUsers();
-    const node = await cluster.follower();
-    await restart(node, presentProgram);
-    await cluster.makeLeader(node);
-    await refusesUsers();
-    expect(await node.run(['snapshot', 'restore', backup, '-y'])).toMatchObject({
-      stdout: expect.stringMatching(/^OK rev \d{13}/),
-      stderr: expect.stringContaining('once all members have run this release'),
+    await cluster.makeLeader(old);
+    const stdin = JSON.stringify({ applied: Array.from({ length: 129 }, () => 'v') });
+    expect(await upgraded.run(['apply', '-'], { stdin })).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('this takes 2 revisions'),
     });
+    await rejectsUsers();
+    await cluster.makeLeader(upgraded);
+    await client.set('n', '1', { note: 'lost' });
+    expect((await client.get('n')).author).toBeUndefined();
+    for (const line of ['incr n', 'user add bob --read a/']) {
+      expect(await upgraded.run(line.split(' '))).toMatchObject({
+        stderr: expect.stringContaining('not every member'),
+      });
+    }
+    await rejectsUsers();
+  }
+
+  /** Another cluster's backup makes revisions jump. Its key versions survive only if all members support that. */
+  async function expectRestore(upgradedLeader: NodeProcess): Promise<void> {
+    const result = await upgradedLeader.run(['snapshot', 'restore', backup, '-y']);
+    expect(result).toMatchObject({ stdout: expect.stringMatching(/^OK rev \d{13}/) });
+    if (hasUsers) expect((await client.get('config')).version).toBe(3);
+    else expect(result.stderr).toContain('once all members have run this release');
     expect(await cluster.states()).toSatisfy(isOneState);
-  });
-
-  if (commit === '321f01d') gainsFeatures();
-  else keepsFeatures();
-
-  function keepsFeatures(): void {
-    it(
-      "passes calls on and serves etcd's API between both programs, whichever of them leads",
-      async () => {
-        const [old, upgraded] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-        await restart(upgraded, presentProgram);
-        for (const [leader, follower] of [
-          [old, upgraded],
-          [upgraded, old],
-        ] as const) {
-          await cluster.makeLeader(leader);
-          const unaware = new RawClient(follower.endpoint, cluster.home);
-          const key = Buffer.from(`through/${cluster.nameOf(follower)}`);
-          await until('a write through a follower', () =>
-            unaware.set(key.toString(), '1').catch(() => undefined),
-          );
-          const put = { key, value: Buffer.from('2'), prevKv: true };
-          const { prevKv } = await unaware.unary(kvMethods.put, put, 30_000);
-          expect(prevKv?.value).toEqual(Buffer.from('1'));
-          unaware.close();
-        }
-        await expectEqualHashes();
-      },
-      timeoutMs,
-    );
   }
 
   /** The first release passes no calls on, and does not have etcd's API. */
