@@ -59,6 +59,10 @@ async function compare(commit: string, settings: CompareSettings): Promise<void>
     generator.fill(settings.keys, workload.valueBytes),
   );
   const keys = Math.min(...filled);
+  if (keys < settings.keys) {
+    const sizes = filled.map(countText).join(' and ');
+    log(`warning: writing timed out at ${sizes} keys; the machine is too busy for reliable ratios`);
+  }
   const comparisons: Comparison[] = [];
   try {
     for (const load of settings.loads) {
