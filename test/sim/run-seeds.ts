@@ -64,8 +64,8 @@ export async function runInWorkers(
       new Promise((resolve, reject) => {
         child.on('error', reject);
         child.on('exit', (code, signal) => {
-          if (code === 0 || signal !== null) resolve();
-          else reject(new Error(`a worker ended with exit code ${code}`));
+          if (code === 0 || child.killed) resolve();
+          else reject(new Error(`a worker exited with ${code ?? signal}`));
         });
       }),
     );

@@ -12,23 +12,40 @@ export interface MutantOptions extends SeedRange {
   print(line: string): void;
 }
 
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+/** The seed that last found each mutant. Trying it first saves a search through hundreds of others. */
+const knownSeedsFile = new URL('./known-seeds.json', import.meta.url);
+
 /**
- * Plants each bug in a copy of the sources and tries to find it with the usual seeds. Returns the
- * exit code: 1 when a bug is not found, when one that counts as harmless is found, or when a patch
- * does not fit the code.
+ * Plants each bug in a copy of the sources and searches for a seed that finds it. Returns the exit code: 1 when a bug
+ * is not found, when a harmless one is found, or when a seed also fails without the bug.
  */
 export async function runMutants(options: MutantOptions): Promise<number> {
-  const root = fileURLToPath(new URL('../../../', import.meta.url));
-  const copy = await mkdtemp(join(tmpdir(), 'mokv-mutants-'));
   const chosen = mutants.filter(({ name }) => name.includes(options.only));
+  if (chosen.length === 0) {
+    options.print(`no mutant has "${options.only}" in its name; see test/sim/mutants`);
+    return 2;
+  }
+  const knownSeeds: Record<string, number> = JSON.parse(await readFile(knownSeedsFile, 'utf8'));
+  const copy = await mkdtemp(join(tmpdir(), 'mokv-mutants-'));
+  const passingSeeds = new Set<number>();
   let wrong = 0;
   try {
-    await cp(join(root, 'src'), join(copy, 'src'), { recursive: true });
-    await cp(join(root, 'test'), join(copy, 'test'), { recursive: true });
-    await symlink(join(root, 'node_modules'), join(copy, 'node_modules'));
-    await writeFile(join(copy, 'package.json'), '{ "type": "module" }');
+    await copySources(copy);
     for (const mutant of chosen) {
-      if (!(await tryMutant(mutant, copy, options))) wrong += 1;
+      const found = await findMutant(mutant, knownSeeds[mutant.name], copy, options);
+      if (found !== undefined && !passingSeeds.has(found.seed)) {
+        const failure = await search(copy, { ...options, seeds: [found.seed] });
+        if (failure !== undefined) {
+          options.print(`FAIL without any planted bug: ${describe(failure)}`);
+          return 1;
+        }
+        passingSeeds.add(found.seed);
+      }
+      if (found !== undefined) knownSeeds[mutant.name] = found.seed;
+      if (!report(mutant, found, options)) wrong += 1;
+      await writeFile(knownSeedsFile, `${JSON.stringify(knownSeeds, undefined, 2)}\n`);
     }
   } finally {
     await rm(copy, { recursive: true });
@@ -37,23 +54,39 @@ export async function runMutants(options: MutantOptions): Promise<number> {
   return wrong === 0 ? 0 : 1;
 }
 
-async function tryMutant(mutant: Mutant, copy: string, options: MutantOptions): Promise<boolean> {
+async function copySources(copy: string): Promise<void> {
+  await cp(join(root, 'src'), join(copy, 'src'), { recursive: true });
+  await cp(join(root, 'test'), join(copy, 'test'), { recursive: true });
+  await symlink(join(root, 'node_modules'), join(copy, 'node_modules'));
+  await writeFile(join(copy, 'package.json'), '{ "type": "module" }');
+}
+
+async function findMutant(
+  mutant: Mutant,
+  knownSeed: number | undefined,
+  copy: string,
+  range: SeedRange,
+): Promise<RunResult | undefined> {
   const restore = await apply(mutant.patches, copy);
-  const started = performance.now();
-  const found = await search(copy, options);
+  const seeds = knownSeed === undefined ? [] : [knownSeed];
+  const found = (await search(copy, { ...range, seeds })) ?? (await search(copy, range));
   await restore();
-  const seconds = ((performance.now() - started) / 1000).toFixed(1);
+  return found;
+}
+
+/** Prints the result, and returns whether it is the expected one. */
+function report(mutant: Mutant, found: RunResult | undefined, { print }: MutantOptions): boolean {
   const where = found === undefined ? 'not found' : describe(found);
   const isExpected = (found === undefined) === (mutant.harmless !== undefined);
-  const remark = mutant.harmless === undefined ? '' : ` (held for harmless: ${mutant.harmless})`;
-  options.print(`${isExpected ? 'ok  ' : 'FAIL'} ${mutant.name}: ${where}, ${seconds} s${remark}`);
+  const remark = mutant.harmless === undefined ? '' : ` (considered harmless: ${mutant.harmless})`;
+  print(`${isExpected ? 'ok  ' : 'FAIL'} ${mutant.name}: ${where}${remark}`);
   return isExpected;
 }
 
-async function search(copy: string, options: SeedRange): Promise<RunResult | undefined> {
+async function search(copy: string, range: SeedRange): Promise<RunResult | undefined> {
   const worker = pathToFileURL(join(copy, 'test/sim/seed-worker.ts'));
   let found: RunResult | undefined;
-  await runInWorkers(worker, options, (result) => {
+  await runInWorkers(worker, range, (result) => {
     if (result.violation === undefined) return 'goOn';
     found ??= result;
     return 'enough';
