@@ -75,7 +75,7 @@ describe('the pane of keys', () => {
 function startSource(...actions: Action[]) {
   const setup = { clusterName: 'test', isProduction: false, charset: 'unicode' } as const;
   const store = createDashboardStore(
-    initialState({ setup, nowMs: Date.now(), intervalMs: 20, writes: 'off' }),
+    initialState({ setup, nowMs: Date.now(), intervalMs: 200, writes: 'off' }),
   );
   for (const action of actions) store.dispatch(action);
   const client = new FakeSourceClient();

@@ -213,7 +213,10 @@ export class FakeServer extends CannedServices {
     if (this.#cluster?.leader === this) this.#cluster.leader = this.#cluster.successor;
     for (const socket of this.#sockets) socket.destroy();
     this.#sockets.clear();
-    const closed = [this.#listener?.close(), this.#server?.close(0)];
+    // Every operation of a pipeline may ask for the stop.
+    if (this.#server === undefined) return;
+    const closed = [this.#listener?.close(), this.#server.close(0)];
+    this.#server = undefined;
     this.#stopped = Promise.all(closed).then(() => undefined);
   }
 
