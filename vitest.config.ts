@@ -14,7 +14,12 @@ const realProcesses = {
  * The files of a worker share its modules: to load these anew for every file takes longer than the tests. The time
  * limit is for a busy machine.
  */
-const oneProcess = { isolate: false, testTimeout: 50_000, hookTimeout: 50_000 };
+const oneProcess = {
+  isolate: false,
+  testTimeout: 50_000,
+  hookTimeout: 50_000,
+  setupFiles: 'test/support/compare-buffers.ts',
+};
 
 /** .ci/run gives it only the time that other tests leave. */
 const simulation = { ...oneProcess, testTimeout: 1_200_000 };
@@ -28,22 +33,14 @@ const onOldestNode = {
 /** Tests of one module that need another program, such as openssl or zsh. */
 const besideTheCode = 'src/**/*.interop.test.ts';
 
-/** Slow suites for packaging and for the ecosystem, which only `.ci/run --full` runs. */
-const extended = [
-  'test/interop/{container-image,debian,helm-chart,prometheus,soak}.test.ts',
-  'test/system/executable.test.ts',
-];
+const withEtcd = 'test/interop/{etcd*,fleet,from-etcd}.test.ts';
 
-/**
- * Long files begin first, so that no worker is alone at the end. The others of test/interop come last, because their
- * Go programs may still be compiling.
- */
+/** Long files start first, so that no worker is alone at the end. */
 const firstFiles = [
-  ...['debian', 'container-image', 'helm-chart', 'prometheus'].map(
+  ...['debian', 'container-image', 'helm-chart', 'manual', 'prometheus'].map(
     (name) => `/test/interop/${name}.`,
   ),
   '/test/node-20/',
-  '/test/system/',
   '/test/e2e/',
   '/test/interop/etcd-clientv3.',
 ];
@@ -86,10 +83,10 @@ export default defineConfig({
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
       // `.ci/run` adds these.
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
-      project('system', realProcesses, ['test/system/**/*.test.ts'], extended),
-      project('interop', realProcesses, ['test/interop/**/*.test.ts', besideTheCode], extended),
+      project('system', realProcesses, ['test/system/**/*.test.ts', besideTheCode]),
+      project('etcd', realProcesses, [withEtcd]),
       // `.ci/run --full` adds these.
-      project('extended', realProcesses, extended),
+      project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
       project('node-20', onOldestNode, [
         'test/node-20/*.test.ts',
         'test/system/{certificates,repl-terminal,restore,revocation,top}.test.ts',

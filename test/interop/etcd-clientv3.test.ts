@@ -1,5 +1,5 @@
 // The scenarios and what they expect are in etcd/go/clientv3. For other random requests:
-//   SEED=7 npx vitest run --project interop etcd-clientv3 -t random
+//   SEED=7 npx vitest run --project etcd etcd-clientv3 -t random
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';

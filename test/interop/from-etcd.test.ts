@@ -1,24 +1,19 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { EtcdBackup } from '../../src/client/etcd/etcd-backup.ts';
 import { EtcdConnection } from '../../src/client/etcd/etcd-connection.ts';
 import { EtcdReader } from '../../src/client/etcd/etcd-reader.ts';
-import { freePorts } from '../support/free-port.ts';
 import { until } from '../support/poll.ts';
-import { hasProgram } from '../support/prerequisites.ts';
-import type { NodeProcess } from '../support/processes/mokv-process.ts';
-import { type ClusterShape, startEtcdCluster, startMokvCluster } from './etcd/clusters.ts';
-import { Etcdctl } from './etcd/etcdctl.ts';
-import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
-import { ApiServer } from './kubernetes/api-server.ts';
+import type { Etcdctl } from './etcd/etcdctl.ts';
+import { prepareMigration } from './etcd/migration.ts';
+import { buildMs, hasEtcdPrograms } from './etcd/programs.ts';
 
 const hasEtcd = hasEtcdPrograms('the tests of mokv from-etcd');
-const hasKubernetes = hasProgram('kube-apiserver', 'the tests that move Kubernetes', '--version');
 
 describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
   it('copies bytes, versions, the order of creation and leases, while one of them ends', async ({
     signal,
   }) => {
-    const { old, fresh, client } = await clusters('plain');
+    const { old, fresh, client } = await prepareMigration('plain');
     const grant = async () => (await old.run('lease grant 600')).split(' ')[1];
     const [held, unused, ending] = [await grant(), await grant(), await grant()];
     const puts = Array.from({ length: 100 }, (_, at) => `put "\\xff${at}" "\\x00\\xfe"\n`);
@@ -51,7 +46,7 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
   });
 
   it('changes nothing without consent, under writes, for a long key or without the password', async () => {
-    const { old, fresh, move } = await clusters('plain');
+    const { old, fresh, move } = await prepareMigration('plain');
     await fresh.run('put busy before');
     const before = await fresh.json('get busy');
     expect(await move()).toMatchObject(refusal(2, 'the 1 key of this cluster needs a yes'));
@@ -67,45 +62,7 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     expect(await move('-y')).toMatchObject(refusal(6, 'cannot connect to etcd'));
     expect(await fresh.json('get busy')).toEqual(before);
   });
-
-  it.runIf(hasKubernetes)('moves a kube-apiserver, whose resumed watch has expired', async () => {
-    const { old, fresh, move } = await clusters('TLS');
-    const path = '/api/v1/namespaces';
-    type Stored = { readonly metadata: { readonly uid: string; readonly resourceVersion: string } };
-    const first = await apiServerOn(old);
-    const { metadata } = await first.json<Stored>('POST', path, { metadata: { name: 'moved' } });
-    await first.kill();
-
-    expect(await move()).toMatchObject({ code: 0, stderr: '' });
-    const second = await apiServerOn(fresh);
-    const watch = `${path}?watch=1&timeoutSeconds=10&resourceVersion=${metadata.resourceVersion}`;
-    expect(await second.json('GET', watch)).toMatchObject({
-      object: { code: 410, reason: 'Expired' },
-    });
-    const moved = await second.json<Stored>('GET', `${path}/moved`);
-    expect(moved.metadata.uid).toBe(metadata.uid);
-    await second.json('PUT', `${path}/moved`, {
-      metadata: { ...moved.metadata, labels: { on: 'mokv' } },
-    });
-  });
 });
-
-/** An etcd, an empty mokv, and the command between them. */
-async function clusters(security: ClusterShape['security']) {
-  const program = await etcdProgram('etcdctl');
-  const etcd = await startEtcdCluster({ nodes: 1, security }, ['--bcrypt-cost=4']);
-  onTestFinished(() => etcd.end());
-  const mokv = await startMokvCluster({ nodes: 1, security });
-  onTestFinished(() => mokv.end());
-  const old = new Etcdctl(program, etcd, await etcd.leader());
-  const { tls } = etcd;
-  const access = tls
-    ? [`--etcd-cacert=${tls.ca}`, `--etcd-cert=${tls.cert}`, `--etcd-key=${tls.key}`]
-    : ['--insecure'];
-  const [node] = mokv.processes as [NodeProcess];
-  const move = (...flags: string[]) => node.run(['from-etcd', old.node.url, ...access, ...flags]);
-  return { old, fresh: new Etcdctl(program, mokv, await mokv.leader()), move, client: mokv.client };
-}
 
 function refusal(code: number, text: string) {
   return { code, stderr: expect.stringContaining(text) };
@@ -123,12 +80,4 @@ async function whileWriting<Result>(etcdctl: Etcdctl, work: Promise<Result>): Pr
   });
   while (!isOver) await etcdctl.run('put busy v');
   return result;
-}
-
-async function apiServerOn({ cluster }: Etcdctl): Promise<ApiServer> {
-  const [port = 0] = await freePorts(1);
-  const server = new ApiServer('kube-apiserver', cluster, port);
-  onTestFinished(() => server.kill());
-  await server.start([]);
-  return server;
 }

@@ -7,7 +7,7 @@ const isBuilt = Symbol.for('mokv is built');
 export function setup(): void {
   // Each project calls this, and has the module anew.
   if (isBuilt in globalThis) return;
-  // .ci/run has built it, and runs several test runners on it at a time.
+  // .ci/run has built it already.
   if (process.env.MOKV_TEST_IS_BUILT === 'true') return;
   Object.assign(globalThis, { [isBuilt]: true });
   const root = fileURLToPath(new URL('../../..', import.meta.url));

@@ -1,0 +1,19 @@
+// Prints the end of the log of .ci/run, and exits with 1 if anything failed.
+//   node scripts/ci-summary.ts DIRECTORY
+// DIRECTORY/steps has a line "NAME EXIT_CODE SECONDS" for each step, and DIRECTORY/NAME.json is its vitest report.
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Step, summarize } from './ci/summary.ts';
+
+const [directory = '.'] = process.argv.slice(2);
+const steps = readFileSync(join(directory, 'steps'), 'utf8').trim().split('\n').map(readStep);
+const { lines, hasPassed } = summarize(steps);
+process.stdout.write(`\n${lines.join('\n')}\n`);
+process.exitCode = hasPassed ? 0 : 1;
+
+function readStep(line: string): Step {
+  const [name = '', exitCode, seconds] = line.split(' ');
+  const report = join(directory, `${name}.json`);
+  const files = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : [];
+  return { name, exitCode: Number(exitCode), seconds: Number(seconds), files };
+}

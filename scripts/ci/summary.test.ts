@@ -1,0 +1,39 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { summarize } from './summary.ts';
+
+it("counts retries and files that cannot load as failures, from vitest's real report", () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'mokv-summary-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  writeFileSync(join(cwd, 'broken.test.js'), 'throw new Error("no tool");');
+  writeFileSync(
+    join(cwd, 'mixed.test.js'),
+    `let attempts = 0;
+    it('good', () => {});
+    it('bad', () => { throw new Error('wrong'); });
+    it('flaky', { retry: 1 }, () => { if (attempts++ === 0) throw new Error('race'); });
+    it.skip('excused');`,
+  );
+  const flags = ['--globals', '--no-isolate', '--reporter=json', '--outputFile=report.json'];
+  spawnSync(process.execPath, [resolve('node_modules/.bin/vitest'), 'run', ...flags], { cwd });
+  const files = JSON.parse(readFileSync(join(cwd, 'report.json'), 'utf8')).testResults;
+
+  const { lines, hasPassed } = summarize([{ name: 'tests', exitCode: 1, seconds: 2, files }]);
+  expect(hasPassed).toBe(false);
+  expect(lines.at(-1)).toBe('1 passed, 3 failed, 1 skipped');
+  expect(lines.slice(0, -2).sort()).toEqual([
+    expect.stringMatching(/^FAILED .*broken.test.js\nno tool/),
+    expect.stringMatching(/^FAILED .* > bad\nError: wrong/),
+    expect.stringMatching(/^RETRIED .* > flaky\nError: race/),
+    'SKIPPED excused',
+  ]);
+});
+
+it.each([0, 1])('counts a step without tests that exits with %i', (exitCode) => {
+  const { lines, hasPassed } = summarize([{ name: 'check', exitCode, seconds: 9, files: [] }]);
+  expect(hasPassed).toBe(exitCode === 0);
+  expect(lines.slice(-2)).toEqual(['check 9 s', `0 passed, ${exitCode} failed, 0 skipped`]);
+});

@@ -1,0 +1,61 @@
+import type { JsonAssertionResult, JsonTestResult } from 'vitest/node';
+
+/** A command of .ci/run. */
+export interface Step {
+  readonly name: string;
+  readonly exitCode: number;
+  readonly seconds: number;
+  /** From vitest's JSON report. Empty if the step runs no tests, or crashed before it wrote the report. */
+  readonly files: readonly JsonTestResult[];
+}
+
+export interface Summary {
+  readonly lines: readonly string[];
+  readonly hasPassed: boolean;
+}
+
+const limits = { messageCharacters: 4000 } as const;
+
+/** Repeats every skip and failure before the totals, because often only the end of a CI log is kept. */
+export function summarize(steps: readonly Step[]): Summary {
+  const tests = steps.flatMap(({ files }) => files).flatMap((file) => file.assertionResults);
+  const passed = tests.filter((test) => test.status === 'passed' && !wasRetried(test));
+  const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed');
+  const failures = steps.flatMap(listStepFailures);
+  const lines = [
+    ...skipped.map(({ fullName }) => `SKIPPED ${fullName}`),
+    ...failures,
+    steps.map(({ name, seconds }) => `${name} ${seconds} s`).join(', '),
+    `${passed.length} passed, ${failures.length} failed, ${skipped.length} skipped`,
+  ];
+  return { lines, hasPassed: failures.length === 0 };
+}
+
+/** A step can fail without a failed test, for example with a lint error or an unhandled rejection. */
+function listStepFailures({ name, exitCode, files }: Step): string[] {
+  const failures = files.flatMap(listFileFailures);
+  if (failures.length > 0 || exitCode === 0) return failures;
+  return [`FAILED step "${name}" with exit code ${exitCode}; see its output above`];
+}
+
+/** A file can fail without a failed test while it loads, or in a hook. */
+function listFileFailures({ name, status, message, assertionResults }: JsonTestResult): string[] {
+  const failures = assertionResults
+    .filter((test) => test.status === 'failed' || wasRetried(test))
+    .map((test) => {
+      const label = wasRetried(test) ? 'RETRIED' : 'FAILED';
+      return `${label} ${name} > ${test.fullName}\n${shorten(test.failureMessages ?? [])}`;
+    });
+  if (failures.length > 0 || status !== 'failed') return failures;
+  return [`FAILED ${name}\n${shorten([message])}`];
+}
+
+/** Vitest keeps the errors of the attempts before the one that passed. */
+function wasRetried({ status, failureMessages }: JsonAssertionResult): boolean {
+  return status === 'passed' && (failureMessages?.length ?? 0) > 0;
+}
+
+function shorten(messages: readonly string[]): string {
+  const ownFrames = messages.join('\n').replace(/\n +at .*(node_modules|node:).*/g, '');
+  return ownFrames.slice(0, limits.messageCharacters);
+}
