@@ -134,7 +134,8 @@ describe('a node with a dataDir', () => {
   });
 
   it('is refused while another one runs on it, and as a copy of that', async () => {
-    await using node = await startNode(data());
+    // The original logs a warning when its copy probes it.
+    await using node = await startNode({ ...data(), logger: () => {} });
     await (await node.connect()).set('a', one);
     await expect(startNode(data())).rejects.toMatchObject({
       code: 'CONFIG',
