@@ -30,15 +30,16 @@ export function buildGoProgram(
 }
 
 /**
- * The path of a program that a module names as a `tool`. Go builds it once and keeps it in its cache.
+ * The path of a program that a module names as a `tool`. It is built into the module's `bin` unless it is up to date.
+ * `go tool` would ignore the compiler flags in GOFLAGS, and so the cache that .ci/run has filled.
  * Processes take turns, because two that build at the same time would each do all the work.
  */
 export async function goTool(directory: string, tool: string): Promise<string> {
   const lock = join(directory, 'build.lock');
   await until(lock, () => tryLock(lock), Number.POSITIVE_INFINITY);
   try {
-    const { stdout } = await promisify(execFile)('go', ['tool', '-n', tool], { cwd: directory });
-    return stdout.trim();
+    await promisify(execFile)('go', ['build', '-o', 'bin/', 'tool'], { cwd: directory });
+    return join(directory, 'bin', tool);
   } finally {
     rmSync(lock, { force: true });
   }

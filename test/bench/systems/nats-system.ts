@@ -19,7 +19,7 @@ const goDirectory = fileURLToPath(new URL('./nats', import.meta.url));
 const replyMs = 2000;
 
 export async function natsContender(): Promise<Contender> {
-  const program = await goTool(goDirectory, 'github.com/nats-io/nats-server/v2');
+  const program = await goTool(goDirectory, 'nats-server');
   const version = /v(\d\S+)/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[1];
   return {
     name: 'NATS',
