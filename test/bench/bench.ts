@@ -1,6 +1,8 @@
 // Measures mokv beside etcd, NATS and Redis: npm run bench, or, with options (--help names them),
 //   node test/bench/bench.ts --only set --systems mokv,etcd
 // Rates of one run can be compared with each other and with nothing else; see docs/benchmarks.
+
+import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { measureCommands } from './measure/measure-commands.ts';
 import { measureIdle } from './measure/measure-idle.ts';
@@ -10,7 +12,7 @@ import { type BenchRun, contendersOf, remarking } from './measure/start-systems.
 import { profileReport } from './profile/profile-report.ts';
 import { markdownOf } from './report/markdown.ts';
 import { writeReport } from './report/write-report.ts';
-import { type BenchSettings, orUsageError, settingsOf, usage } from './settings.ts';
+import { type BenchSettings, settingsOf, usage } from './settings.ts';
 
 const chosen = orUsageError(() => settingsOf(process.argv.slice(2)));
 if (chosen === undefined) process.stdout.write(usage);

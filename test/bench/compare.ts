@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { messageOf } from '../../src/shared/errors.ts';
 import { buildCheckout, buildReleased } from '../support/processes/released-build.ts';
+import { orUsageError } from '../support/usage-error.ts';
 import { type Comparison, computeCost, formatComparisons, type Round } from './compare/costs.ts';
 import { type CompareSettings, parseSettings, usage, workload } from './compare/settings.ts';
 import { LoadGenerator, type SystemLoad } from './load/load-generator.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { countText } from './report/words.ts';
-import { orUsageError } from './settings.ts';
 import { startMokv } from './systems/mokv-system.ts';
 import { shapeText } from './systems/system.ts';
 

@@ -1,11 +1,12 @@
 // A fleet of etcd's own clients, on mokv and on etcd: npm run bench:fleet -- --help
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { orUsageError } from '../support/usage-error.ts';
 import { type Figure, figureTitles, measureFleet } from './fleet/measure-fleet.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { contendersOf, remarking } from './measure/start-systems.ts';
 import { countText, table } from './report/words.ts';
-import { chosen, countOf, orUsageError } from './settings.ts';
+import { chosen, countOf } from './settings.ts';
 import { stopSystem } from './systems/system.ts';
 
 const usage = `Connects a fleet of clientv3, kills the leader and restarts every node, on mokv and then on etcd.

@@ -1,10 +1,11 @@
 // Whether nodes stay within their memory under the loads that need most of it: npm run bench:memory -- --help
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/shared/errors.ts';
+import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { loads } from './memory/loads.ts';
 import { SmallCluster } from './memory/small-cluster.ts';
-import { chosen, countOf, orUsageError } from './settings.ts';
+import { chosen, countOf } from './settings.ts';
 
 const mebibyte = 1024 * 1024;
 

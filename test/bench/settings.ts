@@ -120,13 +120,3 @@ export function countOf(option: string, text: string): number {
   if (Number.isInteger(value) && value > 0) return value;
   throw new Error(`${option} needs a whole number above 0, not "${text}"`);
 }
-
-/** Ends the process with one line when the arguments are wrong. */
-export function orUsageError<Settings>(parse: () => Settings): Settings {
-  try {
-    return parse();
-  } catch (error) {
-    process.stderr.write(`${(error as Error).message}; --help shows the options\n`);
-    process.exit(2);
-  }
-}

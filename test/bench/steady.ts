@@ -3,9 +3,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { contendersOf, remarking } from './measure/start-systems.ts';
-import { chosen, countOf, orUsageError } from './settings.ts';
+import { chosen, countOf } from './settings.ts';
 import { measureSteadiness, type Row } from './steady/measure-steadiness.ts';
 import { type OperationName, titles } from './steady/operation.ts';
 import { markdownOf, waitCells } from './steady/report.ts';

@@ -37,7 +37,7 @@ export function explain(
 function replayCommand({ seed, safetyMs }: Profile, faults: readonly ScheduledFault[]): string {
   const numbers = faults.length === 0 ? 'none' : faults.map(({ id }) => id).join(',');
   const minutes = safetyMs / 60_000;
-  return `node test/sim/simulate.ts --seed ${seed} --seeds 1 --minutes ${minutes} --faults ${numbers}`;
+  return `npm run simulate -- --seed ${seed} --seeds 1 --minutes ${minutes} --faults ${numbers}`;
 }
 
 /** Adds up the runs of one call. */

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { orUsageError } from '../support/usage-error.ts';
 import type { ScheduledFault } from './faults/fault.ts';
 import { markNames } from './marks.ts';
 import { runMutants } from './mutants/run-mutants.ts';
@@ -10,7 +11,7 @@ import { shrink } from './shrink.ts';
 
 const usage = `Runs simulated clusters, each decided by its seed alone.
 
-  node test/sim/simulate.ts [options]
+  npm run simulate -- [options]
 
   --seed S       the first seed (1)
   --seeds N      how many (100)
@@ -23,28 +24,30 @@ const usage = `Runs simulated clusters, each decided by its seed alone.
   --only TEXT    with --mutants: only those whose name contains this
 `;
 
-const { values } = parseArgs({
-  options: {
-    seed: { type: 'string', default: '1' },
-    seeds: { type: 'string', default: '100' },
-    minutes: { type: 'string', default: '1' },
-    jobs: { type: 'string', default: '1' },
-    faults: { type: 'string' },
-    shrink: { type: 'boolean', default: true },
-    marks: { type: 'boolean', default: false },
-    mutants: { type: 'boolean', default: false },
-    only: { type: 'string', default: '' },
-    help: { type: 'boolean', default: false },
-  },
-  allowNegative: true,
-});
+const { values } = orUsageError(() =>
+  parseArgs({
+    options: {
+      seed: { type: 'string', default: '1' },
+      seeds: { type: 'string', default: '100' },
+      minutes: { type: 'string', default: '1' },
+      jobs: { type: 'string', default: '1' },
+      faults: { type: 'string' },
+      shrink: { type: 'boolean', default: true },
+      marks: { type: 'boolean', default: false },
+      mutants: { type: 'boolean', default: false },
+      only: { type: 'string', default: '' },
+      help: { type: 'boolean', default: false },
+    },
+    allowNegative: true,
+  }),
+);
 
-const firstSeed = numberOf('seed', values.seed);
-const range = {
+const firstSeed = orUsageError(() => numberOf('seed', values.seed));
+const range = orUsageError(() => ({
   seeds: seedsFrom(firstSeed, numberOf('seeds', values.seeds)),
   minutes: numberOf('minutes', values.minutes),
   jobs: numberOf('jobs', values.jobs),
-};
+}));
 
 if (values.help) print(usage);
 else if (values.mutants)
@@ -99,7 +102,7 @@ function reportMarks({ marks }: Summary): number {
 
 function numberOf(name: string, text: string): number {
   const value = Number(text);
-  if (!(value > 0)) throw new RangeError(`--${name} ${text}: a number above 0`);
+  if (!(value > 0)) throw new RangeError(`--${name} ${text}: expected a number above 0`);
   return value;
 }
 

@@ -1,0 +1,11 @@
+/** Ends the process with one line when the arguments are wrong. */
+export function orUsageError<Settings>(parse: () => Settings): Settings {
+  try {
+    return parse();
+  } catch (error) {
+    // Node's advice about positional arguments is misleading after a mistyped flag.
+    const [cause] = (error as Error).message.split('. To specify');
+    process.stderr.write(`${cause}; --help shows the options\n`);
+    process.exit(2);
+  }
+}
