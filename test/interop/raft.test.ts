@@ -53,6 +53,8 @@ describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
     const goNode = await ledBy('go');
     const mokv = first(cluster.ofKind('mokv'));
     await cluster.write(goNode, 100);
+    // hashicorp/raft fails a transfer if it has compacted entries that the target still needs.
+    await cluster.expectEqualContents();
     await goNode.transferTo(mokv);
     expect((await cluster.leader()).id).toBe(mokv.id);
     await cluster.write(mokv, 100);
