@@ -11,6 +11,8 @@ export interface Mutant {
   readonly patches: readonly Patch[];
   /** Why the change has no observable effect, if it has none. */
   readonly harmless?: string;
+  /** The file in test/scenarios/raft that must find the bug, if random faults seldom reach it. */
+  readonly scenario?: string;
 }
 
 export function one(

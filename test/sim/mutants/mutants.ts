@@ -33,9 +33,12 @@ export const mutants: readonly Mutant[] = [
   one('a copy of a disk acknowledges entries', `${raft}/membership/blank.ts`, {
     'if (mayVote(state)) return false;': 'if (!isBlank(state)) return false;',
   }),
-  one('what another cluster refused counts as under way', `${raft}/step.ts`, {
-    'else forgetRequest(state, message);': '',
-  }),
+  {
+    ...one('what another cluster refused counts as under way', `${raft}/step.ts`, {
+      'else forgetRequest(state, message);': '',
+    }),
+    scenario: 'cluster-rejected-snapshot.txt',
+  },
   one(
     'a member is dialled only where the configuration has it',
     'src/node/transport/peer-client.ts',
@@ -179,7 +182,13 @@ export const mutants: readonly Mutant[] = [
   }),
   {
     name: 'a removed server campaigns and everybody listens',
+    scenario: 'membership-remove.txt',
     patches: [
+      {
+        file: `${raft}/step.ts`,
+        find: 'if (isFromRemovedMember(state, message))',
+        replace: 'if (false)',
+      },
       {
         file: `${raft}/election.ts`,
         find: 'return !isCommitted && isVoter(membership.previous, id);',
@@ -188,7 +197,7 @@ export const mutants: readonly Mutant[] = [
       {
         file: `${raft}/election.ts`,
         find: 'if (state.settings.preVote && !isAlone) preVote(state, cause);',
-        replace: "if (isAlone && cause === '') preVote(state, cause);",
+        replace: 'if (isVoter(configuration, state.id) && !isAlone) preVote(state, cause);',
       },
       {
         file: `${raft}/vote.ts`,
@@ -251,14 +260,17 @@ export const mutants: readonly Mutant[] = [
   one('the leader counts entries that its disk does not hold yet', `${raft}/commit.ts`, {
     'voter === state.id ? persistence.durableIndex :': 'voter === state.id ? log.lastIndex :',
   }),
-  one(
-    'a member that was removed and added again is never heeded',
-    `${raft}/membership/removed-members.ts`,
-    {
-      'isOnlyVoter(membership.configuration, state.id) ||': 'true ||',
-      'if (leader.configurationIndex > removedAt) removedMembers.delete(leader.id);': '',
-    },
-  ),
+  {
+    ...one(
+      'a member that was removed and added again is never heeded',
+      `${raft}/membership/removed-members.ts`,
+      {
+        'isOnlyVoter(membership.configuration, state.id) ||': 'true ||',
+        'if (leader.configurationIndex > removedAt) removedMembers.delete(leader.id);': '',
+      },
+    ),
+    scenario: 'removed-member-again.txt',
+  },
   one("another leader's entry answers a proposal", `${replica}/proposals.ts`, {
     'if (pending.term === term)': 'if (pending.term === term || term > 0)',
   }),

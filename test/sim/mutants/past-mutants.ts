@@ -13,6 +13,9 @@ export const pastMutants: readonly Mutant[] = [
     'retention: this.#retention,': 'retention: new Retention(this.#retention.rules),',
   }),
   one('the past: a restore loses the authors', `${kv}/staged-restore.ts`, {
+    'PackedItem, pack }': 'PackedItem, pack, unpack }',
+    '#addRecord(record: KeyRecord): void {':
+      '#addRecord(record: KeyRecord): void { const packed = record.packed(); return this.#insert(pack(keyOf(packed), { ...unpack(packed), stamp: undefined }));',
     '{ value, stamp, ': '{ value, ',
   }),
   one('the past: a counter does not go down', `${kv}/commands/increment.ts`, {

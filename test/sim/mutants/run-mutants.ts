@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +20,7 @@ const knownSeedsFile = new URL('./known-seeds.json', import.meta.url);
 
 /**
  * Plants each bug in a copy of the sources and searches for a seed that finds it. Returns the exit code: 1 when a bug
- * is not found, when a harmless one is found, or when a seed also fails without the bug.
+ * is not found, or when a harmless one is found.
  */
 export async function runMutants(options: MutantOptions): Promise<number> {
   const chosen = mutants.filter(({ name }) => name.includes(options.only));
@@ -27,25 +28,16 @@ export async function runMutants(options: MutantOptions): Promise<number> {
     options.print(`no mutant has "${options.only}" in its name; see test/sim/mutants`);
     return 2;
   }
-  const knownSeeds: Record<string, number> = JSON.parse(await readFile(knownSeedsFile, 'utf8'));
   const copy = await mkdtemp(join(tmpdir(), 'mokv-mutants-'));
-  const passingSeeds = new Set<number>();
+  const seedSearch = { copy, range: options, passingSeeds: new Set<number>() };
   let wrong = 0;
   try {
     await copySources(copy);
     for (const mutant of chosen) {
-      const found = await findMutant(mutant, knownSeeds[mutant.name], copy, options);
-      if (found !== undefined && !passingSeeds.has(found.seed)) {
-        const failure = await search(copy, { ...options, seeds: [found.seed] });
-        if (failure !== undefined) {
-          options.print(`FAIL without any planted bug: ${describe(failure)}`);
-          return 1;
-        }
-        passingSeeds.add(found.seed);
-      }
-      if (found !== undefined) knownSeeds[mutant.name] = found.seed;
+      const found = await (mutant.scenario
+        ? findByScenario(mutant, copy)
+        : findBySeed(mutant, seedSearch));
       if (!report(mutant, found, options)) wrong += 1;
-      await writeFile(knownSeedsFile, `${JSON.stringify(knownSeeds, undefined, 2)}\n`);
     }
   } finally {
     await rm(copy, { recursive: true });
@@ -61,25 +53,56 @@ async function copySources(copy: string): Promise<void> {
   await writeFile(join(copy, 'package.json'), '{ "type": "module" }');
 }
 
-async function findMutant(
-  mutant: Mutant,
-  knownSeed: number | undefined,
-  copy: string,
-  range: SeedRange,
-): Promise<RunResult | undefined> {
-  const restore = await apply(mutant.patches, copy);
+interface SeedSearch {
+  readonly copy: string;
+  readonly range: SeedRange;
+  /** Seeds that are known to pass without a planted bug. */
+  readonly passingSeeds: Set<number>;
+}
+
+/** Throws if the seed also fails without the planted bug, because it has then found a real one. */
+async function findBySeed(
+  { name, patches }: Mutant,
+  { copy, range, passingSeeds }: SeedSearch,
+): Promise<string | undefined> {
+  const knownSeeds: Record<string, number> = JSON.parse(await readFile(knownSeedsFile, 'utf8'));
+  const knownSeed = knownSeeds[name];
   const seeds = knownSeed === undefined ? [] : [knownSeed];
+  const restore = await apply(patches, copy);
   const found = (await search(copy, { ...range, seeds })) ?? (await search(copy, range));
   await restore();
-  return found;
+  if (found === undefined) return undefined;
+  if (!passingSeeds.has(found.seed)) {
+    const failure = await search(copy, { ...range, seeds: [found.seed] });
+    if (failure !== undefined)
+      throw new Error(`failure without a planted bug: ${describe(failure)}`);
+    passingSeeds.add(found.seed);
+  }
+  knownSeeds[name] = found.seed;
+  await writeFile(knownSeedsFile, `${JSON.stringify(knownSeeds, undefined, 2)}\n`);
+  return describe(found);
+}
+
+async function findByScenario(
+  { patches, scenario }: Mutant,
+  copy: string,
+): Promise<string | undefined> {
+  const input = await readFile(join(copy, `test/scenarios/raft/${scenario}`), 'utf8');
+  const worker = join(copy, 'test/sim/mutants/scenario-worker.ts');
+  const replay = (): string =>
+    execFileSync(process.execPath, [worker], { input, encoding: 'utf8' });
+  const original = replay();
+  const restore = await apply(patches, copy);
+  const mutated = replay();
+  await restore();
+  return mutated === original ? undefined : `scenario ${scenario}`;
 }
 
 /** Prints the result, and returns whether it is the expected one. */
-function report(mutant: Mutant, found: RunResult | undefined, { print }: MutantOptions): boolean {
-  const where = found === undefined ? 'not found' : describe(found);
+function report(mutant: Mutant, found: string | undefined, { print }: MutantOptions): boolean {
   const isExpected = (found === undefined) === (mutant.harmless !== undefined);
   const remark = mutant.harmless === undefined ? '' : ` (considered harmless: ${mutant.harmless})`;
-  print(`${isExpected ? 'ok  ' : 'FAIL'} ${mutant.name}: ${where}${remark}`);
+  print(`${isExpected ? 'ok  ' : 'FAIL'} ${mutant.name}: ${found ?? 'not found'}${remark}`);
   return isExpected;
 }
 
