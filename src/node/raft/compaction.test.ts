@@ -102,6 +102,17 @@ function snapshotsUntilCurrent(cluster: Cluster): number {
   return cluster.snapshotsSent;
 }
 
+it('does not hold up large commands for a peer that receives heartbeats but no entries', () => {
+  const cluster = new Cluster();
+  cluster.pass(200);
+  cluster.holds = (message) =>
+    message.to === 'c' && message.type === 'appendEntries' && !message.heartbeat;
+  for (let n = 0; n < 90; n += 1) cluster.write(1);
+  expect(cluster.a.logRoom).toBe('reserve');
+  cluster.snapshot(cluster.a);
+  expect(cluster.a.logRoom).toBe('ample');
+});
+
 describe('a peer that gets a snapshot under steady writes', () => {
   it.each([
     ['goes on from the log', logBytes, 1],

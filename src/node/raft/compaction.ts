@@ -1,4 +1,5 @@
 import { isSilent } from './current.ts';
+import { isUnreached } from './give-way.ts';
 import type { RaftState } from './state.ts';
 
 const limits = {
@@ -58,15 +59,16 @@ function firstTrailing({ log, settings, snapshot }: RaftState): number {
   return log.trailing(snapshot?.index ?? 0, limit);
 }
 
-/** The first entry from which a peer that answers can go on; infinite if there is none. */
+/** The first entry that a peer needs to catch up; infinite if none does. Peers that entries do not reach cannot catch up. */
 function firstNeeded(state: RaftState): number {
   const { role, log, catchUp } = state;
   let first = Number.POSITIVE_INFINITY;
   if (role.type !== 'leader' || log.bytes > catchUp.logBytesMax) return first;
   for (const peer of role.peers.values()) {
+    if (isSilent(state, peer) || isUnreached(state, peer)) continue;
     const [oldest] = peer.inflight;
     const needed = oldest === undefined ? peer.nextIndex : oldest.prevLogIndex + 1;
-    if (needed >= log.firstIndex && !isSilent(state, peer)) first = Math.min(first, needed);
+    if (needed >= log.firstIndex) first = Math.min(first, needed);
   }
   return first;
 }
