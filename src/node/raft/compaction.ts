@@ -1,5 +1,4 @@
-import { isSilent } from './current.ts';
-import { isUnreached } from './give-way.ts';
+import { isSilent, isUnreached } from './current.ts';
 import type { RaftState } from './state.ts';
 
 const limits = {

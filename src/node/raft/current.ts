@@ -81,3 +81,13 @@ export function diskMs(times: WriteTimes): number {
 export function isSilent({ now, settings }: RaftState, { contactAt }: Progress): boolean {
   return contactAt === undefined || now - contactAt >= settings.leaderLeaseTimeoutMs;
 }
+
+/** Whether entries do not reach this peer, though heartbeats do. */
+export function isUnreached(state: RaftState, peer: Progress): boolean {
+  return state.now - peer.servedAt >= stallMs(state);
+}
+
+/** How long replication may make no progress. It is enough to replace a connection that broke silently. */
+export function stallMs({ settings }: RaftState): number {
+  return settings.rpcTimeoutMs + settings.electionTimeoutMs;
+}

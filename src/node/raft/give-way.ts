@@ -1,5 +1,5 @@
 import { isInGrace } from './clock.ts';
-import { diskMs, isResponsive, isSilent } from './current.ts';
+import { diskMs, isResponsive, isSilent, isUnreached, stallMs } from './current.ts';
 import type { ServerId } from './membership/configuration.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { Progress } from './progress.ts';
@@ -58,18 +58,6 @@ function awaitsEntries(state: RaftState, peer: Progress): boolean {
   const getsSnapshot = peer.state === 'snapshot' && !peer.hasLostSnapshot;
   const isExcused = isSilent(state, peer) || getsSnapshot || peer.snapshotFrom !== undefined;
   return peer.matchIndex < state.log.lastIndex && !isExcused;
-}
-
-/**
- * Whether entries do not reach this peer, though heartbeats do. The time is enough to replace a
- * connection that broke without a sign.
- */
-export function isUnreached(state: RaftState, peer: Progress): boolean {
-  return state.now - peer.servedAt >= stallMs(state);
-}
-
-function stallMs({ settings }: RaftState): number {
-  return settings.rpcTimeoutMs + settings.electionTimeoutMs;
 }
 
 /** The leader applies only what its own disk holds, so that disk sets the pace for all clients. */

@@ -1,6 +1,6 @@
 import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
-import { commitBound, isCurrent } from './current.ts';
-import { hasSlowDisk, isUnreached } from './give-way.ts';
+import { commitBound, isCurrent, isUnreached } from './current.ts';
+import { hasSlowDisk } from './give-way.ts';
 import { isBlank } from './membership/blank.ts';
 import { type Configuration, type ServerId, serverOf } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
