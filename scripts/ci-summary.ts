@@ -1,6 +1,6 @@
 // Prints the end of the log of .ci/run, and exits with 1 if anything failed.
 //   node scripts/ci-summary.ts DIRECTORY
-// DIRECTORY/steps has a line "NAME EXIT_CODE SECONDS" for each step, and DIRECTORY/NAME.json is its vitest report.
+// DIRECTORY/steps has a line "NAME EXIT_CODE SECONDS" for each step. NAME.log is its output, and NAME.json its report.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Step, summarize } from './ci/summary.ts';
@@ -13,7 +13,13 @@ process.exitCode = hasPassed ? 0 : 1;
 
 function readStep(line: string): Step {
   const [name = '', exitCode, seconds] = line.split(' ');
-  const report = join(directory, `${name}.json`);
-  const files = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : [];
-  return { name, exitCode: Number(exitCode), seconds: Number(seconds), files };
+  const output = readIfPresent(`${name}.log`);
+  const report = readIfPresent(`${name}.json`);
+  const files = report === '' ? [] : JSON.parse(report).testResults;
+  return { name, exitCode: Number(exitCode), seconds: Number(seconds), output, files };
+}
+
+function readIfPresent(name: string): string {
+  const path = join(directory, name);
+  return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }

@@ -21,7 +21,9 @@ it("counts retries and files that cannot load as failures, from vitest's real re
   spawnSync(process.execPath, [resolve('node_modules/.bin/vitest'), 'run', ...flags], { cwd });
   const files = JSON.parse(readFileSync(join(cwd, 'report.json'), 'utf8')).testResults;
 
-  const { lines, hasPassed } = summarize([{ name: 'tests', exitCode: 1, seconds: 2, files }]);
+  const { lines, hasPassed } = summarize([
+    { name: 'tests', exitCode: 1, seconds: 2, output: '', files },
+  ]);
   expect(hasPassed).toBe(false);
   expect(lines.at(-1)).toBe('1 passed, 3 failed, 1 skipped');
   expect(lines.slice(0, -2).sort()).toEqual([
@@ -33,7 +35,11 @@ it("counts retries and files that cannot load as failures, from vitest's real re
 });
 
 it.each([0, 1])('counts a step without tests that exits with %i', (exitCode) => {
-  const { lines, hasPassed } = summarize([{ name: 'check', exitCode, seconds: 9, files: [] }]);
+  const output = `${'progress\n'.repeat(1000)}import cycle\n`;
+  const { lines, hasPassed } = summarize([
+    { name: 'check', exitCode, seconds: 9, output, files: [] },
+  ]);
+  expect(lines[0]?.endsWith('import cycle')).toBe(exitCode !== 0);
   expect(hasPassed).toBe(exitCode === 0);
   expect(lines.slice(-2)).toEqual(['check 9 s', `0 passed, ${exitCode} failed, 0 skipped`]);
 });

@@ -5,6 +5,7 @@ export interface Step {
   readonly name: string;
   readonly exitCode: number;
   readonly seconds: number;
+  readonly output: string;
   /** From vitest's JSON report. Empty if the step runs no tests, or crashed before it wrote the report. */
   readonly files: readonly JsonTestResult[];
 }
@@ -32,10 +33,11 @@ export function summarize(steps: readonly Step[]): Summary {
 }
 
 /** A step can fail without a failed test, for example with a lint error or an unhandled rejection. */
-function listStepFailures({ name, exitCode, files }: Step): string[] {
+function listStepFailures({ name, exitCode, output, files }: Step): string[] {
   const failures = files.flatMap(listFileFailures);
   if (failures.length > 0 || exitCode === 0) return failures;
-  return [`FAILED step "${name}" with exit code ${exitCode}; see its output above`];
+  const lastOutput = output.trimEnd().slice(-limits.messageCharacters);
+  return [`FAILED step "${name}" with exit code ${exitCode}\n${lastOutput}`];
 }
 
 /** A file can fail without a failed test while it loads, or in a hook. */
