@@ -3,7 +3,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
-import { api, mokv } from '../../../src/api/gen/messages.js';
+import { mokv } from '../../../src/api/gen/messages.js';
 import { keysService, kvService } from '../../../src/api/services.ts';
 import { statusOf } from '../../../src/api/status-of-error.ts';
 import { Crowd } from '../../../src/node/pacer/crowd.ts';
@@ -41,6 +41,8 @@ import { callMemory } from './call-memory.ts';
 import { CannedServices } from './canned-services.ts';
 import { FakeAudit } from './fake-ports.ts';
 import { FakeStore } from './fake-store.ts';
+import { emulateMoekv, stripItem } from './moekv-emulation.ts';
+import { withOwn } from './with-own.ts';
 
 /**
  * How a call ends: with an error, not at all, or with a response.
@@ -398,33 +400,6 @@ function readCredentials(home: string, clientHome = home): TlsCredentials {
   };
 }
 
-type HandleUnary = Extract<Handler<unknown, unknown>, { type: 'unary' }>['handle'];
-
-/** mökv reads only the key and value of a write, and its responses have no metadata. */
-function emulateMoekv(path: string, handle: HandleUnary): HandleUnary {
-  return (call, message) => {
-    if (path === kvService.get.path) {
-      const sendOnly: UnaryCall['sendOnly'] = (parts) =>
-        call.sendOnly([stripItem(Buffer.concat(parts), true)]);
-      return handle(withOwn(call, { sendOnly }), message);
-    }
-    const isWrite = path === kvService.set.path || path === kvService.delete.path;
-    if (!isWrite || message instanceof MokvError) return handle(call, message);
-    const { key, value = Buffer.alloc(0) }: { key: string; value?: Uint8Array } =
-      path === kvService.set.path
-        ? api.SetRequest.decode(message)
-        : api.DeleteRequest.decode(message);
-    const sendOnly = () => call.sendOnly([kvService.set.responseSerialize({ ok: true })]);
-    return handle(withOwn(call, { sendOnly }), kvService.set.requestSerialize({ key, value }));
-  };
-}
-
-/** Removes all metadata from a GetResponse, except the age of a stale read. */
-function stripItem(response: Buffer, keepsKey: boolean): Buffer {
-  const { key, value, ageMs = null } = api.GetResponse.decode(response);
-  return kvService.get.responseSerialize({ key: keepsKey ? key : '', value, ageMs });
-}
-
 /** Ends the call with UNAVAILABLE after so many messages. */
 function cutOff<Request, Response>(
   call: StreamingCall<Request, Response>,
@@ -441,15 +416,4 @@ function cutOff<Request, Response>(
     });
   };
   return withOwn<StreamingCall<Request, Response>>(call, { write });
-}
-
-/** The target, with some members replaced. */
-function withOwn<Target extends object>(target: Target, own: Partial<Target>): Target {
-  return new Proxy(target, {
-    get: (_, name) => {
-      if (name in own) return Reflect.get(own, name);
-      const value: unknown = Reflect.get(target, name, target);
-      return typeof value === 'function' ? value.bind(target) : value;
-    },
-  });
 }
