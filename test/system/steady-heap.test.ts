@@ -12,7 +12,7 @@ async function run(load: string, heapMebibytes: number, garbageMebibytes?: numbe
   };
   const program = `
     import v8 from 'node:v8';
-    import { keepHeapSteady } from '${new URL('steady-heap.ts', import.meta.url)}';
+    import { keepHeapSteady } from '${new URL('../../src/node/memory/steady-heap.ts', import.meta.url)}';
     let timer;
     globalThis.setTimeout = (work, _, ...words) => ({ unref: () => { timer = () => work(...words); } });
     const look = () => new Promise(setImmediate).then(() => timer?.());
@@ -82,12 +82,10 @@ it('keeps both generations smaller than V8 would', async () => {
   expect(steady.old_space).toBeLessThan(plain.old_space * 0.75);
 });
 
-it('keeps dead buffers within the budget', { timeout: 30_000 }, async () => {
+it('keeps dead buffers within the budget', async () => {
   expect((await run(buffers, 4096, 32)).garbage).toBeLessThan(32);
 });
 
-it('does not collect all the time when buffers take several times the limit of the heap', {
-  timeout: 30_000,
-}, async () => {
+it('does not collect all the time when buffers take several times the limit of the heap', async () => {
   expect((await run(buffers + briefObjects, 128, 1024)).collections).toBeLessThan(8);
 });
