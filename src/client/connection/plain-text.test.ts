@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
@@ -57,13 +58,6 @@ describe('a client without TLS', () => {
     expect((await client.get('k')).value).toEqual(Buffer.from('v'));
   });
 
-  it('reads responses, streams and errors from a grpc-js server', async () => {
-    const client = await plainClient(await startGrpcJsServer());
-    expect(await client.get('k')).toMatchObject(item);
-    expect(await Readable.from(client.list()).toArray()).toMatchObject([item]);
-    await expect(client.getServers()).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
-  });
-
   it('says that a server requires TLS', async () => {
     const secure = await new FakeServer({ home }).start();
     expect(await failureOf(await plainClient(secure.endpoint))).toMatchObject({
@@ -104,17 +98,25 @@ describe('a client without TLS', () => {
   });
 });
 
+it.each([
+  ['plaintext', async () => plainClient(await startGrpcJsServer())],
+  ['mutual TLS', async () => tlsClient(await startGrpcJsServer(mutualTls()))],
+])(
+  'a client reads responses, streams and errors from a grpc-js server over %s',
+  async (_, open) => {
+    const client = await open();
+    expect(await client.get('k')).toMatchObject(item);
+    expect(await Readable.from(client.list()).toArray()).toMatchObject([item]);
+    await expect(client.getServers()).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
+  },
+);
+
 // mokv closes the connection on a TLS hello, while grpc-js responds with HTTP/2.
 it.each(['mokv', 'grpc-js'])(
   'a client with TLS says that a server runs without: %s',
   async (kind) => {
     const endpoint = kind === 'mokv' ? server.endpoint : await startGrpcJsServer();
-    const client = await connect(endpoint, {
-      ca: join(home, '.mokv', 'ca.pem'),
-      cert: join(home, '.mokv', 'root-client.pem'),
-      key: join(home, '.mokv', 'root-client-key.pem'),
-    });
-    clients.push(client);
+    const client = await tlsClient(endpoint);
     expect(await failureOf(client)).toMatchObject({
       code: 'UNAVAILABLE',
       message: `cannot connect to ${endpoint}: it runs without TLS`,
@@ -127,6 +129,22 @@ async function plainClient(endpoint: string): Promise<KvClient> {
   const client = await connect(endpoint, { tls: false });
   clients.push(client);
   return client;
+}
+
+async function tlsClient(endpoint: string): Promise<KvClient> {
+  const client = await connect(endpoint, {
+    ca: join(home, '.mokv', 'ca.pem'),
+    cert: join(home, '.mokv', 'root-client.pem'),
+    key: join(home, '.mokv', 'root-client-key.pem'),
+  });
+  clients.push(client);
+  return client;
+}
+
+function mutualTls(): ServerCredentials {
+  const read = (name: string) => readFileSync(join(home, '.mokv', name));
+  const identity = { cert_chain: read('server.pem'), private_key: read('server-key.pem') };
+  return ServerCredentials.createSsl(read('ca.pem'), [identity], true);
 }
 
 async function failureOf(client: KvClient): Promise<MokvError> {
@@ -147,7 +165,9 @@ async function serverThatSays(text: string): Promise<{ readonly endpoint: string
   return { endpoint: `127.0.0.1:${port}`, close: () => server.close() };
 }
 
-async function startGrpcJsServer(): Promise<string> {
+async function startGrpcJsServer(
+  credentials = ServerCredentials.createInsecure(),
+): Promise<string> {
   const grpc = new GrpcServer();
   onTestFinished(() => grpc.forceShutdown());
   grpc.addService(kvService, {
@@ -155,5 +175,5 @@ async function startGrpcJsServer(): Promise<string> {
     list: (call: ServerWritableStream<object, object>) => call.write(item, () => call.end()),
   });
   const bind = promisify(grpc.bindAsync.bind(grpc));
-  return `127.0.0.1:${await bind('127.0.0.1:0', ServerCredentials.createInsecure())}`;
+  return `127.0.0.1:${await bind('127.0.0.1:0', credentials)}`;
 }
