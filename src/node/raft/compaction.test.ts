@@ -14,6 +14,8 @@ class Cluster {
   now = 0;
   /** Messages that pass this test stay under way. */
   holds = (_: RaftMessage) => false;
+  /** This core's writes never finish. */
+  hanging: Raft | undefined;
   snapshotsSent = 0;
   readonly a = this.#core('a', logBytes);
   readonly b = this.#core('b', 100 * logBytes);
@@ -51,7 +53,7 @@ class Cluster {
       const { messages } = raft.takeOutput();
       this.#underWay.push(...messages);
       const write = raft.takeWrite();
-      if (write) raft.written(write.sequence, this.now);
+      if (write && raft !== this.hanging) raft.written(write.sequence, this.now);
     }
     for (const message of this.#underWay.splice(0)) {
       if (this.holds(message)) this.#underWay.push(message);
@@ -102,15 +104,43 @@ function snapshotsUntilCurrent(cluster: Cluster): number {
   return cluster.snapshotsSent;
 }
 
-it('does not hold up large commands for a peer that receives heartbeats but no entries', () => {
-  const cluster = new Cluster();
-  cluster.pass(200);
-  cluster.holds = (message) =>
-    message.to === 'c' && message.type === 'appendEntries' && !message.heartbeat;
-  for (let n = 0; n < 90; n += 1) cluster.write(1);
-  expect(cluster.a.logRoom).toBe('reserve');
-  cluster.snapshot(cluster.a);
-  expect(cluster.a.logRoom).toBe('ample');
+describe.each([
+  [
+    'receives only heartbeats',
+    (cluster: Cluster) => {
+      cluster.holds = (message) =>
+        message.to === 'c' && !(message.type === 'appendEntries' && message.heartbeat);
+    },
+  ],
+  [
+    'has a hanging disk',
+    (cluster: Cluster) => {
+      cluster.hanging = cluster.c;
+    },
+  ],
+])('a peer that %s', (_, injectFault) => {
+  function faultyCluster(): Cluster {
+    const cluster = new Cluster();
+    cluster.pass(200);
+    injectFault(cluster);
+    return cluster;
+  }
+
+  it('does not delay large commands, before or after it needs a snapshot', () => {
+    const cluster = faultyCluster();
+    for (let round = 0; round < 3; round += 1) {
+      while (cluster.a.logRoom !== 'reserve') cluster.write(1);
+      cluster.snapshot(cluster.a);
+      expect(cluster.a.logRoom).toBe('ample');
+    }
+  });
+
+  it('does not lose the entries that it needs while the log has room', () => {
+    const cluster = faultyCluster();
+    for (let n = 0; n < 80; n += 1) cluster.write(1);
+    cluster.snapshot(cluster.a);
+    expect(cluster.a.logRoom).toBe('short');
+  });
 });
 
 describe('a peer that gets a snapshot under steady writes', () => {

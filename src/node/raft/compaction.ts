@@ -1,4 +1,5 @@
-import { isSilent, isUnreached } from './current.ts';
+import { diskMs, isSilent, isUnreached, stallMs } from './current.ts';
+import type { Progress } from './progress.ts';
 import type { RaftState } from './state.ts';
 
 const limits = {
@@ -41,7 +42,7 @@ export function makeRoom(state: RaftState): void {
   const { catchUp, now, log, settings } = state;
   const first = firstTrailing(state);
   const mayWait = now >= catchUp.restsUntil && log.memoryBytes < settings.logBytesMax;
-  if (mayWait && firstNeeded(state) < first) {
+  if (mayWait && firstNeeded(state, (peer) => canCatchUp(state, peer)) < first) {
     catchUp.waitsSince ??= now;
     if (now - catchUp.waitsSince < catchUp.waitMs) return;
     catchUp.restsUntil = now + limits.restPerWait * catchUp.waitMs;
@@ -58,18 +59,23 @@ function firstTrailing({ log, settings, snapshot }: RaftState): number {
   return log.trailing(snapshot?.index ?? 0, limit);
 }
 
-/** The first entry that a peer needs to catch up; infinite if none does. Peers that entries do not reach cannot catch up. */
-function firstNeeded(state: RaftState): number {
+/** The first entry that a responding peer needs to catch up; infinite if none does. */
+function firstNeeded(state: RaftState, includes: (peer: Progress) => boolean = () => true): number {
   const { role, log, catchUp } = state;
   let first = Number.POSITIVE_INFINITY;
   if (role.type !== 'leader' || log.bytes > catchUp.logBytesMax) return first;
   for (const peer of role.peers.values()) {
-    if (isSilent(state, peer) || isUnreached(state, peer)) continue;
+    if (isSilent(state, peer) || !includes(peer)) continue;
     const [oldest] = peer.inflight;
     const needed = oldest === undefined ? peer.nextIndex : oldest.prevLogIndex + 1;
     if (needed >= log.firstIndex) first = Math.min(first, needed);
   }
   return first;
+}
+
+/** Waiting does not help a peer that entries do not reach, or whose disk stalls. */
+function canCatchUp(state: RaftState, peer: Progress): boolean {
+  return !isUnreached(state, peer) && diskMs(peer) < stallMs(state);
 }
 
 function deleteBefore({ log, persistence, catchUp }: RaftState, first: number): void {

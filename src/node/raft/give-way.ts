@@ -54,8 +54,9 @@ function noteGivingWay(state: RaftState, { peers }: Leadership): void {
 
 /** Whether a peer that answers heartbeats lacks entries that it should be getting. */
 function awaitsEntries(state: RaftState, peer: Progress): boolean {
-  // A large snapshot takes any time. Only one that was lost while the peer answered tells of the link.
-  const getsSnapshot = peer.state === 'snapshot' && !peer.hasLostSnapshot;
+  // A large snapshot can take any time, so it is not a stall unless the link has already failed.
+  const hasLinkFailed = peer.hasLostSnapshot || isUnreached(state, peer);
+  const getsSnapshot = peer.state === 'snapshot' && !hasLinkFailed;
   const isExcused = isSilent(state, peer) || getsSnapshot || peer.snapshotFrom !== undefined;
   return peer.matchIndex < state.log.lastIndex && !isExcused;
 }
