@@ -65,9 +65,7 @@ export async function runTrial(options: TrialOptions, leader: RunningProcess): P
   while (scheduler.now < endMs || writers.some(isOwed)) {
     await scheduler.runUntil(scheduler.now + electionTimeoutMs / limits.looksPerTimeout);
     for (const writer of writers) {
-      liveness.waited(writer.longestMs);
-      const { servedBy } = writer;
-      if (servedBy && servedBy !== watch.leaderOf()) liveness.leaderChanged(servedBy.machine.id);
+      checkWriter(writer, liveness, watch);
       writer.retry();
     }
   }
@@ -76,6 +74,12 @@ export async function runTrial(options: TrialOptions, leader: RunningProcess): P
   else if (liveness.isLeaderSpared) marks.hit('trialSparedLeader');
   else if (liveness.areEquallySlow) marks.hit('trialOfEquallySlowDisks');
   else if (watch.leaderOf() !== leader) marks.hit('trialReplacedLeader');
+}
+
+function checkWriter(writer: PatientWriter, liveness: Liveness, watch: Watch): void {
+  for (const wait of writer.waits) liveness.waited(wait);
+  const { servedBy } = writer;
+  if (servedBy && servedBy !== watch.leaderOf()) liveness.leaderChanged(servedBy.machine.id);
 }
 
 function situationOf({ world, watch, machines }: TrialOptions, leader: RunningProcess): Situation {
@@ -87,6 +91,10 @@ function situationOf({ world, watch, machines }: TrialOptions, leader: RunningPr
   return {
     voters: voters.length,
     leader: leader.machine.id,
+    hasSlowMember: machines.some(
+      ({ isUp, faults }) =>
+        isUp && scheduler.now < faults.slowUntil && scheduler.now >= faults.stalledUntil,
+    ),
     up: up.map(({ id, number, faults }) => {
       const slowMs = scheduler.now < faults.slowUntil ? faults.slowMs : 0;
       const reached = up.filter((to) =>

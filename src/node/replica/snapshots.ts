@@ -22,12 +22,12 @@ export function snapshotLimitsOf(logBytes: number): SnapshotLimits {
   return { logBytesMin: 8 * 1024 * 1024, logBytesMax: (3 / 8) * logBytes, logEntriesMax: 100_000 };
 }
 
+/** The range of the time for which large writes may wait for a lagging peer. */
+export const catchUpWaitMs = { min: 3000, max: 15_000 } as const;
+
 const costs = {
-  /** A peer that catches up is worth the log of so many snapshots, and the time to save as many, ... */
+  /** A peer that catches up is worth the log of this many snapshots, and the time to save as many. */
   snapshotsPerCatchUp: 4,
-  /** ... but within these times. */
-  catchUpMsMin: 3000,
-  catchUpMsMax: 15_000,
   /**
    * The log of a small store may be this many times as large as the store, so that snapshots take a hundredth of the
    * work, ...
@@ -166,10 +166,10 @@ function dueBytesOf(store: Store): number {
 }
 
 function catchUpLimitsOf(dueBytes: number, saveMs: number): CatchUpLimits {
-  const { snapshotsPerCatchUp: factor, smallLogBytesMax, catchUpMsMin, catchUpMsMax } = costs;
+  const { snapshotsPerCatchUp: factor, smallLogBytesMax } = costs;
   return {
     logBytesMax: factor * Math.max(dueBytes, smallLogBytesMax),
-    waitMs: Math.min(Math.max(factor * saveMs, catchUpMsMin), catchUpMsMax),
+    waitMs: Math.min(Math.max(factor * saveMs, catchUpWaitMs.min), catchUpWaitMs.max),
   };
 }
 

@@ -3,6 +3,8 @@ import { defaultRaftSettings } from '../../../src/node/raft/settings.ts';
 import { Liveness } from './liveness.ts';
 
 const hangs = Number.POSITIVE_INFINITY;
+const ordinary = (ms: number) => ({ ms, mayBeThrottled: false });
+const throttled = (ms: number) => ({ ms, mayBeThrottled: true });
 
 /** Three voters, of which a led. `lost` are the links that drop large messages, such as 'ab'. */
 function livenessOf(disks: Readonly<Record<string, number>>, lost: readonly string[] = []) {
@@ -11,7 +13,8 @@ function livenessOf(disks: Readonly<Record<string, number>>, lost: readonly stri
     return { id, slowMs, reaches: new Set(reached) };
   });
   const profile = { settings: defaultRaftSettings, latencyMeanMs: 1, syncMeanMs: 0 };
-  return new Liveness({ voters: 3, up, leader: 'a' }, profile);
+  const hasSlowMember = up.some(({ slowMs }) => slowMs > 0 && slowMs !== hangs);
+  return new Liveness({ voters: 3, up, leader: 'a', hasSlowMember }, profile);
 }
 
 describe('Liveness (I26 to I28)', () => {
@@ -20,8 +23,8 @@ describe('Liveness (I26 to I28)', () => {
     ['the leader reaches nobody', livenessOf({ a: 0, b: 0, c: 0 }, ['ab', 'ac']), 30_000],
     ['the only majority has a slow disk', livenessOf({ b: 0, c: 1000 }), 70_000],
   ])('bounds a write when %s', (_, liveness, boundMs) => {
-    expect(() => liveness.waited(boundMs)).not.toThrow();
-    expect(() => liveness.waited(boundMs + 1)).toThrow(/I26/);
+    expect(() => liveness.waited(ordinary(boundMs))).not.toThrow();
+    expect(() => liveness.waited(ordinary(boundMs + 1))).toThrow(/I26/);
     expect(() => liveness.leaderChanged('b')).not.toThrow();
   });
 
@@ -29,13 +32,21 @@ describe('Liveness (I26 to I28)', () => {
     ['two disks hang', livenessOf({ a: 0, b: hangs, c: hangs })],
     ['the link between the last two drops in one direction', livenessOf({ a: 0, b: 0 }, ['ba'])],
   ])('expects nothing when %s', (_, liveness) => {
-    expect(() => liveness.waited(1e9)).not.toThrow();
+    expect(() => liveness.waited(ordinary(1e9))).not.toThrow();
   });
 
   it('lets a slow follower cost nothing', () => {
     const liveness = livenessOf({ a: 0, b: 0, c: 5000 });
-    expect(() => liveness.waited(100)).toThrow(/I27/);
+    expect(() => liveness.waited(ordinary(100))).toThrow(/I27/);
     expect(() => liveness.leaderChanged('a')).toThrow(/I27/);
+  });
+
+  it('allows bounded backpressure for a slow follower, and none for one that cannot catch up', () => {
+    const slow = livenessOf({ a: 0, b: 0, c: 200 });
+    expect(() => slow.waited(throttled(15_000))).not.toThrow();
+    expect(() => slow.waited(throttled(15_100))).toThrow(/I27/);
+    expect(() => livenessOf({ a: 0, b: 0, c: hangs }).waited(throttled(100))).toThrow(/I27/);
+    expect(() => livenessOf({ a: 0, b: 0, c: 0 }, ['ac']).waited(throttled(100))).toThrow(/I27/);
   });
 
   it('notices a change of leaders among equally slow disks', () => {

@@ -1,3 +1,4 @@
+import { catchUpWaitMs } from '../../../src/node/replica/snapshots.ts';
 import { majorityOf } from '../../../src/shared/majority.ts';
 import type { Profile } from '../profile.ts';
 import { check } from './violation.ts';
@@ -25,17 +26,28 @@ export interface Situation {
   readonly up: readonly Voter[];
   /** Who led before the faults. */
   readonly leader: string;
+  /** Whether any member, voter or not, has a disk that is slow but does not hang. */
+  readonly hasSlowMember: boolean;
+}
+
+export interface Wait {
+  readonly ms: number;
+  /** It is a large write, and the leader's log was short of room. */
+  readonly mayBeThrottled: boolean;
 }
 
 /**
  * I26: while a majority can commit, each write succeeds within a bound. I27: faults that spare the leader and a majority
- * cost a write nothing. I28: among equally slow disks, a leader that has committed a write stays.
+ * cost a write nothing, except for backpressure from a nearly full log. I28: among equally slow disks, a leader that has
+ * committed a write stays.
  */
 export class Liveness {
   readonly canCommit: boolean;
   readonly isLeaderSpared: boolean;
   readonly areEquallySlow: boolean;
   readonly #boundMs: number;
+  /** How long the leader may hold large writes so that a slow member catches up (raft/compaction.ts). */
+  readonly #throttleMs: number;
 
   constructor(
     situation: Situation,
@@ -54,18 +66,19 @@ export class Liveness {
     const isWhole = groupsOf(up, up.length).length > 0;
     this.areEquallySlow =
       this.canCommit && paceMs > 0 && isWhole && up.every(({ slowMs }) => slowMs === paceMs);
+    this.#throttleMs = this.isLeaderSpared && situation.hasSlowMember ? catchUpWaitMs.max : 0;
     this.#boundMs = this.isLeaderSpared
       ? limits.undisturbedMeans * (latencyMeanMs + syncMeanMs)
       : limits.electionTimeouts * settings.electionTimeoutMs + limits.syncs * (paceMs + syncMeanMs);
   }
 
   /** A write has been tried for this long, whether it has succeeded by now or not. */
-  waited(ms: number): void {
+  waited({ ms, mayBeThrottled }: Wait): void {
     const why = this.isLeaderSpared
       ? 'the leader and a majority are well'
       : 'a majority can commit';
     check(
-      ms <= this.#boundMs,
+      ms <= this.#boundMs + (mayBeThrottled ? this.#throttleMs : 0),
       this.isLeaderSpared ? 'I27' : 'I26',
       () => `a write has waited for ${Math.round(ms)} ms, although ${why}`,
     );

@@ -1,3 +1,4 @@
+import type { Wait } from '../checkers/liveness.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { packetBytesMax } from '../network/links.ts';
 import type { RunningProcess } from '../world.ts';
@@ -6,16 +7,21 @@ import type { ClientOptions } from './client.ts';
 
 type PatientWriterOptions = Pick<ClientOptions, 'dice' | 'world' | 'watch'>;
 
+interface OpenWrite {
+  readonly value: Buffer;
+  readonly sinceMs: number;
+  sentTo?: RunningProcess | undefined;
+  mayBeThrottled: boolean;
+}
+
 /** Makes one write after the other, small or large, and tries each on the newest leader until it succeeds. */
 export class PatientWriter {
   successes = 0;
   /** The process that acknowledged the last write. */
   servedBy: RunningProcess | undefined;
   readonly #options: PatientWriterOptions;
-  #open:
-    | { readonly value: Buffer; readonly sinceMs: number; sentTo?: RunningProcess | undefined }
-    | undefined;
-  #longestMs = 0;
+  #open: OpenWrite | undefined;
+  readonly #finished: Wait[] = [];
   #successesMax: number;
 
   constructor(options: PatientWriterOptions, successesMax = Number.POSITIVE_INFINITY) {
@@ -24,10 +30,9 @@ export class PatientWriter {
     this.#thinkThenWrite();
   }
 
-  /** The longest time that a write has taken, or has taken so far. */
-  get longestMs(): number {
-    const { now } = this.#options.world.scheduler;
-    return Math.max(this.#longestMs, now - (this.#open?.sinceMs ?? now));
+  /** How long each write has taken, including the one in flight. */
+  get waits(): readonly Wait[] {
+    return this.#open ? [...this.#finished, this.#waitOf(this.#open)] : this.#finished;
   }
 
   stop(): void {
@@ -40,6 +45,8 @@ export class PatientWriter {
     const process = this.#options.watch.leaderOf();
     if (open === undefined || process === undefined || open.sentTo === process) return;
     open.sentTo = process;
+    open.mayBeThrottled ||=
+      open.value.length === packetBytesMax && process.raft.logRoom !== 'ample';
     const command = { type: 'set', key: keyOf(`${unrecordedPrefix}-`), value: open.value } as const;
     process.replica.propose(command, (error) => {
       if (this.#open !== open) return;
@@ -47,12 +54,16 @@ export class PatientWriter {
         if (open.sentTo === process) open.sentTo = undefined;
         return;
       }
-      this.#longestMs = this.longestMs;
+      this.#finished.push(this.#waitOf(open));
       this.#open = undefined;
       this.successes += 1;
       this.servedBy = process;
       this.#thinkThenWrite();
     });
+  }
+
+  #waitOf({ sinceMs, mayBeThrottled }: OpenWrite): Wait {
+    return { ms: this.#options.world.scheduler.now - sinceMs, mayBeThrottled };
   }
 
   #thinkThenWrite(): void {
@@ -61,7 +72,7 @@ export class PatientWriter {
     scheduler.after(dice.exponential(profile.settings.electionTimeoutMs / 2), () => {
       if (this.successes >= this.#successesMax) return;
       const value = Buffer.alloc(dice.chance(0.5) ? packetBytesMax : 10);
-      this.#open = { value, sinceMs: scheduler.now };
+      this.#open = { value, sinceMs: scheduler.now, mayBeThrottled: false };
       this.retry();
     });
   }
