@@ -9,6 +9,7 @@ import { budgetOf } from '../../../src/node/memory/budget.ts';
 import { keepHeapSteady } from '../../../src/node/memory/steady-heap.ts';
 import { byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
+import { until } from '../poll.ts';
 import { raiseVersion } from './store-model.ts';
 
 /** The commands for each key or lease. */
@@ -132,8 +133,14 @@ export async function measure({ fill, change }: Shape, footprintBytes: number) {
   await apply();
   const { footprint, keys } = store;
   const full = collected();
+  const previous = new WeakRef(store);
   store = new Store();
-  await apply();
+  // V8's background compiler may still hold the store. `deref` keeps it alive until the next turn.
+  await until('the full store to be collected', async () => {
+    await apply();
+    collected();
+    return previous.deref() === undefined || undefined;
+  });
   const empty = collected();
   return {
     count: keys || filled,
