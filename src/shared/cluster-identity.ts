@@ -24,6 +24,7 @@ export interface ClusterIdentity {
  *  7  Changes have authors. Prefixes can keep versions. Counters.
  *  8  The cluster has users and roles.
  *  9  A restore stages keys as records.
+ * 10  Author timestamps follow the wall clock of the leader, also when it is set back.
  */
 export const clusterVersions = {
   first: 1,
@@ -35,7 +36,8 @@ export const clusterVersions = {
   authors: 7,
   users: 8,
   records: 9,
-  current: 9,
+  wallClock: 10,
+  current: 10,
 } as const;
 
 const idLength = 16;
