@@ -72,6 +72,7 @@ describe('PastedText', () => {
     ['get a\r\nset k "b\nc"\r\n', 'get a; set k "b\\nc"'],
     ['get\ta\x1b[31m', 'get a[31m'],
     ["get '|'\nget a", 'get "|"; get a'],
+    ['set k {"a":1}\nget k', 'set k {"a":1}; get k'],
     ['# only\n# comments', ''],
   ])('shows %j as %j', (text, shown) => {
     const pasted = new PastedText();

@@ -1,4 +1,4 @@
-import { joinCommands, splitTyped, wordsOf } from './shell-words.ts';
+import { joinLines, splitTyped } from './shell-words.ts';
 
 const limits = {
   /** Longer text would push the prompt off the screen. */
@@ -63,8 +63,8 @@ export class PastedText {
   shown(text: string): string {
     const lines = text.replace(/\r\n?/g, '\n').replace(/\n+$/, '');
     if (!lines.includes('\n')) return printable(lines);
-    const { commands, open, pipe } = splitTyped(lines);
-    const joined = joinCommands(wordsOf(commands));
+    const { open, pipe } = splitTyped(lines);
+    const joined = joinLines(lines);
     if ((open ?? pipe) === undefined && joined.length <= limits.shownChars)
       return printable(joined);
     const count = lines.split('\n').length;

@@ -1,6 +1,8 @@
 /** A typed word: its value, and its place in the text. */
 interface Word {
   readonly value: string;
+  /** Only if the word has quoted shell characters: the value with `_` in their place. */
+  readonly masked?: string;
   readonly start: number;
   readonly end: number;
 }
@@ -55,14 +57,25 @@ function skipBlanks(text: string, from: number): number {
 
 function readWord(text: string, start: number): Word & Pick<SplitText, 'open'> {
   let value = '';
+  let masked = '';
   let at = start;
+  let open: SplitText['open'];
   while (at < text.length && !/[\s;]/.test(text.charAt(at))) {
-    const { piece, end, open } = readPiece(text, at);
-    value += piece;
-    at = end;
-    if (open !== undefined) return { value, start, end, open };
+    const read = readPiece(text, at);
+    const isQuoted = read.end > at + 1;
+    value += read.piece;
+    masked += isQuoted ? read.piece.replace(/[&|<>`$(]/g, '_') : read.piece;
+    at = read.end;
+    open = read.open;
   }
-  return { value, start, end: at, open: undefined };
+  return { value, start, end: at, open, ...(masked !== value && { masked }) };
+}
+
+const shellCharacters = /([&|<>`]|\$\()/;
+
+/** Whether a POSIX shell would see an operator or a command substitution in the unquoted text. */
+export function hasShellCharacter(text: string): boolean {
+  return shellCharacters.test(text);
 }
 
 interface Piece extends Pick<SplitText, 'open'> {
@@ -114,6 +127,11 @@ export function wordsOf(commands: SplitText['commands']): string[][] {
     .map((words) => words.map(({ value }) => value));
 }
 
+/** The words with only those shell characters that were not quoted. */
+export function maskedWordsOf(commands: SplitText['commands']): string[][] {
+  return commands.map((words) => words.map(({ value, masked = value }) => masked));
+}
+
 /** The words of a command without the count and the `mokv` before it. */
 export function withoutRepeat(words: readonly string[]): readonly string[] {
   return /^(?:[1-9]\d*|mokv)$/.test(words[0] ?? '') ? withoutRepeat(words.slice(1)) : words;
@@ -121,7 +139,7 @@ export function withoutRepeat(words: readonly string[]): readonly string[] {
 
 /** Quotes a word on one line, so that splitText returns it unchanged. */
 export function quoteWord(word: string): string {
-  if (word !== '|' && /^[^\s;#'"\\][^\s;'"\\]*$/.test(word)) return word;
+  if (!hasShellCharacter(word) && /^[^\s;#'"\\][^\s;'"\\]*$/.test(word)) return word;
   const escaped = word
     .replace(/["\\]/g, '\\$&')
     .replaceAll('\n', '\\n')
@@ -133,4 +151,25 @@ export function quoteWord(word: string): string {
 /** Joins commands into one line. */
 export function joinCommands(commands: readonly (readonly string[])[]): string {
   return commands.map((words) => words.map(quoteWord).join(' ')).join('; ');
+}
+
+/** Joins typed lines into one. Operators and JSON stay unquoted, so that the result is rejected if the lines would be. */
+export function joinLines(text: string): string {
+  const retype = ({ value, masked = value, start, end }: Word): string => {
+    const typed = text.slice(start, end);
+    if (/^[[{]\P{Cc}*$/u.test(typed)) return typed;
+    if (!hasShellCharacter(masked)) return quoteWord(value);
+    let at = 0;
+    const parts = masked.split(shellCharacters).map((part) => {
+      at += part.length;
+      return part === '' || hasShellCharacter(part)
+        ? part
+        : quoteWord(value.slice(at - part.length, at));
+    });
+    return parts.join('');
+  };
+  return splitText(text)
+    .commands.filter((words) => words.length > 0)
+    .map((words) => words.map(retype).join(' '))
+    .join('; ');
 }

@@ -5,7 +5,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
 import { hasSecret } from '../../shared/secret-text.ts';
 import { readSmallText } from '../../shared/small-file.ts';
-import { joinCommands, splitText, splitTyped } from '../../terminal/shell-words.ts';
+import { joinLines, splitText, splitTyped } from '../../terminal/shell-words.ts';
 import type { Environment } from '../environment.ts';
 
 const limits = {
@@ -92,10 +92,10 @@ async function readEntries(path: string): Promise<string[]> {
 
 function onOneLine(text: string): string {
   if (!text.includes('\n')) return text;
-  // The shell has refused a pipe here. Quoted, it would come back as the name of a key.
-  const commands = splitTyped(text).commands.filter((words) => words.length > 0);
+  // A pipe is cut off: on one line, it would pass all later commands to /bin/sh.
+  const end = splitTyped(text).commands.flat().at(-1)?.end ?? 0;
   const start = text.startsWith(' ') ? ' ' : '';
-  return `${start}${joinCommands(commands.map((words) => words.map(({ value }) => value)))}`;
+  return `${start}${joinLines(text.slice(0, end))}`;
 }
 
 /**

@@ -2,7 +2,12 @@ import { createReadStream } from 'node:fs';
 import { MokvError } from '../../shared/errors.ts';
 import { formatContact, formatRtt } from '../../shared/quantity.ts';
 import { isJson } from '../../terminal/json-lines.ts';
-import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
+import {
+  hasShellCharacter,
+  maskedWordsOf,
+  splitTyped,
+  wordsOf,
+} from '../../terminal/shell-words.ts';
 import { findCommand } from '../command-context.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { write } from '../output/output.ts';
@@ -14,6 +19,7 @@ import { type Pipe, pipeAtTerminal, runPipe } from './pipe.ts';
 import { runCommand } from './run-command.ts';
 import { runScript, type ScriptText } from './run-script.ts';
 import type { Session } from './session.ts';
+import { rejectShellSyntax } from './shell-syntax.ts';
 
 const limits = {
   /** The duration of a slower command is printed. */
@@ -36,9 +42,14 @@ export async function runTyped(
     const hint = `put it into single quotes, as in '{"a":1}'`;
     return fail(session, new MokvError('USAGE', 'the JSON would lose its double quotes', { hint }));
   }
+  try {
+    await rejectShellSyntax(session.options.context, maskedWordsOf(commands), 'typed');
+  } catch (error) {
+    return fail(session, error);
+  }
   if (pipe === undefined) return runInSequence(session, words, signal);
   return attempt(session, async () => {
-    // Several lines are mostly a pasted script, in which the bar is a word, and which the prompt does not show.
+    // Several lines are mostly a pasted script, which has no pipes, and which the prompt does not show.
     if (pipe === '' || commands.at(-1)?.length === 0 || text.includes('\n')) {
       throw new MokvError(
         'USAGE',
@@ -72,7 +83,11 @@ export async function runScriptText(
   continues: boolean,
 ): Promise<number> {
   return runScript(chunks, {
-    run: (commands) => runInSequence(session, commands, session.signal),
+    run: (commands, masked) =>
+      rejectShellSyntax(session.options.context, masked, 'script').then(
+        () => runInSequence(session, commands, session.signal),
+        (error: unknown) => fail(session, error),
+      ),
     runTogether: (commands) => attempt(session, () => runTogether(session, commands)),
     keyOf: (words) => keyOf(session, words),
     report: (error) => reportError(error, session.context),
@@ -101,7 +116,7 @@ function keyOf(session: Session, words: readonly string[]): string | undefined {
   if (session.isInTransaction || timing === 'on' || readonly === 'on') return undefined;
   const [first = '', key, ...rest] = words;
   const name = findCommand(session.options.context, first.toLowerCase())?.name;
-  const isSimple = words.every((word) => !word.startsWith('-'));
+  const isSimple = words.every((word) => !word.startsWith('-')) && !hasShellCharacter(key ?? '');
   const isOne = (name === 'set' && rest.length === 1) || (name === 'get' && rest.length === 0);
   return isSimple && isOne ? key : undefined;
 }

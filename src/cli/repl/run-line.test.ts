@@ -149,6 +149,7 @@ describe('a line of the shell', () => {
     ['set d |', 'between a command and a program'],
     ['set d 1; | cat', 'between a command and a program'],
     ['set d 1\nget d | cat', 'in a single line'],
+    ['set d 1; delete x && get a', 'unsupported shell syntax "&&"'],
     ['set d', 'value'],
     ['set d -', 'no value'],
   ])('%s is refused', async (line, said) => {

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { decodeLines } from '../../shared/text.ts';
-import { type SplitText, splitText, wordsOf } from '../../terminal/shell-words.ts';
+import { maskedWordsOf, type SplitText, splitText, wordsOf } from '../../terminal/shell-words.ts';
 
 /** The text of a script in pieces that may end anywhere. */
 export type ScriptText = AsyncIterable<string | Uint8Array> | Iterable<string>;
@@ -14,7 +14,10 @@ const limits = {
 
 interface ScriptRun {
   /** Runs commands in sequence until one fails, and returns its exit code. */
-  readonly run: (commands: readonly (readonly string[])[]) => Promise<number>;
+  readonly run: (
+    commands: ScriptEntry['commands'],
+    masked: ScriptEntry['masked'],
+  ) => Promise<number>;
   /**
    * Runs commands at the same time, prints their output in sequence, and returns the first exit
    * code that is not 0.
@@ -72,9 +75,9 @@ async function* stepsOf(chunks: ScriptText, script: ScriptRun): AsyncGenerator<S
 }
 
 function runStep(step: Step, script: ScriptRun): Promise<number> {
-  const [{ commands, open }] = step;
+  const [{ commands, masked, open }] = step;
   if (step.length > 1) return script.runTogether(step.flatMap((entry) => entry.commands));
-  return open === undefined ? script.run(commands) : script.report(unclosed(open));
+  return open === undefined ? script.run(commands, masked) : script.report(unclosed(open));
 }
 
 /**
@@ -95,6 +98,8 @@ function togetherCount(entries: readonly ScriptEntry[], { continues, keyOf }: Sc
 
 interface ScriptEntry {
   readonly commands: readonly (readonly string[])[];
+  /** The same commands from `maskedWordsOf`. */
+  readonly masked: readonly (readonly string[])[];
   /** The quote that the end of the script leaves open; only the last entry has one. */
   readonly open: SplitText['open'];
   /** The line on which the entry starts, from 1. */
@@ -120,15 +125,18 @@ async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEnt
       // A line end in quotes stays as it is. After a backslash, CRLF and CR mean what LF does.
       if (open === '\\') pending[pending.length - 1] = text.replace(lineEnd, '\n');
       if (open !== undefined) continue;
-      entries.push({ commands: wordsOf(commands), open, line: line - pending.length + 1 });
+      entries.push(entryOf({ commands, open }, line - pending.length + 1));
       pending = [];
       chars = 0;
     }
     yield entries;
   }
   if (pending.length === 0) return;
-  const { commands, open } = splitLines(pending);
-  yield [{ commands: wordsOf(commands), open, line: line - pending.length + 1 }];
+  yield [entryOf(splitLines(pending), line - pending.length + 1)];
+}
+
+function entryOf({ commands, open }: SplitText, line: number): ScriptEntry {
+  return { commands: wordsOf(commands), masked: maskedWordsOf(commands), open, line };
 }
 
 function checkLength(chars: number): number {

@@ -1,4 +1,4 @@
-import { joinCommands } from '../../terminal/shell-words.ts';
+import { joinCommands, quoteWord } from '../../terminal/shell-words.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 
 /** What a single key changes. It is a line for the shell, which the user confirms and then sees in the console. */
@@ -39,7 +39,7 @@ export function moveKey(verb: 'copy' | 'rename', key: string, to: string): Chang
 
 /** `ttl` is a duration such as 30s, or `never`. */
 export function expireKey(key: string, ttl: string): Change {
-  const command = line(ttl === 'never' ? 'ttl --clear' : `ttl --set ${ttl}`, key);
+  const command = line(ttl === 'never' ? 'ttl --clear' : `ttl --set ${quoteWord(ttl)}`, key);
   return { title: `Change the time to live of ${key}`, command };
 }
 

@@ -1,0 +1,127 @@
+import type { Argument } from 'commander';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { hasShellCharacter, withoutRepeat } from '../../terminal/shell-words.ts';
+import { splitCommandLine } from '../arguments/argv.ts';
+import { sortArguments } from '../arguments/sort-arguments.ts';
+import { type CommandContext, findCommand, mayChange } from '../command-context.ts';
+import { withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { translate } from '../other-tools/translate.ts';
+
+/** Scripts rely on unquoted values such as `&&` and keys such as `user|7`, so their rules are more lenient. */
+type Source = 'typed' | 'script';
+
+/**
+ * Throws USAGE if a command would take the syntax of a POSIX shell for arguments, as in `delete a && get b`. The
+ * commands come from `maskedWordsOf`.
+ */
+export async function rejectShellSyntax(
+  context: CommandContext,
+  commands: readonly (readonly string[])[],
+  source: Source,
+): Promise<void> {
+  for (const command of commands.filter((words) => words.some(hasShellCharacter))) {
+    const { name = '', rest } = splitCommandLine(
+      await withLowerCaseNames(context, withoutRepeat(command)),
+    );
+    for (const words of nativeCommands([name, ...rest])) {
+      const word = await findSyntax(context, words, source);
+      if (word === undefined) continue;
+      throw new MokvError(
+        'USAGE',
+        `unsupported shell syntax ${quoted(word)}; the line was not run`,
+        {
+          hint: `${alternativeTo(word)}; quote it if it is text`,
+        },
+      );
+    }
+  }
+}
+
+function nativeCommands(words: readonly string[]): readonly (readonly string[])[] {
+  try {
+    const translation = translate(words);
+    return translation?.operations ?? [translation?.words ?? words];
+  } catch (error) {
+    // An operator is the likely cause, and makes a better message than a wrong argument count.
+    if (error instanceof MokvError) return [words];
+    throw error;
+  }
+}
+
+async function findSyntax(
+  context: CommandContext,
+  words: readonly string[],
+  source: Source,
+): Promise<string | undefined> {
+  const { names, values, isVariadic } = await classifyArguments(context, words);
+  const isWrite = mayChange(context, words);
+  const joining = isVariadic ? findJoiningWord(names) : undefined;
+  if (source === 'typed') {
+    const embedded = isWrite ? names.find((name) => /[|<>]/.test(name)) : undefined;
+    return [...names, ...values].find(isSyntax) ?? embedded ?? joining;
+  }
+  if (!isWrite) return names.slice(1, -1).find((name) => /^[&|<>]+$/.test(name));
+  // As the only key, `|` has no complete command before it.
+  return names.join() === '|' ? undefined : (names.find(isSyntax) ?? joining);
+}
+
+/** Matches an operator at either end of a word, or one inside it that is rare in text. Tags such as `<b>` are text. */
+function isSyntax(word: string): boolean {
+  const untagged = word.replace(/<[^<>&|`$]+>/g, '_');
+  return /^(\d?[<>]|[&|])|[&|<>]$|&&|\|\||>[>&/]|\$\(|`/.test(untagged);
+}
+
+/** Finds the word that starts another command in `delete a|grep b`, but none in `delete user|a user|b`. */
+function findJoiningWord(names: readonly string[]): string | undefined {
+  const lastPlain = names.findLastIndex((name) => !hasShellCharacter(name));
+  return names.find((name, index) => index < lastPlain && /[&|][a-z][\w-]*$/i.test(name));
+}
+
+interface ClassifiedArguments {
+  /** Keys, users, files and the like, and any word that the command does not expect. */
+  readonly names: readonly string[];
+  /** Free text. */
+  readonly values: readonly string[];
+  readonly isVariadic: boolean;
+}
+
+async function classifyArguments(
+  context: CommandContext,
+  [name = '', ...rest]: readonly string[],
+): Promise<ClassifiedArguments> {
+  let command = (await findCommand(context, name)?.load())?.command;
+  while (command !== undefined && 'subcommands' in command) {
+    const next = Object.entries(command.subcommands).find(([word]) => word === rest[0]);
+    if (next !== undefined) rest.shift();
+    command = next?.[1];
+  }
+  const { arguments: declared = [], flags: options = [] } = command ?? {};
+  const flagNames = options.flatMap(({ short, long, required }) =>
+    [short, long].flatMap((flag) => (flag === undefined ? [] : `${flag}${required ? '=' : ''}`)),
+  );
+  const { operands, flags, others } = sortArguments(rest, flagNames);
+  const variadic = declared.find((argument) => argument.variadic);
+  const isValue = (index: number): boolean => isFreeText(declared[index] ?? variadic);
+  return {
+    names: [
+      ...['--prefix', '--match'].flatMap((flag) => flags.get(flag) ?? []),
+      ...operands.filter((_, index) => !isValue(index)),
+      ...others.filter((word) => !word.startsWith('-')),
+    ],
+    values: [...operands.filter((_, index) => isValue(index)), ...flags.values()],
+    isVariadic: variadic !== undefined,
+  };
+}
+
+function isFreeText(argument: Argument | undefined): boolean {
+  return /value|payload/.test(argument?.name() ?? '');
+}
+
+function alternativeTo(word: string): string {
+  if (/\$\(|`/.test(word)) return 'there is no command substitution';
+  if (word.includes('>')) return "'.output FILE' writes to a file";
+  if (word.includes('<')) return "'set KEY @FILE' and '.read FILE' read files";
+  if (/&|\|\|/.test(word)) return "'A; B' runs B if A succeeds";
+  return "only a typed ' | ' with spaces is a pipe";
+}
