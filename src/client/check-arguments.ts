@@ -117,6 +117,7 @@ const ofRange: ChecksOf<RangeOptions> = {
   delimiter: isText,
   match: isText,
   ignoreCase: isBoolean,
+  onRestricted: isFunction,
   softDelimiter: isText,
   valueContains: isText,
   valueBytesMax: isWholeNumber,
@@ -198,7 +199,13 @@ const methods = {
   count: optionsOf(ofRange),
   watch: optionsOf(ofWatch, ofPatterns),
   history: optionsOf(
-    { ...ofCall, ...ofContact, fromRevision: isWholeNumber, previous: isBoolean },
+    {
+      ...ofCall,
+      ...ofContact,
+      fromRevision: isWholeNumber,
+      previous: isBoolean,
+      onRestricted: isFunction,
+    },
     ofPatterns,
   ),
   follow: optionsOf({ ...ofContact, timeoutMs: isTime, signal: isSignal }, ofPatterns),

@@ -154,7 +154,15 @@ export interface KeyRange {
  */
 export type Bounded<Range extends KeyRange> = Range;
 
-export interface MatchOptions extends ReadOptions {
+export interface RestrictionListener {
+  /**
+   * Called once if your permissions cover only part of the range, so that keys may be missing from the result. If it
+   * throws, the read fails with that error.
+   */
+  readonly onRestricted?: (() => void) | undefined;
+}
+
+export interface MatchOptions extends ReadOptions, RestrictionListener {
   /**
    * Selects the keys that match this pattern as a whole: `*` is any text, `?` one character, `[a-c]` one of these,
    * `[^a-c]` any other, and a backslash takes the next character as it is. Limits, groups and counts apply to the keys
@@ -311,7 +319,7 @@ export type WatchEvent =
     };
 
 /** The limits of time are for the calls before the first message. */
-export interface HistoryOptions extends CallOptions, ContactListeners {
+export interface HistoryOptions extends CallOptions, ContactListeners, RestrictionListener {
   /** The first revision whose changes are wanted; by default 1. */
   readonly fromRevision?: number | undefined;
   /** Whether each event has the item that it replaced, if that is known. */

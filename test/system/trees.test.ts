@@ -79,7 +79,7 @@ it('does not take a hidden key for an absent one', async () => {
   ]) {
     expect(await run(`${line} --cert ${MOKV_CERT} --key ${MOKV_KEY}`)).toMatchObject({
       exit,
-      stderr: expect.stringContaining('user "ann" may read only a part of "e/"'),
+      stderr: expect.stringContaining('read only part of the keys under "e/"'),
     });
   }
   expect((await run('export f/ -o yaml')).stdout).toBe('open: 1\nsecret: 3\n');

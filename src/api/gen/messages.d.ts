@@ -1149,6 +1149,9 @@ export namespace mokv {
 
             /** RangeResponse valueMatched */
             valueMatched?: (boolean|null);
+
+            /** RangeResponse restricted */
+            restricted?: (boolean|null);
         }
 
         /** Represents a RangeResponse. */
@@ -1186,6 +1189,9 @@ export namespace mokv {
 
             /** RangeResponse valueMatched. */
             public valueMatched: boolean;
+
+            /** RangeResponse restricted. */
+            public restricted?: (boolean|null);
 
             /**
              * Creates a new RangeResponse instance using the specified properties.

@@ -2992,6 +2992,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [last] RangeResponse last
              * @property {boolean|null} [matched] RangeResponse matched
              * @property {boolean|null} [valueMatched] RangeResponse valueMatched
+             * @property {boolean|null} [restricted] RangeResponse restricted
              */
 
             /**
@@ -3083,12 +3084,26 @@ export const mokv = $root.mokv = (() => {
              */
             RangeResponse.prototype.valueMatched = false;
 
+            /**
+             * RangeResponse restricted.
+             * @member {boolean|null|undefined} restricted
+             * @memberof mokv.v1.RangeResponse
+             * @instance
+             */
+            RangeResponse.prototype.restricted = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(RangeResponse.prototype, "_ageMs", {
                 get: $util.oneOfGetter($oneOfFields = ["ageMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(RangeResponse.prototype, "_restricted", {
+                get: $util.oneOfGetter($oneOfFields = ["restricted"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3140,6 +3155,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.matched);
                 if (message.valueMatched != null && Object.hasOwnProperty.call(message, "valueMatched"))
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.valueMatched);
+                if (message.restricted != null && Object.hasOwnProperty.call(message, "restricted"))
+                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.restricted);
                 return writer;
             };
 
@@ -3215,6 +3232,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 9: {
                             message.valueMatched = reader.bool();
+                            break;
+                        }
+                    case 10: {
+                            message.restricted = reader.bool();
                             break;
                         }
                     default:

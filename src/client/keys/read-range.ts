@@ -18,6 +18,7 @@ import { readKind } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { entriesOf, nameOf, rangeRequest } from './kv-messages.ts';
 import { rangeMessages } from './match-range.ts';
+import { type RestrictionReporter, restrictionReporter } from './restricted-range.ts';
 
 /** After a prefix, it is greater than every key with that prefix. */
 const lastCharacter = '\u{10ffff}';
@@ -31,6 +32,7 @@ export async function readRange(
   const request = rangeRequest(range, options);
   const messages = await readMessages(calls, request, options);
   const last = lastOf(messages);
+  await restrictionReporter(calls, range, options)?.(last);
   return {
     entries: messages.flatMap((message) => entriesOf(message, options.reverse ?? false)),
     revision: last.revision,
@@ -45,8 +47,9 @@ export async function countRange(
   options: MatchOptions,
 ): Promise<{ readonly count: number; readonly revision: number }> {
   const request = rangeRequest(range, { ...options, countOnly: true });
-  const { count, revision } = lastOf(await readMessages(calls, request, options));
-  return { count, revision };
+  const last = lastOf(await readMessages(calls, request, options));
+  await restrictionReporter(calls, range, options)?.(last);
+  return { count: last.count, revision: last.revision };
 }
 
 /** Reads all entries from one revision. When a server fails, another one goes on at the same revision. */
@@ -67,10 +70,11 @@ async function* readParts(
   options: RangeOptions,
 ): AsyncGenerator<RangeEntry[], void, void> {
   const position = new RangePosition(range, options);
+  const report = restrictionReporter(calls, range, options);
   for (;;) {
     const { taken } = position;
     try {
-      if (yield* readOn(calls, position, options)) return;
+      if (yield* readOn(calls, position, options, report)) return;
       if (position.taken === taken) throw brokeOff();
     } catch (error) {
       if (position.taken === taken || !canResume(error)) throw error;
@@ -83,12 +87,14 @@ async function* readOn(
   calls: RoutedCalls,
   position: RangePosition,
   options: RangeOptions,
+  report: RestrictionReporter | undefined,
 ): AsyncGenerator<RangeEntry[], boolean, void> {
   const limit = options.limit || Number.POSITIVE_INFINITY;
   const kind = readKind(options);
   const open = (request: mokv.v1.IRangeRequest) =>
     calls.stream(keysService.range, request, kind, options);
   for await (const message of rangeMessages(position.resume(), open)) {
+    await report?.(message);
     position.revision ??= message.revision;
     const entries = entriesOf(message, options.reverse ?? false);
     yield entries.filter((entry) => position.taken < limit && position.take(entry));

@@ -23,6 +23,7 @@ import {
   watchedRange,
 } from '../key-selection.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
+import { noteIfRestricted } from '../restricted-reads.ts';
 import { changesOf } from './change-output.ts';
 import { type ChangeOptions, ChangePrinter } from './change-printer.ts';
 
@@ -60,7 +61,12 @@ async function history(run: Run<HistoryOptions>, key: string | undefined): Promi
   const printer = new ChangePrinter(run);
   const cuts: Cut[] = [];
   await withClient(run, async (client, call) => {
-    const options = { ...call, ...contactNotes(run), previous: run.options.diff };
+    const options = {
+      ...call,
+      ...contactNotes(run),
+      ...noteIfRestricted(run, range),
+      previous: run.options.diff,
+    };
     for await (const message of client.history(range, options)) {
       if (message.type === 'start') {
         const start = { ...message, cutKeys: message.cutKeys.filter(isSelected) };

@@ -8,7 +8,8 @@ import { rangeText } from '../../arguments/key-argument.ts';
 import { type Past, readAsOf } from '../../arguments/past-options.ts';
 import { hasCode, reworded } from '../../errors.ts';
 import { readItems } from '../files/read-items.ts';
-import { readsAll } from '../files/read-tree.ts';
+import { peek } from '../read-keys.ts';
+import { rejectIfRestricted } from '../restricted-reads.ts';
 import { changesOf, type KeyChange } from './change-output.ts';
 import { type StepBack, whyLeftOut } from './revert-plan.ts';
 
@@ -63,11 +64,10 @@ export class PastReader {
   /** Lists and watches leave out what the user may not read, and do not say so. */
   async #checkReadsAll(): Promise<void> {
     const { range } = this.#scope;
-    const { user, rules } = await this.#client.access.whoAmI(this.#call);
-    if (readsAll(rules, range.prefix ?? '')) return;
-    const message = `user ${quoted(user)} may not read every key ${rangeText(range)}, and might revert only a part`;
-    throw new MokvError('PERMISSION_DENIED', message, {
-      hint: 'name a key, or with --prefix a part that you may read whole',
+    const hint = 'name a key, or a --prefix that you can read in full';
+    await peek(this.#client, range, {
+      ...this.#call,
+      ...rejectIfRestricted(range, 'the revert could be incomplete', hint),
     });
   }
 

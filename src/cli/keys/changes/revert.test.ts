@@ -110,8 +110,8 @@ it('refuses a range with keys that the user may not read', async () => {
   const stdin =
     'p, root, cluster, admin\np, root, cluster, observe\np, root, *, produce\np, root, "c,d/*", consume\n';
   expect(await node.run('acl policy set -', { stdin })).toMatchObject({ exit: 0 });
-  await expectRefusal(`revert -y --undo ${bad}`, 'may not read every key');
-  await expectRefusal('revert -y --prefix c', 'may not read every key');
+  await expectRefusal(`revert -y --undo ${bad}`, 'read only part of the keys');
+  await expectRefusal('revert -y --prefix c', 'read only part of the keys');
   await node.run(`revert -y --undo ${bad} --prefix c,d/`);
   expect(await values()).toEqual({});
 });

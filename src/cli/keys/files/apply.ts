@@ -7,6 +7,7 @@ import { type ApplyOptions, applyFlags, applyPlan } from './apply-plan.ts';
 import { checkPrune, makePlan, type PlanOptions, planHelp } from './file-plan.ts';
 import type { Plan } from './plan.ts';
 import { outcomeSchema } from './plan-output.ts';
+import { siblingsFlag } from './sibling-trees.ts';
 
 export const command: Declaration = {
   sentence: 'Make keys have the values of a file, unless somebody changes them meanwhile.',
@@ -23,6 +24,7 @@ export const command: Declaration = {
   flags: [
     flag('--prefix <prefix>', 'put this before every key'),
     flag('--prune', 'delete the keys under --prefix that the file does not have'),
+    siblingsFlag,
     ...applyFlags,
   ],
   connection: 'transfer',
@@ -35,6 +37,7 @@ async function apply(run: Run<PlanOptions & ApplyOptions>, path: string): Promis
   checkPrune(options);
   if (options.prune && !options.dryRun) requireAnswer(run, '--prune');
   const plan = await makePlan(run, path);
+  if (plan.objection) throw plan.objection;
   await applyPlan(run, plan, { question: questionOf(plan) });
 }
 

@@ -3,10 +3,11 @@ import { valueFields } from '../../../shared/key-json.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
-import { printResult } from '../../output/output.ts';
-import { makePlan, type PlanOptions, planHelp } from './file-plan.ts';
-import type { Plan, PlannedChange } from './plan.ts';
+import { printResult, printWarning } from '../../output/output.ts';
+import { type FilePlan, makePlan, type PlanOptions, planHelp } from './file-plan.ts';
+import type { PlannedChange } from './plan.ts';
 import { countsOf, printPlan, summaryOf } from './plan-output.ts';
+import { siblingsFlag } from './sibling-trees.ts';
 import { compareTrees, refuseTreeFlags, type TreeOptions, treeFlags, treeOf } from './two-trees.ts';
 
 export const command: Declaration = {
@@ -26,6 +27,7 @@ export const command: Declaration = {
   flags: [
     flag('--prefix <prefix>', 'put this before every key'),
     flag('--prune', 'show the keys under --prefix that the file does not have, too'),
+    siblingsFlag,
     ...treeFlags,
   ],
   connection: 'transfer',
@@ -59,6 +61,7 @@ async function diff(
   await printPlan(run, plan, true);
   const record = { changes: plan.changes.map(recordOf), ...countsOf(plan) };
   await printResult(run, { text: summaryOf(plan, 'planned'), record });
+  if (plan.objection) await printWarning(run, plan.objection.message, plan.objection.hint);
   if (plan.changes.length > 0) throw new ReportedExit(4);
 }
 
@@ -66,7 +69,7 @@ function planOf(
   run: Run<PlanOptions & TreeOptions>,
   first: string,
   second: string | undefined,
-): Promise<Plan> {
+): Promise<FilePlan> {
   const { recursive, prefix, fromContext, toContext } = run.options;
   if (!recursive) {
     refuseTreeFlags(run.options, { 'a second argument': second });

@@ -21,9 +21,10 @@ import {
 } from '../key-selection.ts';
 import { LeftOutKeys } from '../left-out-keys.ts';
 import { namesNoKeys } from '../read/list-entries.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 import { envOf } from './env-file.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
-import { endsInName, expiring, hiddenKeysNote, warnOfKeys, withoutLeased } from './read-tree.ts';
+import { endsInName, expiring, warnOfKeys, withoutLeased } from './read-tree.ts';
 import { yamlOf } from './yaml-tree.ts';
 
 interface ExportOptions extends SelectionOptions {
@@ -40,7 +41,7 @@ export const command: Declaration = {
     'mokv export app/ -o env > .env',
   ],
   exitCodes: [0, 1, 2, 4, 5, 6],
-  notes: `All keys are from one revision. Only an export that ends with exit code 0 is whole.
+  notes: `All keys are from one revision. An export is complete if it exits with 0 and prints no warning.
 Keys of leases (locks, elections) are there with their lease_id, and import leaves them out.
 -o yaml and -o env print only values, named without the prefix, for 'mokv apply --prefix'.`,
   arguments: [prefixArgument],
@@ -69,13 +70,14 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
   const output = new BufferedOutput(run.stdout);
   const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
   const leftOut = new LeftOutKeys(run);
+  const restriction = warnIfRestricted(run, selection.range, 'the export may be incomplete');
   let isEmpty = true;
   try {
     await withTransferClient(run, async (client, call) => {
       await refusePattern(client, call, 'export', argument);
       const items =
         names === undefined
-          ? client.rangeAll(selection.range, { ...call, ...selection.matching })
+          ? client.rangeAll(selection.range, { ...call, ...selection.matching, ...restriction })
           : readNamedKeys(client, names, call, keyTest(selection));
       for await (const item of items) {
         if (!('key' in item)) continue;
@@ -86,8 +88,6 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
       }
       if (!isTree) return;
       progress.end();
-      const hidden = await hiddenKeysNote(client, prefix, call);
-      if (hidden !== undefined) await printWarning(run, hidden);
       await output.add(await treeDocument(run, tree, prefix));
     });
   } catch (error) {

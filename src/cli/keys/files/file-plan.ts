@@ -9,10 +9,12 @@ import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
 import { KeyTally } from '../key-selection.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 import { type Desired, readDesired } from './desired-values.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { readAllItems, readItems } from './read-items.ts';
 import { endsInName } from './read-tree.ts';
+import { type SiblingOptions, siblingError } from './sibling-trees.ts';
 import { byVariableName, variableName } from './variable-names.ts';
 
 /** Explains the files of `apply` and `diff` in their help. */
@@ -25,13 +27,18 @@ A .env file: DB_PORT=5432 sets db/port if that key exists, and else DB_PORT.
 The plan has + for new keys, ~ for new values, - for keys that go. Up to ${limits.txnListMax} keys and 2 MiB change
 at one revision; more take several, which can stop between them: run it again then.`;
 
-export interface PlanOptions {
+export interface PlanOptions extends SiblingOptions {
   readonly prefix?: string;
   readonly prune?: boolean;
 }
 
+export interface FilePlan extends Plan {
+  /** Why `apply` rejects the plan. `diff` shows it anyway. */
+  readonly objection?: MokvError | undefined;
+}
+
 /** Compares the cluster with a file or directory, and plans the changes that `mokv apply` makes. */
-export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Plan> {
+export async function makePlan(run: Run<PlanOptions>, path: string): Promise<FilePlan> {
   checkPrune(run.options);
   const { prefix = '', prune } = run.options;
   const file = await readDesired(run, path, prefix);
@@ -49,12 +56,20 @@ export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Pla
     if (left !== undefined)
       await printWarning(run, left, '--prune deletes what the file does not have');
     const items = prune
-      ? await readAllItems(client, prefix, call)
+      ? await readAllItems(client, prefix, {
+          ...call,
+          ...warnIfRestricted(run, { prefix }, '--prune may miss some'),
+        })
       : await readItems(client, [...desired.keys()], call);
     const planned = planChanges(desired, items);
     refuseEmptying(planned, blank);
     const pruned = prune ? planPruning(desired, items) : [];
-    return { changes: [...planned, ...pruned], unchanged: desired.size - planned.length };
+    const reach = { prefix, affected: pruned.map(({ key }) => key), intended: [...desired.keys()] };
+    return {
+      changes: [...planned, ...pruned],
+      unchanged: desired.size - planned.length,
+      objection: siblingError(run.options, 'delete', reach),
+    };
   });
 }
 

@@ -1,4 +1,4 @@
-import type { CallOptions, Item } from '../../../client/kv-api.ts';
+import type { CallOptions, Item, RestrictionListener } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
@@ -27,7 +27,7 @@ export async function readItems(
 export async function readAllItems(
   client: KvClient,
   prefix: string,
-  call: CallOptions,
+  call: CallOptions & RestrictionListener,
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
   for await (const entry of client.rangeAll(underPrefix(prefix), call)) {

@@ -1,9 +1,5 @@
-import type { CallOptions, Item } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import type { Item } from '../../../client/kv-api.ts';
 import type { LocalRun } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
 import { KeyTally } from '../key-selection.ts';
 
@@ -35,33 +31,4 @@ export async function warnOfKeys(
 
 export function expiring(items: readonly Item[]): Item[] {
   return items.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
-}
-
-/**
- * A list leaves out the keys that its user may not read, and does not tell. Returns a sentence if the user's rules can
- * hide keys under the prefix.
- */
-export async function hiddenKeysNote(
-  client: KvClient,
-  prefix: string,
-  call: CallOptions,
-): Promise<string | undefined> {
-  const caller = await orFailure(client.access.whoAmI(call), ['UNIMPLEMENTED']);
-  if (caller instanceof MokvError || readsAll(caller.rules, prefix)) return undefined;
-  return `user ${quoted(caller.user)} may read only a part of ${quoted(prefix)}`;
-}
-
-const readRule = /^p, (?:"(?:[^"]|"")*"|[^,]*), "?(?<object>.*?)"?, consume(?<deny>, deny)?$/s;
-
-export function readsAll(lines: readonly string[], prefix: string): boolean {
-  const rules = lines
-    .map((line) => readRule.exec(line)?.groups)
-    .filter((rule) => rule !== undefined)
-    .map(({ object = '', deny }) => ({ object: object.replaceAll('""', '"'), deny }));
-  const covers = (object: string): boolean =>
-    object.endsWith('*') && prefix.startsWith(object.slice(0, -1));
-  return (
-    rules.some(({ object }) => covers(object)) &&
-    !rules.some(({ object, deny }) => deny && (covers(object) || object.startsWith(prefix)))
-  );
 }

@@ -3,12 +3,12 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
-import { checkText } from '../../arguments/key-argument.ts';
+import { checkText, underPrefix } from '../../arguments/key-argument.ts';
 import { type Run, withOptions } from '../../command-context.ts';
-import { printWarning } from '../../output/output.ts';
+import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
 import { type Plan, planChanges, planPruning } from './plan.ts';
 import { readAllItems } from './read-items.ts';
-import { endsInName, hiddenKeysNote, withoutLeased } from './read-tree.ts';
+import { endsInName, withoutLeased } from './read-tree.ts';
 
 export interface TreeOptions {
   readonly recursive?: boolean;
@@ -72,18 +72,17 @@ export function readTree(
   { run, prefix }: Tree,
   { mustBeWhole } = { mustBeWhole: false },
 ): Promise<Map<string, Item>> {
-  return withTransferClient(run, async (client, call) => {
-    const items = await readAllItems(client, prefix, call);
-    const hidden = await hiddenKeysNote(client, prefix, call);
-    if (hidden === undefined) return items;
-    if (mustBeWhole) {
-      throw new MokvError('PERMISSION_DENIED', `${hidden}; nothing was done`, {
-        hint: 'copy -r without --prune takes the keys that you may read',
-      });
-    }
-    await printWarning(run, hidden);
-    return items;
-  });
+  const range = underPrefix(prefix);
+  const restriction = mustBeWhole
+    ? rejectIfRestricted(
+        range,
+        'nothing was changed',
+        'copy -r without --prune copies the keys that you can read',
+      )
+    : warnIfRestricted(run, range, 'the plan may be incomplete');
+  return withTransferClient(run, (client, call) =>
+    readAllItems(client, prefix, { ...call, ...restriction }),
+  );
 }
 
 export function keyIn(target: Tree, source: Tree, key: string): string {

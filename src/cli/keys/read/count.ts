@@ -14,6 +14,7 @@ import {
   type SelectionOptions,
   selectionOf,
 } from '../key-selection.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 
 interface CountOptions extends ConsistencyOptions, SelectionOptions {}
 
@@ -40,7 +41,11 @@ async function countKeys(run: Run<CountOptions>, prefix: string | undefined): Pr
   const selection = selectionOf(prefix, run.options);
   const { count, revision } = await withReadClient(run, async (client, read) => {
     await refusePattern(client, read, 'count', prefix);
-    return client.count(selection.range, { ...read, ...selection.matching });
+    return client.count(selection.range, {
+      ...read,
+      ...selection.matching,
+      ...warnIfRestricted(run, selection.range, 'the count may be too low'),
+    });
   });
   await printData(run, { text: `${count}`, record: { count, rev: revision } });
   const { message, hint } = noneSelected('count', selection);

@@ -27,6 +27,7 @@ import {
 } from '../key-selection.ts';
 import { readKeys } from '../read-keys.ts';
 import { isForPerson, recordFlags, recordFormats } from '../record-printer.ts';
+import { noteIfRestricted } from '../restricted-reads.ts';
 import { type Entries, type EntryOutputOptions, printEntries } from './entry-output.ts';
 import { listEntries } from './list-entries.ts';
 
@@ -77,7 +78,12 @@ async function getSelected(run: Run<GetOptions>, selection: Selection): Promise<
     // Kept versions are read by prefix, and a pattern may name it.
     const range = past ? watchedRange(selection) : selection.range;
     const read = await readAsOf(client, range, past, present);
-    const request = { ...read, keysOnly, meta: options.meta ?? false };
+    const request = {
+      ...read,
+      ...noteIfRestricted(run, range),
+      keysOnly,
+      meta: options.meta ?? false,
+    };
     return printWithValues(run, listEntries(client, { ...selection, range }, request));
   });
   if (printed === 0) throw noneSelected('get', selection);

@@ -1,4 +1,4 @@
-import type { KeyRange, ReadOptions } from '../../../client/kv-api.ts';
+import type { KeyRange, ReadOptions, RestrictionListener } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { mayBeInexact } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -30,7 +30,7 @@ export interface Bounds {
   readonly reverse?: boolean;
 }
 
-interface ListRequest extends ReadOptions, Bounds {
+interface ListRequest extends ReadOptions, RestrictionListener, Bounds {
   readonly meta?: boolean;
   readonly keysOnly: boolean;
 }
@@ -48,8 +48,8 @@ export async function* listEntries(
   request: ListRequest,
 ): AsyncGenerator<ListedEntry, void, void> {
   const { limit, reverse, delimiter, keysOnly, revision, kept, meta: authors } = request;
-  const { consistency, maxLagMs, deadline, signal } = request;
-  const read = { consistency, maxLagMs, deadline, signal, revision, kept };
+  const { consistency, maxLagMs, deadline, signal, onRestricted } = request;
+  const read = { consistency, maxLagMs, deadline, signal, revision, kept, onRestricted };
   const options = { ...read, ...matching, limit, reverse, delimiter, keysOnly, authors };
   try {
     await checkAfter(client, request);

@@ -15,6 +15,7 @@ import {
   selectionOf,
 } from '../key-selection.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
+import { noteIfRestricted } from '../restricted-reads.ts';
 import { type EntryOutputOptions, printEntries } from './entry-output.ts';
 import { type Bounds, listEntries } from './list-entries.ts';
 
@@ -68,7 +69,12 @@ async function list(run: Run<ListOptions>, argument: string | undefined): Promis
   const selection = selectionOf(argument, options);
   const printed = await withReadClient(run, async (client, read) => {
     await refusePattern(client, read, 'list', argument);
-    const request = { ...options, ...read, keysOnly: !options.values };
+    const request = {
+      ...options,
+      ...read,
+      ...noteIfRestricted(run, selection.range),
+      keysOnly: !options.values,
+    };
     return printEntries(run, listEntries(client, selection, request));
   });
   const isPart = (options.after ?? options.from ?? options.to) !== undefined;

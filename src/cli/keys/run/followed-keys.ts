@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { followRange } from '../../../client/keys/follow-range.ts';
-import type { WatchMessage } from '../../../client/kv-api.ts';
+import type { RestrictionListener, WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
@@ -8,6 +8,7 @@ import { within } from '../../../shared/within.ts';
 import type { Run } from '../../command-context.ts';
 import { contactNotes } from '../contact-notes.ts';
 import { peek } from '../read-keys.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 import { Notes } from './notes.ts';
 import type { RunOptions } from './run-options.ts';
 
@@ -47,6 +48,7 @@ export class FollowedKeys {
   readonly #run: Run<RunOptions>;
   readonly #client: KvClient;
   readonly #prefixes: readonly string[];
+  readonly #restrictions: ReadonlyMap<string, RestrictionListener>;
   #readRevision = -1;
   #changedRevision = -1;
   #changedAt = 0;
@@ -56,6 +58,12 @@ export class FollowedKeys {
     this.#run = run;
     this.#client = client;
     this.#prefixes = run.options.prefix ?? [];
+    this.#restrictions = new Map(
+      this.#prefixes.map((prefix) => [
+        prefix,
+        warnIfRestricted(run, { prefix }, 'some may be missing'),
+      ]),
+    );
   }
 
   /** The read is linearizable, so a cluster without a leader gives an error, and never fewer keys. */
@@ -95,7 +103,12 @@ export class FollowedKeys {
   }
 
   async *#entries(prefix: string, revision: number, signal: AbortSignal): AsyncGenerator<Entry> {
-    const read = { revision, signal, patienceMs: this.#run.options.timeout };
+    const read = {
+      revision,
+      signal,
+      patienceMs: this.#run.options.timeout,
+      ...this.#restrictions.get(prefix),
+    };
     for await (const item of this.#client.rangeAll({ prefix }, read)) {
       if (item.type !== 'item') continue;
       const { key, rawKey, value } = item;

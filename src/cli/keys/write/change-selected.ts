@@ -1,4 +1,4 @@
-import type { CallOptions, Operation, OperationResult } from '../../../client/kv-api.ts';
+import type { MatchOptions, Operation, OperationResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
@@ -10,6 +10,7 @@ import type { Run } from '../../command-context.ts';
 import { reworded } from '../../errors.ts';
 import { createProgress } from '../../output/progress.ts';
 import { type Selection, samplesText, selectionText } from '../key-selection.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 
 interface Change {
   readonly selection: Selection;
@@ -28,8 +29,9 @@ export async function changeSelected(
   run: Run<ConfirmOptions>,
   { selection, questionOf, operationOf, done }: Change,
 ): Promise<{ readonly changed: number; readonly revision: number }> {
+  const restriction = warnIfRestricted(run, selection.range, `any others are not ${done}`);
   const { keys, ...listed } = await withTransferClient(run, (client, call) =>
-    selectedKeys(client, selection, call),
+    selectedKeys(client, selection, { ...call, ...restriction }),
   );
   const total = keys.length;
   const result = { changed: 0, revision: listed.revision };
@@ -55,7 +57,7 @@ export async function changeSelected(
   return result;
 }
 
-async function selectedKeys(client: KvClient, { range, matching }: Selection, call: CallOptions) {
+async function selectedKeys(client: KvClient, { range, matching }: Selection, call: MatchOptions) {
   const { entries, revision } = await client.range(range, { ...call, ...matching, keysOnly: true });
   const items = entries.filter((entry) => entry.type === 'item');
   const raw = items.find(({ rawKey }) => rawKey);

@@ -23,6 +23,7 @@ import {
   samplesText,
   selectionOf,
 } from '../key-selection.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 import { changeSelected } from './change-selected.ts';
 import { type DeleteKeysOptions, deleteKeys, printDeleted } from './delete-keys.ts';
 
@@ -151,7 +152,11 @@ async function deleteMatching(
   }
   if (run.options.dryRun) {
     const { count: deleted, revision } = await withClient(run, (client, call) =>
-      client.count(selection.range, { ...call, ...selection.matching }),
+      client.count(selection.range, {
+        ...call,
+        ...selection.matching,
+        ...warnIfRestricted(run, selection.range, 'any others are not deleted'),
+      }),
     );
     return { deleted, revision };
   }

@@ -121,6 +121,7 @@ describe('Range', () => {
         revision: 9,
         count: 1,
         more: true,
+        restricted: false,
         last: true,
       },
     ]);
@@ -365,7 +366,7 @@ class Sink implements ListStream<api.IGetResponse> {
 }
 
 function listingOf(view: StoreView, allows: (key: string) => boolean): Listing {
-  const right = { range: namedRange({}), allowsAll: false, allows };
+  const right = { range: namedRange({}), covers: () => true, allowsAll: false, allows };
   let nowMs = 0;
   return { view, age: {}, right, pacer: new Pacer(() => (nowMs += pacing.sliceMs)) };
 }
@@ -405,6 +406,7 @@ it('answers the same whether it counts groups in the tree or walks through them'
           const right = {
             range: namedRange(request.range),
             allowsAll,
+            covers: () => true,
             allows: () => true,
           };
           await rangeKeys({ view, age: {}, right, pacer: new Pacer() }, request, new FakeNode(), {

@@ -3,7 +3,7 @@ import { keysService } from '../../../api/services.ts';
 import { textOf } from '../../../shared/byte-string.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { StoreClock } from '../local-node.ts';
-import { type Listing, walk } from '../store/listing.ts';
+import { isRestricted, type Listing, walk } from '../store/listing.ts';
 import { RangeItems } from './range-items.ts';
 import { itemMessage } from './response-of-outcome.ts';
 
@@ -53,7 +53,11 @@ export async function rangeKeys(
   stream: ListStream<Buffer>,
 ): Promise<void> {
   using _view = stream.holdView();
-  const common: mokv.v1.IRangeResponse = { revision: listing.view.revision, ...listing.age };
+  const common: mokv.v1.IRangeResponse = {
+    revision: listing.view.revision,
+    restricted: false,
+    ...listing.age,
+  };
   if (typeof request.match === 'string') common.matched = true;
   if (request.valueContains) common.valueMatched = true;
   const isSearch = common.matched || common.valueMatched;
@@ -63,6 +67,8 @@ export async function rangeKeys(
   let sentAtMs = performance.now();
 
   const send = (summary?: mokv.v1.IRangeResponse): boolean => {
+    // The policy can change during a long list.
+    common.restricted ||= isRestricted(listing, request);
     const rest = keysService.range.responseSerialize({
       ...common,
       groups: groups.splice(0),

@@ -82,6 +82,11 @@ export class ReadRight {
     return this.#allowsAll && this.#authorization.policy === this.#checked;
   }
 
+  /** Whether the rules permit every key of this part of the range. */
+  covers(part: KeyRange): boolean {
+    return this.allowsAll || this.#authorization.policy.mayRange(this.#user, 'consume', part);
+  }
+
   allows(key: ByteString): boolean {
     return this.allowsAll || this.#authorization.policy.mayKey(this.#user, 'consume', textOf(key));
   }

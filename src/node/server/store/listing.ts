@@ -22,7 +22,7 @@ const limits = {
 export interface Listing {
   readonly view: StoreView;
   readonly age: Age;
-  readonly right: Pick<ReadRight, 'range' | 'allowsAll' | 'allows'>;
+  readonly right: Pick<ReadRight, 'range' | 'allowsAll' | 'allows' | 'covers'>;
   readonly pacer: Pacer;
 }
 
@@ -82,6 +82,14 @@ export async function walk(
     if (encoder.isCancelled()) return undefined;
   }
   return { count: groups.finish(), more: false };
+}
+
+/** Whether the list could omit keys that its user may not read. */
+export function isRestricted({ right }: Listing, { match, ignoreCase }: ListOptions): boolean {
+  if (right.allowsAll) return false;
+  const prefix = literalPrefix(match ?? '*', { ignoreCase: ignoreCase ?? false });
+  const searched = intersection(right.range, rangeOfName({ prefix }));
+  return searched !== undefined && !right.covers(searched);
 }
 
 type ItemTest = (item: ItemCursor) => boolean;

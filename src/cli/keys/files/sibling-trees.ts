@@ -1,0 +1,64 @@
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { wordToPaste } from '../../../shared/shell-word.ts';
+import { flag } from '../../arguments/flags.ts';
+import { samplesText } from '../key-selection.ts';
+import { endsInName } from './read-tree.ts';
+
+export interface SiblingOptions {
+  readonly includeSiblings?: boolean;
+}
+
+export const siblingsFlag = flag(
+  '--include-siblings',
+  'let --prefix app also affect other trees, such as app-eu/',
+);
+
+/** The trees that a prefix without a separator may stand for, the most likely first. */
+export function treesOfPrefix(prefix: string): string[] {
+  return endsInName(prefix) ? ['/', ':', '.'].map((separator) => prefix + separator) : [];
+}
+
+interface Reach {
+  readonly prefix: string;
+  /** The keys that the plan deletes or reverts. */
+  readonly affected: readonly string[];
+  /** Keys or folders that show which tree the user means, such as the keys of the file. */
+  readonly intended: readonly string[];
+}
+
+/** The affected keys that belong to another tree, as `shop-eu/pool` does for the prefix `shop`. */
+export function siblingKeys({ prefix, affected, intended }: Reach): string[] {
+  if (!endsInName(prefix)) return [];
+  const folderOf = (key: string): string | undefined =>
+    /^(\.(?!.*[/:])|.*?[/:])/s.exec(key.slice(prefix.length))?.[0];
+  // A file with the prefix `shop` writes keys such as `shoppool` and `shopdb/host`. They are its own.
+  const ownFolders = new Set(intended.map(folderOf));
+  const tree = treesOfPrefix(prefix).find((one) => intended.some((key) => key.startsWith(one)));
+  if (tree === undefined) ownFolders.add(undefined);
+  return affected.filter(
+    (key) => key !== prefix && !(tree && key.startsWith(tree)) && !ownFolders.has(folderOf(key)),
+  );
+}
+
+/** The USAGE error for a plan that affects a sibling tree, unless --include-siblings allows that. */
+export function siblingError(
+  { includeSiblings }: SiblingOptions,
+  verb: 'delete' | 'revert',
+  reach: Reach,
+): MokvError | undefined {
+  const keys = includeSiblings ? [] : siblingKeys(reach);
+  if (keys.length === 0) return undefined;
+  const { prefix, affected, intended } = reach;
+  const known = [...intended, ...affected];
+  const tree = treesOfPrefix(prefix).find((one) => known.some((key) => key.startsWith(one)));
+  const which = `${count(keys.length, 'key')} of other trees (${samplesText(keys, keys.length)})`;
+  return new MokvError(
+    'USAGE',
+    `the prefix ${quoted(prefix)} has no trailing separator, so this would ${verb} ${which}`,
+    {
+      hint: `use --prefix ${wordToPaste(tree ?? `${prefix}/`, 'PREFIX/')}, or add --include-siblings to ${verb} them`,
+    },
+  );
+}

@@ -1,0 +1,58 @@
+import type { mokv } from '../../api/gen/messages.js';
+import { accessService } from '../../api/services.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { literalPrefix } from '../../shared/key-pattern.ts';
+import type { KeyRange, MatchOptions } from '../kv-api.ts';
+import { callKinds } from '../routing/call-kinds.ts';
+import type { RoutedCalls } from '../routing/routed-calls.ts';
+
+export type RestrictionReporter = (message: mokv.v1.RangeResponse) => Promise<void>;
+
+/** Returns a function that takes the messages of one read, and calls `onRestricted` at most once. */
+export function restrictionReporter(
+  calls: RoutedCalls,
+  range: KeyRange,
+  options: MatchOptions,
+): RestrictionReporter | undefined {
+  const { onRestricted } = options;
+  if (onRestricted === undefined) return undefined;
+  let isRestricted: boolean | undefined;
+  return async ({ restricted }) => {
+    if (isRestricted) return;
+    isRestricted = restricted ?? isRestricted ?? (await askOlderServer(calls, range, options));
+    if (isRestricted) onRestricted();
+  };
+}
+
+/** Servers up to 0.3.0 only list the caller's rules. Without this, a rename could lose keys during an upgrade. */
+async function askOlderServer(
+  calls: RoutedCalls,
+  { prefix = '', start, end }: KeyRange,
+  options: MatchOptions,
+): Promise<boolean> {
+  // The read of a single key fails if it is not permitted.
+  if (end === `${start}\0`) return false;
+  const literal = literalPrefix(options.match ?? '*', { ignoreCase: options.ignoreCase ?? false });
+  try {
+    const { rules } = await calls.unary(accessService.whoAmI, {}, callKinds.query, options);
+    return !releasedRulesCover(rules, literal.startsWith(prefix) ? literal : prefix);
+  } catch (error) {
+    if (error instanceof MokvError && error.code === 'UNIMPLEMENTED') return false;
+    throw error;
+  }
+}
+
+const readRule = /^p, (?:"(?:[^"]|"")*"|[^,]*), "?(?<object>.*?)"?, consume(?<deny>, deny)?$/s;
+
+export function releasedRulesCover(lines: readonly string[], prefix: string): boolean {
+  const rules = lines
+    .map((line) => readRule.exec(line)?.groups)
+    .filter((rule) => rule !== undefined)
+    .map(({ object = '', deny }) => ({ object: object.replaceAll('""', '"'), deny }));
+  const covers = (object: string): boolean =>
+    object.endsWith('*') && prefix.startsWith(object.slice(0, -1));
+  return (
+    rules.some(({ object }) => covers(object)) &&
+    !rules.some(({ object, deny }) => deny && (covers(object) || object.startsWith(prefix)))
+  );
+}
