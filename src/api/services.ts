@@ -61,6 +61,11 @@ export const keysService = {
     mokv.v1.RevokeLeaseResponse,
   ),
   leases: method('/mokv.v1.KV/Leases', mokv.v1.LeasesRequest, mokv.v1.LeasesResponse),
+  newChangeset: method(
+    '/mokv.v1.KV/NewChangeset',
+    mokv.v1.NewChangesetRequest,
+    mokv.v1.NewChangesetResponse,
+  ),
   versions: serverStream('/mokv.v1.KV/Versions', mokv.v1.VersionsRequest, mokv.v1.VersionsResponse),
   revisionAt: method(
     '/mokv.v1.KV/RevisionAt',

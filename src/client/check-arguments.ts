@@ -133,14 +133,15 @@ const ofWatch: ChecksOf<WatchOptions> = {
   previous: isBoolean,
   progressIntervalMs: isDuration,
 };
+const ofNote = { note: isText, changeset: isText };
 const ofImport: ChecksOf<ImportOptions> = {
   ifAbsent: isBoolean,
   dryRun: isBoolean,
   onProgress: isFunction,
-  note: isText,
+  ...ofNote,
 };
 const ofRequest = { ...ofCall, requestId: isRequestId };
-const ofWrite = { requestId: isRequestId, note: isText };
+const ofWrite = { requestId: isRequestId, ...ofNote };
 const ofKeyWrite = { condition: isCondition, ...ofWrite };
 const ofDelete = { ...ofKeyWrite, returnPrevious: isBoolean };
 const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
@@ -215,8 +216,9 @@ const methods = {
   increment: optionsOf({ ...ofWrite, ...ofCall }, notOfIncrement),
   deleteRange: optionsOf({ ...ofWrite, dryRun: isBoolean, ...ofCall }, [...restraints, 'limit']),
   txn: optionsOf({ ...ofWrite, ...ofCall }, restraints),
-  batch: optionsOf({ note: isText, ...ofCall }, restraints),
+  batch: optionsOf({ ...ofNote, ...ofCall }, restraints),
   import: optionsOf({ ...ofImport, ...ofCall }, restraints),
+  newChangeset: optionsOf(ofCall),
   revisionAt: optionsOf(ofCall),
   retention: optionsOf(ofCall, restraints),
   outcome: optionsOf(ofCall),

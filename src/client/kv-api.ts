@@ -39,6 +39,8 @@ export interface Author {
   readonly timeMs: number;
   /** Empty if the write had none. */
   readonly note: string;
+  /** The changes of one user with the same ID are one action. */
+  readonly changeset?: string;
 }
 
 export interface Item {
@@ -95,6 +97,8 @@ export interface RequestId {
 export interface NoteOptions {
   /** Why the change is made, in at most 256 bytes. Older servers ignore it. */
   readonly note?: string | undefined;
+  /** An ID from `newChangeset`. `mokv revert` undoes the writes that share it together. */
+  readonly changeset?: string | undefined;
 }
 
 export interface RequestOptions extends CallOptions {

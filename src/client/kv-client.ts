@@ -157,6 +157,14 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
+  /** Returns an ID for the `changeset` option of several writes that form one action. */
+  newChangeset(options: CallOptions = {}): Promise<string> {
+    return clientCall({ method: 'newChangeset' }, options, async (call) => {
+      const { id } = await this.#calls.unary(keysService.newChangeset, {}, callKinds.query, call);
+      return id;
+    });
+  }
+
   /** Looks up the outcome of an earlier write, for instance of one that ended with OUTCOME_UNKNOWN. */
   outcome(requestId: RequestId, options: CallOptions = {}): Promise<Outcome> {
     return clientCall({ method: 'outcome' }, options, async (call) => {

@@ -5,6 +5,7 @@ const lacks: Partial<Record<Method | 'subjects', string>> = {
   subjects: 'the server runs a version that keeps no users, roles and tokens',
   sessions: 'the leader runs a version that cannot list sessions',
   increment: 'the server runs a version that cannot increment',
+  newChangeset: 'the server runs a version without changesets',
   revisionAt: 'the server runs a version that does not know the times of changes',
   retention: 'the server runs a version that keeps no versions of keys',
 };

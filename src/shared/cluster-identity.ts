@@ -24,7 +24,7 @@ export interface ClusterIdentity {
  *  7  Changes have authors. Prefixes can keep versions. Counters.
  *  8  The cluster has users and roles.
  *  9  A restore stages keys as records.
- * 10  Author timestamps follow the wall clock of the leader, also when it is set back.
+ * 10  Author timestamps follow the wall clock of the leader, also when it is set back. Changesets.
  */
 export const clusterVersions = {
   first: 1,

@@ -143,6 +143,9 @@ export namespace api {
 
         /** Author note */
         note?: (string|null);
+
+        /** Author changeset */
+        changeset?: (string|null);
     }
 
     /** Represents an Author. */
@@ -162,6 +165,9 @@ export namespace api {
 
         /** Author note. */
         public note: string;
+
+        /** Author changeset. */
+        public changeset: string;
 
         /**
          * Creates a new Author instance using the specified properties.
@@ -548,6 +554,9 @@ export namespace api {
 
         /** SetRequest note */
         note?: (string|null);
+
+        /** SetRequest changeset */
+        changeset?: (string|null);
     }
 
     /** Represents a SetRequest. */
@@ -585,6 +594,9 @@ export namespace api {
 
         /** SetRequest note. */
         public note: string;
+
+        /** SetRequest changeset. */
+        public changeset: string;
 
         /**
          * Creates a new SetRequest instance using the specified properties.
@@ -698,6 +710,9 @@ export namespace api {
 
         /** DeleteRequest note */
         note?: (string|null);
+
+        /** DeleteRequest changeset */
+        changeset?: (string|null);
     }
 
     /** Represents a DeleteRequest. */
@@ -723,6 +738,9 @@ export namespace api {
 
         /** DeleteRequest note. */
         public note: string;
+
+        /** DeleteRequest changeset. */
+        public changeset: string;
 
         /**
          * Creates a new DeleteRequest instance using the specified properties.
@@ -1284,6 +1302,9 @@ export namespace mokv {
 
             /** DeleteRangeRequest note */
             note?: (string|null);
+
+            /** DeleteRangeRequest changeset */
+            changeset?: (string|null);
         }
 
         /** Represents a DeleteRangeRequest. */
@@ -1306,6 +1327,9 @@ export namespace mokv {
 
             /** DeleteRangeRequest note. */
             public note: string;
+
+            /** DeleteRangeRequest changeset. */
+            public changeset: string;
 
             /**
              * Creates a new DeleteRangeRequest instance using the specified properties.
@@ -1401,6 +1425,9 @@ export namespace mokv {
 
             /** TouchRequest note */
             note?: (string|null);
+
+            /** TouchRequest changeset */
+            changeset?: (string|null);
         }
 
         /** Represents a TouchRequest. */
@@ -1426,6 +1453,9 @@ export namespace mokv {
 
             /** TouchRequest note. */
             public note: string;
+
+            /** TouchRequest changeset. */
+            public changeset: string;
 
             /**
              * Creates a new TouchRequest instance using the specified properties.
@@ -1524,6 +1554,9 @@ export namespace mokv {
 
             /** IncrementRequest note */
             note?: (string|null);
+
+            /** IncrementRequest changeset */
+            changeset?: (string|null);
         }
 
         /** Represents an IncrementRequest. */
@@ -1546,6 +1579,9 @@ export namespace mokv {
 
             /** IncrementRequest note. */
             public note: string;
+
+            /** IncrementRequest changeset. */
+            public changeset: string;
 
             /**
              * Creates a new IncrementRequest instance using the specified properties.
@@ -1910,6 +1946,9 @@ export namespace mokv {
 
             /** TxnRequest note */
             note?: (string|null);
+
+            /** TxnRequest changeset */
+            changeset?: (string|null);
         }
 
         /** Represents a TxnRequest. */
@@ -1935,6 +1974,9 @@ export namespace mokv {
 
             /** TxnRequest note. */
             public note: string;
+
+            /** TxnRequest changeset. */
+            public changeset: string;
 
             /**
              * Creates a new TxnRequest instance using the specified properties.
@@ -2315,6 +2357,9 @@ export namespace mokv {
 
             /** ImportRequest note */
             note?: (string|null);
+
+            /** ImportRequest changeset */
+            changeset?: (string|null);
         }
 
         /** Represents an ImportRequest. */
@@ -2337,6 +2382,9 @@ export namespace mokv {
 
             /** ImportRequest note. */
             public note: string;
+
+            /** ImportRequest changeset. */
+            public changeset: string;
 
             /**
              * Creates a new ImportRequest instance using the specified properties.
@@ -3444,11 +3492,98 @@ export namespace mokv {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Lease;
         }
 
+        /** Properties of a NewChangesetRequest. */
+        interface INewChangesetRequest {
+        }
+
+        /** Represents a NewChangesetRequest. */
+        class NewChangesetRequest implements INewChangesetRequest {
+
+            /**
+             * Constructs a new NewChangesetRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.INewChangesetRequest);
+
+            /**
+             * Creates a new NewChangesetRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NewChangesetRequest instance
+             */
+            public static create(properties?: mokv.v1.INewChangesetRequest): mokv.v1.NewChangesetRequest;
+
+            /**
+             * Encodes the specified NewChangesetRequest message. Does not implicitly {@link mokv.v1.NewChangesetRequest.verify|verify} messages.
+             * @param message NewChangesetRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.INewChangesetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NewChangesetRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns NewChangesetRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NewChangesetRequest;
+        }
+
+        /** Properties of a NewChangesetResponse. */
+        interface INewChangesetResponse {
+
+            /** NewChangesetResponse id */
+            id?: (string|null);
+        }
+
+        /** Represents a NewChangesetResponse. */
+        class NewChangesetResponse implements INewChangesetResponse {
+
+            /**
+             * Constructs a new NewChangesetResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.INewChangesetResponse);
+
+            /** NewChangesetResponse id. */
+            public id: string;
+
+            /**
+             * Creates a new NewChangesetResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NewChangesetResponse instance
+             */
+            public static create(properties?: mokv.v1.INewChangesetResponse): mokv.v1.NewChangesetResponse;
+
+            /**
+             * Encodes the specified NewChangesetResponse message. Does not implicitly {@link mokv.v1.NewChangesetResponse.verify|verify} messages.
+             * @param message NewChangesetResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.INewChangesetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NewChangesetResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns NewChangesetResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NewChangesetResponse;
+        }
+
         /** Properties of a VersionsRequest. */
         interface IVersionsRequest {
 
             /** VersionsRequest range */
             range?: (mokv.v1.IKeyRange|null);
+
+            /** VersionsRequest fromRevision */
+            fromRevision?: (number|null);
         }
 
         /** Represents a VersionsRequest. */
@@ -3462,6 +3597,9 @@ export namespace mokv {
 
             /** VersionsRequest range. */
             public range?: (mokv.v1.IKeyRange|null);
+
+            /** VersionsRequest fromRevision. */
+            public fromRevision: number;
 
             /**
              * Creates a new VersionsRequest instance using the specified properties.
@@ -9494,6 +9632,9 @@ export namespace mokv {
 
             /** Command note */
             note?: (Uint8Array|null);
+
+            /** Command changeset */
+            changeset?: (Uint8Array|null);
         }
 
         /** Represents a Command. */
@@ -9564,6 +9705,9 @@ export namespace mokv {
 
             /** Command note. */
             public note: Uint8Array;
+
+            /** Command changeset. */
+            public changeset: Uint8Array;
 
             /** Command kind. */
             public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject");

@@ -367,6 +367,7 @@ export const api = $root.api = (() => {
          * @property {string|null} [user] Author user
          * @property {number|null} [timeMs] Author timeMs
          * @property {string|null} [note] Author note
+         * @property {string|null} [changeset] Author changeset
          */
 
         /**
@@ -409,6 +410,14 @@ export const api = $root.api = (() => {
         Author.prototype.note = "";
 
         /**
+         * Author changeset.
+         * @member {string} changeset
+         * @memberof api.Author
+         * @instance
+         */
+        Author.prototype.changeset = "";
+
+        /**
          * Creates a new Author instance using the specified properties.
          * @function create
          * @memberof api.Author
@@ -442,6 +451,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
             if (message.note != null && Object.hasOwnProperty.call(message, "note"))
                 writer.uint32(/* id 3, wireType 2 =*/26).string(message.note);
+            if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                writer.uint32(/* id 4, wireType 2 =*/34).string(message.changeset);
             return writer;
         };
 
@@ -489,6 +500,10 @@ export const api = $root.api = (() => {
                     }
                 case 3: {
                         message.note = reader.string();
+                        break;
+                    }
+                case 4: {
+                        message.changeset = reader.string();
                         break;
                     }
                 default:
@@ -1421,6 +1436,7 @@ export const api = $root.api = (() => {
          * @property {boolean|null} [returnPrevious] SetRequest returnPrevious
          * @property {api.IRequestId|null} [requestId] SetRequest requestId
          * @property {string|null} [note] SetRequest note
+         * @property {string|null} [changeset] SetRequest changeset
          */
 
         /**
@@ -1511,6 +1527,14 @@ export const api = $root.api = (() => {
         SetRequest.prototype.note = "";
 
         /**
+         * SetRequest changeset.
+         * @member {string} changeset
+         * @memberof api.SetRequest
+         * @instance
+         */
+        SetRequest.prototype.changeset = "";
+
+        /**
          * Creates a new SetRequest instance using the specified properties.
          * @function create
          * @memberof api.SetRequest
@@ -1556,6 +1580,8 @@ export const api = $root.api = (() => {
                 $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
             if (message.note != null && Object.hasOwnProperty.call(message, "note"))
                 writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
+            if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                writer.uint32(/* id 23, wireType 2 =*/186).string(message.changeset);
             return writer;
         };
 
@@ -1627,6 +1653,10 @@ export const api = $root.api = (() => {
                     }
                 case 22: {
                         message.note = reader.string();
+                        break;
+                    }
+                case 23: {
+                        message.changeset = reader.string();
                         break;
                     }
                 default:
@@ -1835,6 +1865,7 @@ export const api = $root.api = (() => {
          * @property {boolean|null} [returnPrevious] DeleteRequest returnPrevious
          * @property {api.IRequestId|null} [requestId] DeleteRequest requestId
          * @property {string|null} [note] DeleteRequest note
+         * @property {string|null} [changeset] DeleteRequest changeset
          */
 
         /**
@@ -1893,6 +1924,14 @@ export const api = $root.api = (() => {
         DeleteRequest.prototype.note = "";
 
         /**
+         * DeleteRequest changeset.
+         * @member {string} changeset
+         * @memberof api.DeleteRequest
+         * @instance
+         */
+        DeleteRequest.prototype.changeset = "";
+
+        /**
          * Creates a new DeleteRequest instance using the specified properties.
          * @function create
          * @memberof api.DeleteRequest
@@ -1930,6 +1969,8 @@ export const api = $root.api = (() => {
                 $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
             if (message.note != null && Object.hasOwnProperty.call(message, "note"))
                 writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
+            if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                writer.uint32(/* id 23, wireType 2 =*/186).string(message.changeset);
             return writer;
         };
 
@@ -1985,6 +2026,10 @@ export const api = $root.api = (() => {
                     }
                 case 22: {
                         message.note = reader.string();
+                        break;
+                    }
+                case 23: {
+                        message.changeset = reader.string();
                         break;
                     }
                 default:
@@ -3398,6 +3443,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [dryRun] DeleteRangeRequest dryRun
              * @property {api.IRequestId|null} [requestId] DeleteRangeRequest requestId
              * @property {string|null} [note] DeleteRangeRequest note
+             * @property {string|null} [changeset] DeleteRangeRequest changeset
              */
 
             /**
@@ -3448,6 +3494,14 @@ export const mokv = $root.mokv = (() => {
             DeleteRangeRequest.prototype.note = "";
 
             /**
+             * DeleteRangeRequest changeset.
+             * @member {string} changeset
+             * @memberof mokv.v1.DeleteRangeRequest
+             * @instance
+             */
+            DeleteRangeRequest.prototype.changeset = "";
+
+            /**
              * Creates a new DeleteRangeRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.DeleteRangeRequest
@@ -3483,6 +3537,8 @@ export const mokv = $root.mokv = (() => {
                     $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
                 if (message.note != null && Object.hasOwnProperty.call(message, "note"))
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
+                if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.changeset);
                 return writer;
             };
 
@@ -3534,6 +3590,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 22: {
                             message.note = reader.string();
+                            break;
+                        }
+                    case 23: {
+                            message.changeset = reader.string();
                             break;
                         }
                     default:
@@ -3697,6 +3757,7 @@ export const mokv = $root.mokv = (() => {
              * @property {api.ICondition|null} [condition] TouchRequest condition
              * @property {api.IRequestId|null} [requestId] TouchRequest requestId
              * @property {string|null} [note] TouchRequest note
+             * @property {string|null} [changeset] TouchRequest changeset
              */
 
             /**
@@ -3755,6 +3816,14 @@ export const mokv = $root.mokv = (() => {
             TouchRequest.prototype.note = "";
 
             /**
+             * TouchRequest changeset.
+             * @member {string} changeset
+             * @memberof mokv.v1.TouchRequest
+             * @instance
+             */
+            TouchRequest.prototype.changeset = "";
+
+            /**
              * Creates a new TouchRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.TouchRequest
@@ -3792,6 +3861,8 @@ export const mokv = $root.mokv = (() => {
                     $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
                 if (message.note != null && Object.hasOwnProperty.call(message, "note"))
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
+                if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.changeset);
                 return writer;
             };
 
@@ -3847,6 +3918,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 22: {
                             message.note = reader.string();
+                            break;
+                        }
+                    case 23: {
+                            message.changeset = reader.string();
                             break;
                         }
                     default:
@@ -4039,6 +4114,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [by] IncrementRequest by
              * @property {api.IRequestId|null} [requestId] IncrementRequest requestId
              * @property {string|null} [note] IncrementRequest note
+             * @property {string|null} [changeset] IncrementRequest changeset
              */
 
             /**
@@ -4089,6 +4165,14 @@ export const mokv = $root.mokv = (() => {
             IncrementRequest.prototype.note = "";
 
             /**
+             * IncrementRequest changeset.
+             * @member {string} changeset
+             * @memberof mokv.v1.IncrementRequest
+             * @instance
+             */
+            IncrementRequest.prototype.changeset = "";
+
+            /**
              * Creates a new IncrementRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.IncrementRequest
@@ -4124,6 +4208,8 @@ export const mokv = $root.mokv = (() => {
                     $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
                 if (message.note != null && Object.hasOwnProperty.call(message, "note"))
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
+                if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.changeset);
                 return writer;
             };
 
@@ -4175,6 +4261,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 22: {
                             message.note = reader.string();
+                            break;
+                        }
+                    case 23: {
+                            message.changeset = reader.string();
                             break;
                         }
                     default:
@@ -5069,6 +5159,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.IOperation>|null} [failure] TxnRequest failure
              * @property {api.IRequestId|null} [requestId] TxnRequest requestId
              * @property {string|null} [note] TxnRequest note
+             * @property {string|null} [changeset] TxnRequest changeset
              */
 
             /**
@@ -5130,6 +5221,14 @@ export const mokv = $root.mokv = (() => {
             TxnRequest.prototype.note = "";
 
             /**
+             * TxnRequest changeset.
+             * @member {string} changeset
+             * @memberof mokv.v1.TxnRequest
+             * @instance
+             */
+            TxnRequest.prototype.changeset = "";
+
+            /**
              * Creates a new TxnRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.TxnRequest
@@ -5170,6 +5269,8 @@ export const mokv = $root.mokv = (() => {
                     $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
                 if (message.note != null && Object.hasOwnProperty.call(message, "note"))
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
+                if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.changeset);
                 return writer;
             };
 
@@ -5231,6 +5332,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 22: {
                             message.note = reader.string();
+                            break;
+                        }
+                    case 23: {
+                            message.changeset = reader.string();
                             break;
                         }
                     default:
@@ -6172,6 +6277,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [ifAbsent] ImportRequest ifAbsent
              * @property {boolean|null} [dryRun] ImportRequest dryRun
              * @property {string|null} [note] ImportRequest note
+             * @property {string|null} [changeset] ImportRequest changeset
              */
 
             /**
@@ -6223,6 +6329,14 @@ export const mokv = $root.mokv = (() => {
             ImportRequest.prototype.note = "";
 
             /**
+             * ImportRequest changeset.
+             * @member {string} changeset
+             * @memberof mokv.v1.ImportRequest
+             * @instance
+             */
+            ImportRequest.prototype.changeset = "";
+
+            /**
              * Creates a new ImportRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ImportRequest
@@ -6259,6 +6373,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.dryRun);
                 if (message.note != null && Object.hasOwnProperty.call(message, "note"))
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.note);
+                if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.changeset);
                 return writer;
             };
 
@@ -6312,6 +6428,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.note = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.changeset = reader.string();
                             break;
                         }
                     default:
@@ -9160,6 +9280,229 @@ export const mokv = $root.mokv = (() => {
             return Lease;
         })();
 
+        v1.NewChangesetRequest = (function() {
+
+            /**
+             * Properties of a NewChangesetRequest.
+             * @memberof mokv.v1
+             * @interface INewChangesetRequest
+             */
+
+            /**
+             * Constructs a new NewChangesetRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a NewChangesetRequest.
+             * @implements INewChangesetRequest
+             * @constructor
+             * @param {mokv.v1.INewChangesetRequest=} [properties] Properties to set
+             */
+            function NewChangesetRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new NewChangesetRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.NewChangesetRequest
+             * @static
+             * @param {mokv.v1.INewChangesetRequest=} [properties] Properties to set
+             * @returns {mokv.v1.NewChangesetRequest} NewChangesetRequest instance
+             */
+            NewChangesetRequest.create = function create(properties) {
+                return new NewChangesetRequest(properties);
+            };
+
+            /**
+             * Encodes the specified NewChangesetRequest message. Does not implicitly {@link mokv.v1.NewChangesetRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.NewChangesetRequest
+             * @static
+             * @param {mokv.v1.INewChangesetRequest} message NewChangesetRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            NewChangesetRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a NewChangesetRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.NewChangesetRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.NewChangesetRequest} NewChangesetRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            NewChangesetRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.NewChangesetRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return NewChangesetRequest;
+        })();
+
+        v1.NewChangesetResponse = (function() {
+
+            /**
+             * Properties of a NewChangesetResponse.
+             * @memberof mokv.v1
+             * @interface INewChangesetResponse
+             * @property {string|null} [id] NewChangesetResponse id
+             */
+
+            /**
+             * Constructs a new NewChangesetResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a NewChangesetResponse.
+             * @implements INewChangesetResponse
+             * @constructor
+             * @param {mokv.v1.INewChangesetResponse=} [properties] Properties to set
+             */
+            function NewChangesetResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * NewChangesetResponse id.
+             * @member {string} id
+             * @memberof mokv.v1.NewChangesetResponse
+             * @instance
+             */
+            NewChangesetResponse.prototype.id = "";
+
+            /**
+             * Creates a new NewChangesetResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.NewChangesetResponse
+             * @static
+             * @param {mokv.v1.INewChangesetResponse=} [properties] Properties to set
+             * @returns {mokv.v1.NewChangesetResponse} NewChangesetResponse instance
+             */
+            NewChangesetResponse.create = function create(properties) {
+                return new NewChangesetResponse(properties);
+            };
+
+            /**
+             * Encodes the specified NewChangesetResponse message. Does not implicitly {@link mokv.v1.NewChangesetResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.NewChangesetResponse
+             * @static
+             * @param {mokv.v1.INewChangesetResponse} message NewChangesetResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            NewChangesetResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                return writer;
+            };
+
+            /**
+             * Decodes a NewChangesetResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.NewChangesetResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.NewChangesetResponse} NewChangesetResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            NewChangesetResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.NewChangesetResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.id = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return NewChangesetResponse;
+        })();
+
         v1.VersionsRequest = (function() {
 
             /**
@@ -9167,6 +9510,7 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface IVersionsRequest
              * @property {mokv.v1.IKeyRange|null} [range] VersionsRequest range
+             * @property {number|null} [fromRevision] VersionsRequest fromRevision
              */
 
             /**
@@ -9191,6 +9535,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             VersionsRequest.prototype.range = null;
+
+            /**
+             * VersionsRequest fromRevision.
+             * @member {number} fromRevision
+             * @memberof mokv.v1.VersionsRequest
+             * @instance
+             */
+            VersionsRequest.prototype.fromRevision = 0;
 
             /**
              * Creates a new VersionsRequest instance using the specified properties.
@@ -9222,6 +9574,8 @@ export const mokv = $root.mokv = (() => {
                     throw Error("max depth exceeded");
                 if (message.range != null && Object.hasOwnProperty.call(message, "range"))
                     $root.mokv.v1.KeyRange.encode(message.range, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.fromRevision != null && Object.hasOwnProperty.call(message, "fromRevision"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.fromRevision);
                 return writer;
             };
 
@@ -9261,6 +9615,10 @@ export const mokv = $root.mokv = (() => {
                     switch (tag >>> 3) {
                     case 1: {
                             message.range = $root.mokv.v1.KeyRange.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.fromRevision = reader.uint64();
                             break;
                         }
                     default:
@@ -25182,6 +25540,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IRequestKey|null} [request] Command request
              * @property {Uint8Array|null} [user] Command user
              * @property {Uint8Array|null} [note] Command note
+             * @property {Uint8Array|null} [changeset] Command changeset
              */
 
             /**
@@ -25359,6 +25718,14 @@ export const mokv = $root.mokv = (() => {
              */
             Command.prototype.note = $util.newBuffer([]);
 
+            /**
+             * Command changeset.
+             * @member {Uint8Array} changeset
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.changeset = $util.newBuffer([]);
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -25441,6 +25808,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.TxnRange.encode(message.purge, writer.uint32(/* id 19, wireType 2 =*/154).fork(), q + 1).ldelim();
                 if (message.setSubject != null && Object.hasOwnProperty.call(message, "setSubject"))
                     $root.mokv.v1.SetSubjectCommand.encode(message.setSubject, writer.uint32(/* id 20, wireType 2 =*/162).fork(), q + 1).ldelim();
+                if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
+                    writer.uint32(/* id 21, wireType 2 =*/170).bytes(message.changeset);
                 return writer;
             };
 
@@ -25556,6 +25925,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 18: {
                             message.note = reader.bytes();
+                            break;
+                        }
+                    case 21: {
+                            message.changeset = reader.bytes();
                             break;
                         }
                     default:

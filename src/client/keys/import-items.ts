@@ -28,7 +28,14 @@ type Part = mokv.v1.IImportedItem[];
 export async function importItems(
   calls: RoutedCalls,
   items: Items,
-  { ifAbsent = false, dryRun = false, note, onProgress, ...options }: ImportOptions & CallOptions,
+  {
+    ifAbsent = false,
+    dryRun = false,
+    note,
+    changeset,
+    onProgress,
+    ...options
+  }: ImportOptions & CallOptions,
 ): Promise<ImportResult> {
   if (!isIterable(items)) throw mustBe('items', 'a list, or something else to loop over', items);
   // A deadline is for all parts together, and patience for each.
@@ -50,7 +57,13 @@ export async function importItems(
       const readNext = () => (next ??= awaitedLater(setImmediate().then(() => parts.next())));
       // The call waits for its part, so that its signal and deadline hold while the source is silent.
       const request = async function* () {
-        yield { items: (await part).value, ifAbsent, dryRun, note: note ?? null };
+        yield {
+          items: (await part).value,
+          ifAbsent,
+          dryRun,
+          note: note ?? null,
+          changeset: changeset ?? null,
+        };
         void readNext();
       };
       const response = await calls.run(keysService.import, kind, call, (connection, attempt) =>

@@ -109,7 +109,7 @@ export class KeyClient {
   /** Sets a key. Resolves when the write is on the disks of a majority. */
   set(key: string, value: Bytes, options: SetOptions<Bytes> = {}): Promise<SetResult> {
     return keyCall('set', key, options, async (call) => {
-      const operation = withNote({ set: setRequest(key, value, call) }, call.note);
+      const operation = withNote({ set: setRequest(key, value, call) }, call);
       return setResultOf((await this.#run({ key, operation, options: call })).set ?? {});
     });
   }
@@ -117,7 +117,7 @@ export class KeyClient {
   /** Deletes a key. It also succeeds if the key is absent. */
   delete(key: string, options: DeleteOptions<Bytes> = {}): Promise<DeleteResult> {
     return keyCall('delete', key, options, async (call) => {
-      const operation = withNote({ delete: deleteRequest(key, call) }, call.note);
+      const operation = withNote({ delete: deleteRequest(key, call) }, call);
       return deleteResultOf((await this.#run({ key, operation, options: call })).delete ?? {});
     });
   }
@@ -126,7 +126,7 @@ export class KeyClient {
   touch(key: string, ttlMs: number, options: WriteOptions<Bytes> = {}): Promise<TouchResult> {
     return keyCall('touch', key, options, async (call) => {
       checkGiven('ttlMs', ttlMs, isDuration);
-      const operation = withNote({ touch: touchRequest(key, ttlMs, call) }, call.note);
+      const operation = withNote({ touch: touchRequest(key, ttlMs, call) }, call);
       const touched = (await this.#run({ key, operation, options: call })).touch ?? {};
       // An older server does not say what remains. Right after the write that is all of it, whatever the clocks show.
       return touchResultOf({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
@@ -144,7 +144,7 @@ export class KeyClient {
   ): Promise<IncrementResult> {
     return keyCall('increment', key, options, async (call) => {
       checkGiven('by', by, isAmount);
-      const operation = withNote(operationMessage({ type: 'increment', key, by }), call.note);
+      const operation = withNote(operationMessage({ type: 'increment', key, by }), call);
       const result = setResultOf((await this.#run({ key, operation, options: call })).set ?? {});
       if (result.counter !== undefined) return { ...result, counter: result.counter };
       throw new MokvError('USAGE', 'the request id belongs to a write that was no increment');
@@ -187,8 +187,13 @@ export class KeyClient {
     options: RequestOptions & NoteOptions & { readonly dryRun?: boolean | undefined } = {},
   ): Promise<DeleteRangeResult> {
     return clientCall({ method: 'deleteRange', key: range?.prefix }, options, async (checked) => {
-      const { dryRun = false, note = null, ...call } = checked;
-      const request = { range: rangeField(checkedDeleteRange(range, options)), dryRun, note };
+      const { dryRun = false, note = null, changeset = null, ...call } = checked;
+      const request = {
+        range: rangeField(checkedDeleteRange(range, options)),
+        dryRun,
+        note,
+        changeset,
+      };
       const response = dryRun
         ? await this.#calls.unary(keysService.deleteRange, request, callKinds.leaderQuery, call)
         : await this.#writes.unary(keysService.deleteRange, request, call);
@@ -203,7 +208,11 @@ export class KeyClient {
   ): Promise<TxnResult> {
     return clientCall({ method: 'txn' }, options, async (call) => {
       checkTransaction(transaction);
-      const request = { ...txnRequest(transaction), note: call.note ?? null };
+      const request = {
+        ...txnRequest(transaction),
+        note: call.note ?? null,
+        changeset: call.changeset ?? null,
+      };
       const needsId = [request.success, request.failure].flat().some((step) => step?.increment);
       return txnResultOf(await this.#writes.unary(keysService.txn, request, { ...call, needsId }));
     });
@@ -220,7 +229,8 @@ export class KeyClient {
         checkOperation(operation);
         const requestId = 'requestId' in operation ? operation.requestId : undefined;
         const note = ('note' in operation && operation.note) || call.note;
-        const message = withNote(operationMessage(operation), note);
+        const changeset = ('changeset' in operation && operation.changeset) || call.changeset;
+        const message = withNote(operationMessage(operation), { note, changeset });
         return { message, requestId: requestId ?? undefined };
       });
       const results = await runBatch(this.#calls, this.#writes, batched, call);

@@ -15,6 +15,7 @@ import type {
   ItemRead,
   KeyRange,
   LeaseInfo,
+  NoteOptions,
   OperationResult,
   RangeEntry,
   RangeOptions,
@@ -217,8 +218,13 @@ export function itemOf(item: api.IItem): Item {
   };
 }
 
-function authorOf({ user, timeMs, note }: api.IAuthor): Author {
-  return { user: user ?? '', timeMs: timeMs ?? 0, note: note ?? '' };
+function authorOf({ user, timeMs, note, changeset }: api.IAuthor): Author {
+  return {
+    user: user ?? '',
+    timeMs: timeMs ?? 0,
+    note: note ?? '',
+    ...(changeset && { changeset }),
+  };
 }
 
 /** Older servers do not say what remains. The clock of this machine is the best guess then. */
@@ -340,14 +346,15 @@ export function withRequestId(
 
 export function withNote(
   operation: mokv.v1.IOperation,
-  note: string | undefined,
+  { note, changeset }: NoteOptions,
 ): mokv.v1.IOperation {
-  return note ? withFields(operation, { note }) : operation;
+  if (!note && !changeset) return operation;
+  return withFields(operation, { note: note || null, changeset: changeset || null });
 }
 
 function withFields(
   operation: mokv.v1.IOperation,
-  fields: Pick<api.ISetRequest, 'requestId' | 'note'>,
+  fields: Pick<api.ISetRequest, 'requestId' | 'note' | 'changeset'>,
 ): mokv.v1.IOperation {
   if (operation.set) return { set: { ...operation.set, ...fields } };
   if (operation.delete) return { delete: { ...operation.delete, ...fields } };

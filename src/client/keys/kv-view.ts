@@ -27,7 +27,7 @@ const limits = {
   pauseMaxMs: 64,
 } as const;
 
-export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId' | 'note'>;
+export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId' | keyof NoteOptions>;
 export type ViewOptions = Omit<
   RangeOptions,
   'keysOnly' | 'delimiter' | 'softDelimiter' | 'valueBytesMax' | 'authors'

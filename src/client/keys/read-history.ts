@@ -74,7 +74,7 @@ function oldestRevisionOf(error: unknown): number {
 async function readKept(calls: RoutedCalls, range: KeyRange, options: Options) {
   const events: WatchEvent[] = [];
   const cut = new Set<string>();
-  const request = { range: rangeField(range) };
+  const request = { range: rangeField(range), fromRevision: options.fromRevision ?? null };
   try {
     for await (const message of calls.stream(
       keysService.versions,

@@ -1,9 +1,10 @@
 import { type ByteString, byteStringOf, bytesOf, textOf } from '../../shared/byte-string.ts';
+import { changesetBytesMax } from '../../shared/changeset.ts';
 import { limits as sizes } from '../../shared/size-limits.ts';
 
 /**
- * The author of a change, as the store holds it: the time in 6 bytes, the user, and the note after a NUL if there is one
- * (docs/internals/decisions.md, "An item carries its author").
+ * The author of a change, as the store holds it: the time in 6 bytes, the user, the note after a NUL, and the changeset
+ * after its marker (docs/internals/decisions.md, "An item carries its author").
  */
 export type Stamp = ByteString & { readonly __stamp: unique symbol };
 
@@ -13,25 +14,32 @@ export interface Author {
   /** By the clock of the state machine, Unix milliseconds. */
   readonly timeMs: number;
   readonly note?: string;
+  readonly changeset?: string;
 }
 
 /** What a command says of its author. The time is that of its batch. */
 export interface Signature {
   readonly user?: ByteString | undefined;
   readonly note?: ByteString | undefined;
+  readonly changeset?: ByteString | undefined;
 }
 
 const timeBytes = 6;
 /** A longer name is cut. */
 const userBytesMax = 256;
-export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;
+/** Users and notes are UTF-8, which never has this byte. */
+const changesetMarker = '\xff';
+export const stampBytesMax =
+  timeBytes + userBytesMax + 1 + sizes.noteBytesMax + 1 + changesetBytesMax;
 
 const scratch = Buffer.allocUnsafeSlow(stampBytesMax);
 
-export function stampOf(timeMs: number, { user, note }: Signature): Stamp {
+export function stampOf(timeMs: number, { user, note, changeset }: Signature): Stamp {
   let end = scratch.writeUIntBE(Math.min(timeMs, 256 ** timeBytes - 1), 0, timeBytes);
   if (user) end += scratch.write(user, end, userBytesMax, 'latin1');
   if (note) end += scratch.write(`\0${note}`, end, 1 + sizes.noteBytesMax, 'latin1');
+  if (changeset)
+    end += scratch.write(changesetMarker + changeset, end, 1 + changesetBytesMax, 'latin1');
   return scratch.toString('latin1', 0, end) as Stamp;
 }
 
@@ -46,6 +54,9 @@ export function onlyTimeOf(stamp: Stamp | undefined): Stamp | undefined {
 }
 
 export function authorOf(stamp: Stamp): Author {
+  const marker = stamp.indexOf(changesetMarker, timeBytes);
+  if (marker !== -1)
+    return { ...authorOf(stamp.slice(0, marker) as Stamp), changeset: stamp.slice(marker + 1) };
   const text = textOf(stamp.slice(timeBytes) as ByteString);
   const timeMs = timeOf(stamp);
   const userEnd = text.indexOf('\0');
@@ -71,12 +82,16 @@ export function stampField(stamp: Stamp | undefined): Buffer | null {
 export class Stamper {
   #last: Signature & { readonly timeMs: number; readonly stamp?: Stamp } = { timeMs: -1 };
 
-  stampOf(timeMs: number, { user, note }: Signature): Stamp {
+  stampOf(timeMs: number, { user, note, changeset }: Signature): Stamp {
     const last = this.#last;
-    const isSame = last.timeMs === timeMs && last.user === user && last.note === note;
+    const isSame =
+      last.timeMs === timeMs &&
+      last.user === user &&
+      last.note === note &&
+      last.changeset === changeset;
     if (isSame && last.stamp) return last.stamp;
-    const stamp = stampOf(timeMs, { user, note });
-    this.#last = { timeMs, user, note, stamp };
+    const stamp = stampOf(timeMs, { user, note, changeset });
+    this.#last = { timeMs, user, note, changeset, stamp };
     return stamp;
   }
 }

@@ -27,7 +27,7 @@ import type { Since } from './retention/kept-record.ts';
 import type { Retention } from './retention/retention.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
-import { Stamper } from './stamp.ts';
+import { type Signature, Stamper } from './stamp.ts';
 import type { StateLimits } from './state-limits.ts';
 import {
   emptyState,
@@ -305,6 +305,12 @@ export class Store {
     return this.clusterVersion >= clusterVersions.etcd;
   }
 
+  /** Older versions skip the changeset, so it counts only once all members know it. */
+  #signatureOf(command: Signature): Signature {
+    const isSkipped = command.changeset && this.clusterVersion < clusterVersions.wallClock;
+    return isSkipped ? { user: command.user, note: command.note } : command;
+  }
+
   get #hasAuthors(): boolean {
     return this.clusterVersion >= clusterVersions.authors;
   }
@@ -357,7 +363,8 @@ export class Store {
       case 'purge':
         return this.#changeRetention(command);
       default: {
-        if (this.#hasAuthors) this.#keys.stamp = this.#stamper.stampOf(this.timeMs, command);
+        if (this.#hasAuthors)
+          this.#keys.stamp = this.#stamper.stampOf(this.timeMs, this.#signatureOf(command));
         if (command.type === 'expire') this.#retention.ageOut(this.timeMs, command.keysMax);
         const outcome = applyCommand(this.#keys, this.#sharedPast, command);
         this.#record(this.#keys.commit());

@@ -67,7 +67,8 @@ export class Proposals {
   }
 
   add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
-    const bytes = commandBytes(command) + (command.note?.length ?? 0);
+    const bytes =
+      commandBytes(command) + (command.note?.length ?? 0) + (command.changeset?.length ?? 0);
     // The renewal of a lease has no bytes, and passes the values that wait.
     const lacksRoom = bytes > 0 && this.#waitingBytes >= this.#waitingBytesMax;
     if (this.#waiting.length >= limits.waitingMax || lacksRoom) {

@@ -11,6 +11,7 @@ import type { Run } from '../../command-context.ts';
 import { orFailure, reworded } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
+import { inChangeset } from '../changeset.ts';
 import { samplesText } from '../key-selection.ts';
 import { type Plan, type PlannedChange, partsOf, plannedRevision, transactionOf } from './plan.ts';
 import { printOutcome, printPlan } from './plan-output.ts';
@@ -29,14 +30,17 @@ interface Step {
   readonly run: Run<ApplyOptions>;
   readonly changes: Changes;
   readonly question: string | undefined;
+  /** For a command that would do something else if it were simply run again. */
+  readonly retryHint?: string | undefined;
 }
 
 interface CutStep extends Step {
   readonly parts: readonly Changes[];
 }
 
-interface Manner {
-  readonly question: string | undefined;
+interface Manner extends Pick<Step, 'question' | 'retryHint'> {
+  /** Further fields of the JSON output. */
+  readonly details?: object;
   readonly showsValues?: boolean;
   /** What is changed in another context when the plan is done. */
   readonly afterwards?: Step;
@@ -49,17 +53,25 @@ interface Manner {
 export async function applyPlan(
   run: Run<ApplyOptions>,
   plan: Plan,
-  { question, showsValues, afterwards }: Manner,
+  { question, retryHint, details, showsValues, afterwards }: Manner,
 ): Promise<void> {
   const whole = { ...plan, changes: [...plan.changes, ...(afterwards?.changes ?? [])] };
   await printPlan(run, whole, showsValues);
-  const steps = [{ run, changes: plan.changes, question }, ...(afterwards ? [afterwards] : [])];
+  const steps = [
+    { run, changes: plan.changes, question, retryHint },
+    ...(afterwards ? [afterwards] : []),
+  ];
   const cut = await planRevisions(
     run,
     steps.filter(({ changes }) => changes.length > 0),
   );
   const rev = run.options.dryRun ? undefined : await carryOut(cut, whole.changes.length);
-  await printOutcome(run, whole, { rev, revisions: cut.flatMap(({ parts }) => parts).length });
+  await printOutcome(
+    run,
+    whole,
+    { rev, revisions: cut.flatMap(({ parts }) => parts).length },
+    details,
+  );
 }
 
 /** Cuts the changes into the revisions that the cluster needs for them, and says so if those are several. */
@@ -110,25 +122,25 @@ async function keysMaxOf(run: Run, changes: Changes): Promise<number> {
 
 /** Returns the last revision. */
 async function writeParts(
-  { run, changes, parts }: CutStep,
+  { run, changes, parts, retryHint = 'run it again to continue from the current state' }: CutStep,
   doneBefore: number,
   total: number,
 ): Promise<number> {
   const progress = createProgress(run, { label: 'applying', unit: 'keys', total: changes.length });
   return withTransferClient(run, async (client, call) => {
+    const write = parts.length > 1 ? await inChangeset(client, call) : call;
     let done = doneBefore;
     let last = 0;
     for (const part of parts) {
-      const result = await orFailure(client.txn(transactionOf(part), call));
-      const before = done === 0 ? 'nothing was done' : `${done} of ${total} changes are done`;
-      if (result instanceof MokvError) {
-        throw done === 0 ? result : reworded(result, { message: `${result.message}; ${before}` });
-      }
+      const result = await orFailure(client.txn(transactionOf(part), write));
+      if (result instanceof MokvError) throw interrupted(result, done, total, retryHint);
       if (!result.succeeded) {
         const which = await changedKeys(client, part, call);
-        throw new MokvError('CONDITION_FAILED', `${which} changed meanwhile; ${before}`, {
-          hint: 'run it again: it goes on from what there is now',
-        });
+        throw new MokvError(
+          'CONDITION_FAILED',
+          `${which} changed meanwhile; ${progressText(done, total)}`,
+          { hint: retryHint },
+        );
       }
       done += part.length;
       last = result.revision;
@@ -136,6 +148,19 @@ async function writeParts(
     }
     return last;
   }).finally(() => progress.end());
+}
+
+function interrupted(error: MokvError, done: number, total: number, retryHint: string): MokvError {
+  if (done === 0) return error;
+  const hint =
+    error.code === 'OUTCOME_UNKNOWN' || !error.hint
+      ? retryHint
+      : `${error.hint}; then ${retryHint}`;
+  return reworded(error, { message: `${error.message}; ${progressText(done, total)}`, hint });
+}
+
+function progressText(done: number, total: number): string {
+  return done === 0 ? 'nothing was done' : `${done} of ${total} changes are done`;
 }
 
 /** A transaction does not tell which of its comparisons failed, so the keys are read again. */

@@ -8,6 +8,7 @@ import { noteFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
+import { inChangeset } from '../changeset.ts';
 import { ExportReader } from './read-export.ts';
 
 interface ImportOptions {
@@ -64,11 +65,12 @@ async function importKeys(run: Run<ImportOptions>, file: string): Promise<void> 
       throw error;
     }
   }
-  const result = await withTransferClient(run, (client, call) =>
-    client.import(items(), { ...call, ifAbsent, dryRun }).catch((error: unknown) => {
+  const result = await withTransferClient(run, async (client, call) => {
+    const write = dryRun ? call : await inChangeset(client, call);
+    return client.import(items(), { ...write, ifAbsent, dryRun }).catch((error: unknown) => {
       throw failure ?? error;
-    }),
-  ).finally(() => progress.end());
+    });
+  }).finally(() => progress.end());
   await print(run, result, reader.leased.count);
   for (const note of reader.notes()) await printWarning(run, note);
   reader.refuseBinaryKeys();

@@ -42,6 +42,7 @@ export function printOutcome(
   run: LocalRun<{ readonly dryRun?: boolean }>,
   plan: Plan,
   { rev, revisions }: { readonly rev: number | undefined; readonly revisions: number },
+  details?: object,
 ): Promise<void> {
   const { dryRun } = run.options;
   const changes = plan.changes.map(({ action, key }) => ({ action, key }));
@@ -53,6 +54,7 @@ export function printOutcome(
       rev,
       ...(revisions > 1 && { revisions }),
       dry_run: dryRun,
+      ...details,
     },
   });
 }

@@ -64,8 +64,21 @@ export function transactionOf(part: readonly PlannedChange[]): Transaction {
   };
 }
 
-/** Cuts the changes into parts that each fit into one transaction. */
+/**
+ * Splits the changes into parts that each fit into one transaction. Of several parts, the deletions come last, so that
+ * an interrupted move leaves one complete tree.
+ */
 export function partsOf(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
+  const parts = split(plan, keysMax);
+  if (parts.length <= 1) return parts;
+  const rank = ({ action }: PlannedChange): number => Number(action === 'delete');
+  return split(
+    plan.toSorted((a, b) => rank(a) - rank(b)),
+    keysMax,
+  );
+}
+
+function split(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
   const parts: PlannedChange[][] = [];
   let bytes = 0;
   for (const change of plan) {

@@ -13,6 +13,7 @@ import type { Declaration, Run } from '../../command-context.ts';
 import { malformed } from '../../errors.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
 import { BufferedOutput, isJson, messageLines, printNote, write } from '../../output/output.ts';
+import { inChangeset } from '../changeset.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
@@ -50,7 +51,9 @@ const limits = {
 /** Runs many operations at a time, and prints their results in the order of the input. */
 async function runBatch(run: Run, file: string | undefined): Promise<void> {
   const printer = new ResultPrinter(run);
-  await withClient(run, async (client, all) => {
+  await withClient(run, async (client, limited) => {
+    // If the cluster is unavailable, each line reports that itself.
+    const all = await inChangeset(client, limited).catch(() => limited);
     const open: Promise<void>[] = [];
     try {
       for await (const line of readLines(run, file, isInQuotes)) {

@@ -9,6 +9,7 @@ import { withTransferClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
 import { reworded } from '../../errors.ts';
 import { createProgress } from '../../output/progress.ts';
+import { inChangeset } from '../changeset.ts';
 import { type Selection, samplesText, selectionText } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 
@@ -41,9 +42,10 @@ export async function changeSelected(
   const progress = createProgress(run, { label: done, unit: 'keys', total });
   try {
     await withTransferClient(run, async (client, call) => {
+      const write = total > limits.shortTxnListMax ? await inChangeset(client, call) : call;
       for (let start = 0; start < total; start += limits.shortTxnListMax) {
         const success = keys.slice(start, start + limits.shortTxnListMax).map(operationOf);
-        const { revision, results } = await client.txn({ success }, call);
+        const { revision, results } = await client.txn({ success }, write);
         result.changed += results.filter(isChange).length;
         result.revision = revision;
         progress.add(success.length);

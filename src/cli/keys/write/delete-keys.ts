@@ -12,6 +12,7 @@ import {
 } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { printNote, printResult, type Result } from '../../output/output.ts';
+import { inChangeset } from '../changeset.ts';
 import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
 import { withDoneCount } from './change-selected.ts';
 
@@ -38,7 +39,8 @@ export async function deleteKeys(
     if (isAttended(run)) await refusePatterns(client, keys, call, options);
     // A key that is named twice is deleted once. Under --must-exist the second time fails.
     const each = options.mustExist ? keys : [...new Set(keys)];
-    const done = await deleteEach(client, each, call, options);
+    const write = each.length > 1 && !options.dryRun ? await inChangeset(client, call) : call;
+    const done = await deleteEach(client, each, write, options);
     const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
     return { ...done, isKnown };
   });

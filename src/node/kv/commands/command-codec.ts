@@ -123,7 +123,7 @@ export function decodeCommands(data: Uint8Array): LoggedBatch {
 }
 
 function encodedUnlessPlain(command: Command): PlainSet | Uint8Array {
-  return isPlainSet(command) && !command.note
+  return isPlainSet(command) && !command.note && !command.changeset
     ? command
     : CommandMessage.encode(wholeMessage(command)).finish();
 }
@@ -135,7 +135,7 @@ function bytesOfPart(part: PlainSet | Uint8Array): number {
 /** The leader adds the hash of the command, so that no other node has to compute it. */
 function wholeMessage(command: Command): mokv.v1.ICommand {
   const message = messageOfCommand(command);
-  const { request, user, note } = command;
+  const { request, user, note, changeset } = command;
   if (request !== undefined) {
     const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(message).finish());
     const { client, sequence, firstOpen } = request;
@@ -143,6 +143,7 @@ function wholeMessage(command: Command): mokv.v1.ICommand {
   }
   if (user) message.user = bytesOf(user);
   if (note) message.note = bytesOf(note);
+  if (changeset) message.changeset = bytesOf(changeset);
   return message;
 }
 

@@ -148,8 +148,7 @@ export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
   try {
     const command = readCommand(message);
     if (hasIncrement(command) && isOfEtcd(command)) throw broken("an increment in etcd's API");
-    if (message.user?.length) Object.assign(command, { user: byteStringOf(message.user) });
-    if (message.note?.length) Object.assign(command, { note: byteStringOf(message.note) });
+    addSignature(command, message);
     if (!message.request) return command;
     if (neverRemembered.has(command.type)) throw broken(`a request key on ${command.type}`);
     if (isOfEtcd(command)) throw broken("a request key on a command of etcd's API");
@@ -158,6 +157,12 @@ export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
     if (error instanceof MokvError) return { type: 'rejected', reason: error.message };
     throw error;
   }
+}
+
+function addSignature(command: object, { user, note, changeset }: mokv.v1.ICommand): void {
+  if (user?.length) Object.assign(command, { user: byteStringOf(user) });
+  if (note?.length) Object.assign(command, { note: byteStringOf(note) });
+  if (changeset?.length) Object.assign(command, { changeset: byteStringOf(changeset) });
 }
 
 function readCommand(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: 'rejected' }> {

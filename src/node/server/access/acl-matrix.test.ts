@@ -244,6 +244,7 @@ const matrix = [
   ['set retention', [keysService.setRetention, { versions: 1 }], ofAdmin(ok)],
   ['purge', [keysService.purge, { range: { prefix: 'b' } }], ofAdmin(ok)],
   ['retention', [keysService.retention, {}], ofAnyGrant],
+  ['new changeset', [keysService.newChangeset, {}], ofAnyGrant],
   ['versions', [keysService.versions, {}], ofReader(ok)],
   ['revision at', [keysService.revisionAt, {}], ofReader(ok)],
   ['increment', [keysService.increment, { key: 'app/n' }], ofRoot(ok)],

@@ -84,15 +84,16 @@ function writeOf(operation: mokv.v1.IOperation): Write | undefined {
 }
 
 /** What every request for a write can have. */
-export type WriteRequest = Pick<api.ISetRequest, 'requestId' | 'note'>;
+export type WriteRequest = Pick<api.ISetRequest, 'requestId' | 'note' | 'changeset'>;
 
-/** The change with the request id and the note of its request. */
-export function commandOf(
-  user: string,
-  { requestId, note }: WriteRequest,
-  change: KeyCommand,
-): KeyCommand {
-  return commandFor(user, requestId, note ? { ...change, note: byteStringOfText(note) } : change);
+/** The change with the request id, the note and the changeset of its request. */
+export function commandOf(user: string, request: WriteRequest, change: KeyCommand): KeyCommand {
+  return commandFor(user, request.requestId, annotated(change, request));
+}
+
+export function annotated<Change>(change: Change, { note, changeset }: WriteRequest): Change {
+  const noted = note ? { ...change, note: byteStringOfText(note) } : change;
+  return changeset ? { ...noted, changeset: byteStringOfText(changeset) } : noted;
 }
 
 function writeRequestOf(
@@ -189,7 +190,8 @@ function targetOf(compare: mokv.v1.ICompare): Omit<Compare, 'key' | 'relation'> 
 
 function operationOf(operation: mokv.v1.IOperation): TransactionOperation {
   const { get, deleteRange } = operation;
-  const { condition, requestId, note } = writeRequestOf(operation);
+  const { condition, requestId, note, changeset } = writeRequestOf(operation);
+  if (changeset) throw invalid('set the changeset on the transaction, not on its operations');
   if (note) throw invalid('a transaction has one note, and its operations have none');
   if (condition || requestId) {
     throw invalid('an operation of a transaction has neither condition nor request id of its own');

@@ -1,6 +1,8 @@
+import { randomBytes } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { type ByteString, textOf } from '../../../shared/byte-string.ts';
+import { formatChangesetId } from '../../../shared/changeset.ts';
 import { isGap, type KeptVersion } from '../../kv/retention/kept-record.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { pacing } from '../../pacer/pacer.ts';
@@ -28,12 +30,22 @@ export function retentionRpcs(store: StoreService): Rpc[] {
   const { node, retention } = store;
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   return [
+    unary({
+      method: keysService.newChangeset,
+      requires: { type: 'anyGrant' },
+      // A lagging node's revision is still a lower bound, so this needs no read barrier.
+      handle: () => ({
+        id: formatChangesetId(node.revision, randomBytes(3).toString('base64url')),
+      }),
+    }),
     serverStream({
       method: keysService.versions,
       awaitsLog: () => true,
       ...rangeRules('list'),
-      handle: ({ range }, stream, call) =>
-        store.list(call, namedRange(range), {}, (listing) => sendVersions(listing, node, stream)),
+      handle: ({ range, fromRevision }, stream, call) =>
+        store.list(call, namedRange(range), {}, (listing) =>
+          sendVersions(listing, fromRevision, node, stream),
+        ),
     }),
     unary({
       method: keysService.revisionAt,
@@ -76,6 +88,7 @@ type Version = KeptVersion | { readonly key: ByteString; readonly item: Item };
 
 async function sendVersions(
   listing: Listing,
+  fromRevision: number,
   clock: StoreClock,
   stream: ListStream<mokv.v1.IVersionsResponse>,
 ): Promise<void> {
@@ -88,7 +101,7 @@ async function sendVersions(
     const { key, item } = version;
     if (slices.isOver()) await slices.next();
     if (stream.cancelled) return;
-    if (!right.allows(key)) continue;
+    if (isBefore(version, fromRevision) || !right.allows(key)) continue;
     if (item.value.length > pacing.smallBytesMax) await stream.room(item.value.length);
     addVersion(message, version, clock);
     bytes += 2 * key.length + item.value.length + limits.versionBytes;
@@ -97,6 +110,11 @@ async function sendVersions(
     [message, bytes] = [empty(), 0];
   }
   stream.write(message, bytes);
+}
+
+function isBefore(version: Version, revision: number): boolean {
+  const last = 'end' in version ? version.endRevision : version.item.modRevision;
+  return last < revision && !isGap(version);
 }
 
 function* versionsOf({ view, right }: Listing): Generator<Version> {

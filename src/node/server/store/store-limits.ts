@@ -1,4 +1,5 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
+import { isChangesetId } from '../../../shared/changeset.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits as sizes } from '../../../shared/size-limits.ts';
 import type { TransactionOperation } from '../../kv/commands/command.ts';
@@ -115,6 +116,7 @@ export class UserSemaphore {
 /** Checks what no API may ask for. @throws INVALID_ARGUMENT, and RESOURCE_EXHAUSTED for a value that is too large */
 export function checkOperation(operation: TransactionOperation & Signature): void {
   if (operation.note) checkNote(operation.note);
+  if (operation.changeset) checkChangeset(operation.changeset);
   if (operation.type === 'txn') {
     for (const { key } of operation.compares) checkKeySize(key);
     for (const each of operation.success.concat(operation.failure)) checkOperation(each);
@@ -144,6 +146,10 @@ export function checkValueSize({ length }: Uint8Array): void {
     'RESOURCE_EXHAUSTED',
     `the value has ${length} bytes, at most ${sizes.valueBytesMax} are allowed`,
   );
+}
+
+function checkChangeset(id: string): void {
+  if (!isChangesetId(id)) throw invalid('the changeset must be an ID that NewChangeset returned');
 }
 
 function checkNote({ length }: ByteString): void {

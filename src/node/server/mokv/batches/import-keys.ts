@@ -1,6 +1,6 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import { errorOfFailure } from '../../../../api/status.ts';
-import { byteStringOfText, textOf } from '../../../../shared/byte-string.ts';
+import { textOf } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { afterWrites } from '../../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
@@ -10,7 +10,7 @@ import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Claim } from '../../memory/account.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
-import { setWriteOf } from '../command-of-request.ts';
+import { annotated, setWriteOf, type WriteRequest } from '../command-of-request.ts';
 import { executorFor } from './forwarded-operations.ts';
 import { type BatchContext, executeAll } from './operation-executor.ts';
 
@@ -58,7 +58,7 @@ class KeyImport {
   readonly #call: ServedCall;
   readonly #ifAbsent: boolean;
   readonly #dryRun: boolean;
-  readonly #note: string | null;
+  readonly #annotations: WriteRequest;
   /** New keys that a dry run has seen: a second item with the same key would find that it exists. */
   readonly #wouldExist = new Set<string>();
   /** Their memory. */
@@ -76,7 +76,7 @@ class KeyImport {
     this.#call = call;
     this.#ifAbsent = first.ifAbsent ?? false;
     this.#dryRun = first.dryRun ?? false;
-    this.#note = first.note || null;
+    this.#annotations = { note: first.note || null, changeset: first.changeset || null };
   }
 
   get keysSet(): number {
@@ -85,8 +85,7 @@ class KeyImport {
 
   /** Returns whether the batch is full. @throws PERMISSION_DENIED, or what is wrong with the item */
   add(item: mokv.v1.IImportedItem): boolean {
-    const write = setWriteOf(item);
-    if (this.#note) Object.assign(write, { note: byteStringOfText(this.#note) });
+    const write = annotated(setWriteOf(item), this.#annotations);
     this.#context.store.admit(this.#call, write);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
@@ -127,7 +126,7 @@ class KeyImport {
   async #writeAtLeader(batch: readonly SetWrite[]): Promise<void> {
     const condition = this.#ifAbsent ? { absent: true } : null;
     const operations = batch.map(({ key, value, ttlMs }) => ({
-      set: { key: textOf(key), value, ttlMs: ttlMs ?? null, condition, note: this.#note },
+      set: { key: textOf(key), value, ttlMs: ttlMs ?? null, condition, ...this.#annotations },
     }));
     const executorOf = executorFor(this.#context, this.#call);
     for (const { set, failure } of await executeAll(executorOf, operations)) {
