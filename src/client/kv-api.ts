@@ -384,7 +384,19 @@ export interface ImportResult {
 
 /** The outcome of a write. `known` is false when it was not applied, or so long ago that the cluster forgot it. */
 export type Outcome =
-  | { readonly known: true; readonly result: OperationResult }
+  | {
+      readonly known: true;
+      /**
+       * `OperationResult` does not grow, because programs switch over its types. So a transaction or a lease grant is a
+       * `set` with its revision, and a lease revocation a `deleteRange`. A transaction that ran its `failure` list is a
+       * `failure` with CONDITION_FAILED.
+       */
+      readonly result: OperationResult;
+      /** Only for a transaction that ran one of its lists. */
+      readonly txn?: Pick<TxnResult, 'succeeded' | 'revision'>;
+      /** Only for a lease grant, from servers since 0.4.0. */
+      readonly lease?: Pick<LeaseInfo, 'id' | 'ttlMs'>;
+    }
   | { readonly known: false };
 
 /** What the cluster remembers of one client's request ids. */

@@ -23,7 +23,7 @@ import { KeyClient } from './keys/key-client.ts';
 import {
   deleteRangeResultOf,
   leaseOf,
-  operationResultOf,
+  outcomeOf,
   rangeField,
   sessionOf,
 } from './keys/kv-messages.ts';
@@ -171,10 +171,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       checkGiven('requestId', requestId, isRequestId);
       const request = { requestId };
       const kind = callKinds.leaderQuery;
-      const answer = await this.#calls.unary(keysService.outcome, request, kind, call);
-      return answer.known
-        ? { known: true, result: operationResultOf(answer.result ?? {}) }
-        : { known: false };
+      return outcomeOf(await this.#calls.unary(keysService.outcome, request, kind, call));
     });
   }
 

@@ -2807,6 +2807,9 @@ export namespace mokv {
 
             /** OutcomeResponse result */
             result?: (mokv.v1.IOperationResult|null);
+
+            /** OutcomeResponse lease */
+            lease?: (mokv.v1.IGrantLeaseResponse|null);
         }
 
         /** Represents an OutcomeResponse. */
@@ -2823,6 +2826,9 @@ export namespace mokv {
 
             /** OutcomeResponse result. */
             public result?: (mokv.v1.IOperationResult|null);
+
+            /** OutcomeResponse lease. */
+            public lease?: (mokv.v1.IGrantLeaseResponse|null);
 
             /**
              * Creates a new OutcomeResponse instance using the specified properties.

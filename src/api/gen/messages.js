@@ -7450,6 +7450,7 @@ export const mokv = $root.mokv = (() => {
              * @interface IOutcomeResponse
              * @property {boolean|null} [known] OutcomeResponse known
              * @property {mokv.v1.IOperationResult|null} [result] OutcomeResponse result
+             * @property {mokv.v1.IGrantLeaseResponse|null} [lease] OutcomeResponse lease
              */
 
             /**
@@ -7484,6 +7485,14 @@ export const mokv = $root.mokv = (() => {
             OutcomeResponse.prototype.result = null;
 
             /**
+             * OutcomeResponse lease.
+             * @member {mokv.v1.IGrantLeaseResponse|null|undefined} lease
+             * @memberof mokv.v1.OutcomeResponse
+             * @instance
+             */
+            OutcomeResponse.prototype.lease = null;
+
+            /**
              * Creates a new OutcomeResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.OutcomeResponse
@@ -7515,6 +7524,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.known);
                 if (message.result != null && Object.hasOwnProperty.call(message, "result"))
                     $root.mokv.v1.OperationResult.encode(message.result, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+                    $root.mokv.v1.GrantLeaseResponse.encode(message.lease, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -7558,6 +7569,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 2: {
                             message.result = $root.mokv.v1.OperationResult.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 3: {
+                            message.lease = $root.mokv.v1.GrantLeaseResponse.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:

@@ -17,6 +17,7 @@ import type {
   LeaseInfo,
   NoteOptions,
   OperationResult,
+  Outcome,
   RangeEntry,
   RangeOptions,
   ReadOptions,
@@ -272,6 +273,27 @@ export function txnResultOf({ succeeded, revision, results }: mokv.v1.ITxnRespon
     succeeded: succeeded ?? false,
     revision: revision ?? 0,
     results: (results ?? []).map(operationResultOf),
+  };
+}
+
+export function outcomeOf({ known, result, lease }: mokv.v1.IOutcomeResponse): Outcome {
+  if (!known) return { known: false };
+  // Servers always send a failure, but older ones no result for a lease that was granted or revoked.
+  const { txn, ...operation } = result ?? { set: {} };
+  if (!txn) {
+    const granted = lease && { lease: { id: lease.leaseId ?? 0, ttlMs: lease.ttlMs ?? 0 } };
+    return { known, result: operationResultOf(operation), ...granted };
+  }
+  const { succeeded, revision } = txnResultOf(txn);
+  const failure = {
+    code: 'CONDITION_FAILED',
+    message: `a comparison did not hold at revision ${revision}`,
+    hint: 'the transaction ran its "else" operations, if it had any',
+  };
+  return {
+    known,
+    result: operationResultOf(succeeded ? { set: { revision } } : { failure }),
+    txn: { succeeded, revision },
   };
 }
 

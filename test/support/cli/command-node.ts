@@ -1,12 +1,12 @@
 import { afterEach, beforeEach } from 'vitest';
 import type { KvClient } from '../../../src/client/kv-client.ts';
-import { startNode } from '../../../src/node/embed.ts';
+import { type EmbeddedNode, startNode } from '../../../src/node/embed.ts';
 import { formatHostPort } from '../../../src/shared/host-port.ts';
 import { type CommandRun, runCommand } from './command-run.ts';
 
 /** A real node for each test of the file, with a client and commands that ask it. */
 export function nodeForEachTest() {
-  let node: Awaited<ReturnType<typeof startNode>>;
+  let node: EmbeddedNode;
   let kv: KvClient;
   beforeEach(async () => {
     node = await startNode();
@@ -20,20 +20,8 @@ export function nodeForEachTest() {
     get kv() {
       return kv;
     },
-    /** The words of a line are separated by blanks. */
     run(line: string | readonly string[], options?: CommandRun) {
-      const { ca: cacert, cert, key } = node.certificates ?? {};
-      const environment = {
-        endpoints: formatHostPort(node.address),
-        cacert,
-        cert,
-        key,
-        noColor: '1',
-      };
-      return runCommand(typeof line === 'string' ? line.split(' ') : line, {
-        ...options,
-        environment,
-      });
+      return runAgainst(node, line, options);
     },
     /** Empties the history, and leaves the kept versions. */
     async forgetHistory(): Promise<void> {
@@ -42,4 +30,24 @@ export function nodeForEachTest() {
       await kv.retention.purge({ prefix: '~' });
     },
   };
+}
+
+/** The words of a line are separated by blanks. */
+export function runAgainst(
+  node: EmbeddedNode,
+  line: string | readonly string[],
+  options?: CommandRun,
+) {
+  const { ca: cacert, cert, key } = node.certificates ?? {};
+  const environment = {
+    endpoints: formatHostPort(node.address),
+    cacert,
+    cert,
+    key,
+    noColor: '1',
+  };
+  return runCommand(typeof line === 'string' ? line.split(' ') : line, {
+    ...options,
+    environment,
+  });
 }

@@ -4,9 +4,9 @@ import { count } from '../../../shared/quantity.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { parseRequestId } from '../../arguments/write-options.ts';
+import { doneText, parseRequestId } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
-import { printNote, printResult } from '../../output/output.ts';
+import { isJson, printNote, printResult } from '../../output/output.ts';
 import { outcomeFields, textOfResult } from './operation-output.ts';
 
 export const command: Declaration = {
@@ -20,6 +20,8 @@ export const command: Declaration = {
     z.object({
       id: z.string().describe('the request id as CLIENT/NUMBER'),
       ...operationResultShape,
+      succeeded: z.boolean().optional().describe('of a transaction: all comparisons held'),
+      granted_ttl_ms: z.number().optional().describe('of a lease grant, with lease_id'),
     }),
   action: outcome,
 };
@@ -32,9 +34,18 @@ async function outcome(run: Run, request: RequestId): Promise<void> {
       hint: 'it was not applied, or so long ago that it is forgotten',
     });
   }
-  const { result } = found;
+  const { result, txn, lease } = found;
+  if (txn !== undefined && (txn.succeeded || isJson(run.options.output))) {
+    const record = { id: name, succeeded: txn.succeeded, rev: txn.revision };
+    await printResult(run, { text: doneText(txn.revision), record });
+  }
   // The command ends as the write itself did.
   if (result.type === 'failure') throw result.error;
+  if (txn !== undefined) return;
+  if (lease !== undefined) {
+    const record = { id: name, lease_id: `${lease.id}`, granted_ttl_ms: lease.ttlMs };
+    return printResult(run, { text: `${lease.id}`, record });
+  }
   const text = result.type === 'get' ? 'OK' : textOfResult(result);
   await printResult(run, { text, record: { id: name, ...outcomeFields(result) } });
   if (result.type === 'delete' || result.type === 'deleteRange') {

@@ -82,7 +82,8 @@ export function keysRpcs(context: BatchContext): Rpc[] {
         if (!requestId) throw invalid('no request id to ask for');
         const outcome = await store.outcomeOf(call, requestId);
         if (outcome === undefined) return { known: false };
-        return { known: true, result: outcomeResultOf(outcome, node) ?? null };
+        const lease = outcome.type === 'lease' ? outcome : null;
+        return { known: true, result: outcomeResultOf(outcome, node) ?? null, lease };
       },
     }),
     unary({

@@ -122,8 +122,6 @@ export function outcomeResultOf(
   outcome: CommandOutcome,
   clock: StoreClock,
 ): mokv.v1.IOperationResult | undefined {
-  const refusal = refusalOf(outcome);
-  if (refusal !== undefined) return { failure: failureOf(refusal) };
   switch (outcome.type) {
     case 'set':
     case 'delete': {
@@ -135,7 +133,28 @@ export function outcomeResultOf(
       return resultOfOutcome({ [outcome.type]: {} }, outcome, clock);
     case 'txn':
       return { txn: { succeeded: outcome.succeeded, revision: outcome.revision } };
-    default:
+    case 'lease':
+      return { set: { ok: true, revision: outcome.revision } };
+    case 'revoked':
+      return { deleteRange: { revision: outcome.revision, deleted: outcome.deleted } };
+    case 'rejected':
+    case 'conditionFailed':
+    case 'notFound':
+    case 'noCounter':
+    case 'requestReused':
+    case 'requestForgotten':
+    case 'leaseExists':
+    case 'noRevision': {
+      const refusal = refusalOf(outcome);
+      invariant(refusal !== undefined, `${outcome.type} is an error`);
+      return { failure: failureOf(refusal) };
+    }
+    case 'done':
+    case 'expired':
+    case 'forgotten':
+    case 'staged':
+    case 'restored':
+      // No request with an ID has these outcomes.
       return undefined;
   }
 }
