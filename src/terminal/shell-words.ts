@@ -1,3 +1,5 @@
+import { isJson } from './json-lines.ts';
+
 /** A typed word: its value, and its place in the text. */
 interface Word {
   readonly value: string;
@@ -125,6 +127,14 @@ export function wordsOf(commands: SplitText['commands']): string[][] {
   return commands
     .filter((words) => words.length > 0)
     .map((words) => words.map(({ value }) => value));
+}
+
+/** Whether a word is unquoted JSON, whose double quotes `splitText` removes. */
+export function hasBareJson(text: string, commands: SplitText['commands']): boolean {
+  return commands
+    .flat()
+    .map(({ start, end }) => text.slice(start, end))
+    .some((typed) => /^[[{].*"/.test(typed) && isJson(typed));
 }
 
 /** The words with only those shell characters that were not quoted. */

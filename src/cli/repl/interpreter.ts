@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { MokvError } from '../../shared/errors.ts';
 import { formatContact, formatRtt } from '../../shared/quantity.ts';
-import { isJson } from '../../terminal/json-lines.ts';
 import {
+  hasBareJson,
   hasShellCharacter,
   maskedWordsOf,
   splitTyped,
@@ -38,7 +38,7 @@ export async function runTyped(
   session.signal = signal;
   const { commands, pipe } = splitTyped(text);
   const words = wordsOf(commands);
-  if (commands.flat().some(({ start, end }) => isBareJson(text.slice(start, end)))) {
+  if (hasBareJson(text, commands)) {
     const hint = `put it into single quotes, as in '{"a":1}'`;
     return fail(session, new MokvError('USAGE', 'the JSON would lose its double quotes', { hint }));
   }
@@ -202,10 +202,6 @@ async function attempt(session: Session, command: () => Promise<number>): Promis
 function fail(session: Session, error: unknown): Promise<number> {
   session.transactions.noteFailure();
   return reportError(error, session.context);
-}
-
-function isBareJson(typed: string): boolean {
-  return /^[[{].*"/.test(typed) && isJson(typed);
 }
 
 function elapsedText(ms: number): string {

@@ -3,7 +3,7 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { parseJsonRecord } from '../../../shared/json.ts';
 import { jsonText, quoted } from '../../../shared/quoted.ts';
-import { splitText } from '../../../terminal/shell-words.ts';
+import { hasBareJson, splitText } from '../../../terminal/shell-words.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
@@ -14,6 +14,7 @@ import { malformed } from '../../errors.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
 import { BufferedOutput, isJson, messageLines, printNote, write } from '../../output/output.ts';
 import { inChangeset } from '../changeset.ts';
+import { isMarker, setMarker } from './marker-keys.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
@@ -55,17 +56,26 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
     // If the cluster is unavailable, each line reports that itself.
     const all = await inChangeset(client, limited).catch(() => limited);
     const open: Promise<void>[] = [];
+    // A marker takes several requests, which later operations on its key must not overtake.
+    const markers = new Map<string, Promise<OperationResult>>();
     try {
       for await (const line of readLines(run, file, isInQuotes)) {
         const operation = operationIn(line);
+        if (losesQuotes(line.text))
+          await printNote(
+            run,
+            `line ${line.number}: the JSON loses its double quotes`,
+            'put it in single quotes',
+          );
+        const { key } = operation;
+        if (markers.has(key)) await markers.get(key);
         const call = { ...all, deadline: Date.now() + run.options.timeout };
-        open.push(
-          printer.print(
-            line.number,
-            operation,
-            callClient(client, operation, call).catch(asFailure),
-          ),
-        );
+        let result = callClient(client, operation, call).catch(asFailure);
+        if (isMarker(operation)) {
+          result = result.finally(() => markers.delete(key));
+          markers.set(key, result);
+        }
+        open.push(printer.print(line.number, operation, result));
         if (open.length >= limits.openMax) await open.shift();
       }
     } finally {
@@ -74,6 +84,10 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
   });
   if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
+}
+
+function losesQuotes(text: string): boolean {
+  return /^\s*set\s.*\s[[{]/.test(text) && hasBareJson(text, splitText(text).commands);
 }
 
 function isInQuotes(text: string): boolean {
@@ -128,6 +142,8 @@ async function callClient(
       return { type: 'get', ...(await client.get(operation.key, call)) };
     case 'set': {
       const { type, key, value, ...options } = operation;
+      if (isMarker(operation))
+        return { type, ...(await setMarker(client, key, { ...options, ...call })) };
       return { type, ...(await client.set(key, value, { ...options, ...call })) };
     }
     case 'delete': {

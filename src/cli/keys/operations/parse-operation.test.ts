@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isMarker } from './marker-keys.ts';
 import { parseOperation, parseTransaction } from './parse-operation.ts';
 
 describe('an operation', () => {
@@ -54,7 +55,6 @@ describe('an operation', () => {
 
   it.each([
     [{ op: 'delete', key: 'a', if_rev: null }, 'if_rev: expected a whole number'],
-    [{ op: 'set', key: 'a' }, 'there is no value for the key "a"'],
     [{ op: 'set', key: 'a', value: null, if_rev: 3 }, 'there is no value'],
     [{ op: 'foo' }, 'op: '],
     [{ op: 'get', key: '' }, 'key: a key has 1 to 4096 bytes'],
@@ -95,11 +95,14 @@ describe('a transaction', () => {
     });
   });
 
-  it('may leave out the value only of a key that it creates', () => {
+  it('needs no marker check for a key that it requires to be absent', () => {
     const then = [{ op: 'set', key: 'a', value: null }];
     const when = (exists: string) => parseTransaction({ compares: [{ key: 'a', exists }], then });
     expect(when('false').success).toEqual([{ type: 'set', key: 'a', value: new Uint8Array(0) }]);
-    expect(() => when('true')).toThrow('there is no value');
+    expect([...when('false').success, ...when('true').success].map(isMarker)).toEqual([
+      false,
+      true,
+    ]);
   });
 
   it('may be empty', () => {
@@ -114,7 +117,6 @@ describe('a transaction', () => {
     [{ compares: [{ key: 'a', rev: '' }] }, 'compares.0.rev: expected a whole number'],
     [{ compares: [{ key: 'a', exists: 'yes' }] }, 'compares.0.exists: expected true or false'],
     [{ compares: [{ key: 'a', exists: true, is: 'less' }] }, 'exists of "a" cannot be less'],
-    [{ else: [{ op: 'set', key: 'a' }] }, 'there is no value for the key "a"'],
     [{ else: [{ op: 'delete_range', from: 'a', to: null }] }, 'else.0.to: '],
     [{ when: [] }, 'Unrecognized key: "when"'],
   ])('%j is refused', (document, message) => {

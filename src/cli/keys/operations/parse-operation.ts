@@ -13,6 +13,7 @@ import { quoted } from '../../../shared/quoted.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { parseTtl } from '../../arguments/flags.ts';
 import { incrementOf, parseRequestId } from '../../arguments/write-options.ts';
+import { missingValueError, omittedValue } from './marker-keys.ts';
 
 /** YAML documents are parsed with every value as a string; JSON has real numbers. */
 const number = z.preprocess(
@@ -108,9 +109,11 @@ export function parseOperation(document: unknown): SingleOperation {
   const conditions = conditionFields(fields);
   if (fields.op === 'incr') return { ...incrOf(fields), requestId: fields.request_id };
   if (fields.op === 'delete') return { type: 'delete', key: fields.key, ...conditions };
-  // What only creates a key cannot empty one.
-  const isCreation = fields.if_absent === true || fields.if_rev === 0;
-  return { ...setOf(fields, isCreation), ...conditions };
+  const erasesNothing = fields.if_absent === true || fields.if_rev === 0 || fields.if_value === '';
+  const operation = setOf(fields, erasesNothing);
+  // Any other condition requires an existing key.
+  if (operation.value === omittedValue && conditions.condition) throw missingValueError(fields.key);
+  return { ...operation, ...conditions };
 }
 
 /** Parses a transaction: the lists `compares`, `then` and `else`. */
@@ -187,18 +190,12 @@ function incrOf(fields: z.output<typeof incr>): Increment {
 
 function setOf(
   fields: z.output<typeof set>,
-  isCreation: boolean,
+  erasesNothing: boolean,
 ): Extract<AnyOperation, { readonly type: 'set' }> {
-  const value = bytesOf(fields);
-  if (value === undefined && !isCreation) {
-    throw new MokvError('USAGE', `there is no value for the key ${quoted(fields.key)}`, {
-      hint: 'give value or value_b64; an empty value is written ""',
-    });
-  }
   return {
     type: 'set',
     key: fields.key,
-    value: value ?? new Uint8Array(0),
+    value: bytesOf(fields) ?? (erasesNothing ? new Uint8Array(0) : omittedValue),
     ttlMs: fields.ttl,
     keepTtl: fields.keep_ttl,
   };

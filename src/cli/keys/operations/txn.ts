@@ -3,6 +3,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
+import { rangeText } from '../../arguments/key-argument.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import {
   doneText,
@@ -13,6 +14,7 @@ import {
 import type { Declaration, Run } from '../../command-context.ts';
 import { malformed } from '../../errors.ts';
 import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
+import { commitWithMarkers } from './marker-keys.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 
 export const command: Declaration = {
@@ -51,13 +53,31 @@ async function txn(run: Run<RequestIdOptions>, file: string | undefined): Promis
   checkSize(transaction);
   const { requestId } = run.options;
   const result = await withClient(run, (client, call) =>
-    client.txn(transaction, { ...call, requestId }),
+    commitWithMarkers(client, transaction, { ...call, requestId }),
   );
   await print(run, transaction, result);
+  await warnOfNoEffect(run, transaction, result);
   if (result.succeeded) return;
   throw new MokvError('CONDITION_FAILED', 'a comparison does not hold', {
     hint: transaction.failure.length === 0 ? undefined : 'the operations of "else" were done',
   });
+}
+
+/** These cases exit with 0, and are easy to miss among the results. */
+async function warnOfNoEffect(
+  run: Run,
+  { compares, success, failure }: AnyTransaction,
+  { succeeded, results }: TxnResult,
+): Promise<void> {
+  if (compares.length + success.length + failure.length === 0)
+    await printWarning(run, 'the transaction is empty');
+  for (const [index, operation] of (succeeded ? success : failure).entries()) {
+    const result = results[index];
+    if (operation.type === 'touch' && result?.type === 'failure')
+      await printNote(run, `no TTL was changed: ${result.error.message}`);
+    if (operation.type === 'deleteRange' && result?.type === 'deleteRange' && result.deleted === 0)
+      await printNote(run, `no keys to delete ${rangeText(operation.range)}`);
+  }
 }
 
 async function transactionOf(run: Run, file: string | undefined): Promise<AnyTransaction> {

@@ -1,0 +1,70 @@
+import { expect, it, vi } from 'vitest';
+import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
+import { commitWithMarkers, omittedValue } from './marker-keys.ts';
+
+const node = nodeForEachTest();
+const stored = async () => (await node.run('list --values')).stdout;
+const marker = '{"op":"set","key":"m"}';
+const other = '{"op":"set","key":"x","value":"1"}';
+const fails = 'compares: [{key: none, exists: true}]';
+
+it.each([
+  ['batch', marker, 0],
+  ['txn', `then: [${marker}]\nelse: [${other}]`, 0],
+  ['txn', `${fails}\nthen: [${other}]\nelse: [${marker}]`, 4],
+])('%s of %j creates and rewrites a marker, but erases no value', async (command, stdin, exit) => {
+  for (const _ of [1, 2]) expect(await node.run(command, { stdin })).toMatchObject({ exit });
+  expect(await stored()).toBe('m\t\n');
+  await node.kv.set('m', 'full');
+  expect(await node.run(command, { stdin })).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('no value for the key "m"'),
+  });
+  expect(await stored()).toBe('m\tfull\n');
+});
+
+it.each([
+  ['batch', '{"op":"set","key":"m","request_id":"ID"}'],
+  ['txn --request-id ID', `then: [${marker}]`],
+])('%s applies a request ID once', async (command, input) => {
+  for (const id of ['1', '1', '2', '2', '1']) {
+    const { stdout } = await node.run(command.replace('ID', `job-${id}`), {
+      stdin: input.replace('ID', `job-${id}`),
+    });
+    expect(stdout).toBe(`OK rev ${id}\n`);
+  }
+});
+
+it('keeps the order of a batch', async () => {
+  const stdin = `${marker}\n${marker}\nset m 1\ndelete m\n${marker}\nset m 2\n`;
+  expect((await node.run('batch', { stdin })).exit).toBe(0);
+  expect(await stored()).toBe('m\t2\n');
+});
+
+it('checks only markers that would erase a value', async () => {
+  await node.kv.set('m', 'full');
+  await node.run('txn', { stdin: `${fails}\nthen: [${marker}]\nelse: [${other}]` });
+  await node.run('txn', { stdin: `then: [{op: delete_range, prefix: m}, ${marker}]` });
+  expect(await stored()).toBe('m\t\nx\t1\n');
+});
+
+it('rejects a value that YAML syntax swallows', async () => {
+  for (const value of ['#fff', '&secret', '!secret', '~', 'null'])
+    expect(
+      (await node.run('txn', { stdin: `then:\n- op: set\n  key: m\n  value: ${value}\n` })).exit,
+      value,
+    ).toBe(2);
+  expect(await stored()).toBe('');
+});
+
+it('runs neither branch if the key gets a value after it was read', async () => {
+  vi.spyOn(node.kv, 'find').mockImplementationOnce(() =>
+    node.kv.set('m', 'raced').then(() => undefined),
+  );
+  const success = [{ type: 'set', key: 'm', value: omittedValue }] as const;
+  const failure = [{ type: 'delete', key: 'm' }] as const;
+  await expect(
+    commitWithMarkers(node.kv, { compares: [], success, failure }, {}),
+  ).rejects.toMatchObject({ code: 'USAGE' });
+  expect(await stored()).toBe('m\traced\n');
+});
