@@ -3,7 +3,7 @@ import { foreignUseOf, splitCommandLine, wantsJson } from './arguments/argv.ts';
 import { type CommandContext, type CommandEntry, findCommand } from './command-context.ts';
 import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './exit-codes.ts';
 import { type TopicName, topicNamed } from './help-topics.ts';
-import { write } from './output/output.ts';
+import { writeRaw } from './output/output.ts';
 import { reportError } from './report-error.ts';
 
 /** Runs one command line and returns the exit code. It never throws and never exits. */
@@ -54,7 +54,7 @@ async function advised(context: CommandContext, error: MokvError): Promise<MokvE
 /** Runs `mokv help TOPIC`. */
 async function printTopic({ stdout }: CommandContext, topic: TopicName): Promise<void> {
   const { topicText } = await import('./help/topic-text.ts');
-  await write(stdout, topicText(topic));
+  await writeRaw(stdout, topicText(topic));
 }
 
 /** Runs `mokv`, `mokv --help`, `mokv help` and `mokv help --all`, and throws USAGE for an unknown command. */
@@ -67,18 +67,18 @@ async function runWithoutCommand(
   const [first] = rest;
   const { allCommandsHelp, globalHelp } = await import('./help/global-help.ts');
   if (name === '--all') {
-    await write(stdout, allCommandsHelp(context));
+    await writeRaw(stdout, allCommandsHelp(context));
     return 0;
   }
   if (name === 'help' || (name === undefined && (first === '--help' || first === '-h'))) {
-    await write(stdout, await globalHelp(context));
+    await writeRaw(stdout, await globalHelp(context));
     return 0;
   }
   if (name !== undefined) throw await advised(context, await unknownCommand(context, name));
   if (first !== undefined) {
     throw await advised(context, new MokvError('USAGE', 'there is no command', { hint: helpHint }));
   }
-  await write(stdout.isTTY ? stdout : stderr, await globalHelp(context));
+  await writeRaw(stdout.isTTY ? stdout : stderr, await globalHelp(context));
   return stdout.isTTY ? 0 : exitCodeOf('USAGE', 'client');
 }
 

@@ -4,6 +4,7 @@ import {
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { escapeBytes } from '../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import { colorLevel, paintFor } from '../output/color.ts';
 import { flag } from './flags.ts';
@@ -40,10 +41,11 @@ export async function confirm(
   if (run.options.yes) return;
   const { production, context } = await resolveConnection(run.environment, run.options);
   const name = production ? context.value : undefined;
+  const shown = escapeBytes(Buffer.from(question));
   const isYes =
     name === undefined
-      ? /^y(es)?$/i.test(await ask(run, `${question} [y/N] `))
-      : name === (await ask(run, `${question}\n${await productionPrompt(run, name)}`));
+      ? /^y(es)?$/i.test(await ask(run, `${shown} [y/N] `))
+      : name === (await ask(run, `${shown}\n${await productionPrompt(run, name)}`));
   if (!isYes) throw new MokvError('DECLINED', 'nothing was changed');
 }
 

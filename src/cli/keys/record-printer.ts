@@ -3,7 +3,7 @@ import { escapeLine } from '../../terminal/escape-control.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import { flag } from '../arguments/flags.ts';
 import type { LocalRun } from '../command-context.ts';
-import { BufferedOutput, isJson } from '../output/output.ts';
+import { BufferedOutput, isJson, write, writeRaw } from '../output/output.ts';
 import type { AlignedRows } from '../output/shown-output.ts';
 import {
   renderValue,
@@ -54,7 +54,8 @@ export class RecordPrinter {
   constructor(run: LocalRun<RecordOptions>) {
     this.leftOut = new LeftOutKeys(run);
     this.#run = run;
-    this.#lines = new BufferedOutput(run.stdout);
+    const isRaw = run.options.output === 'raw' || run.options.null;
+    this.#lines = new BufferedOutput(run.stdout, isRaw ? writeRaw : write);
   }
 
   async add(record: KeyRecord): Promise<void> {

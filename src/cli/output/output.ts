@@ -1,11 +1,19 @@
 import { jsonText } from '../../shared/quoted.ts';
-import { escapeLine } from '../../terminal/escape-control.ts';
+import { escapeBytes, escapeLine } from '../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun, OutputFormat, OutputStream } from '../command-context.ts';
 
 export const outputFormats = ['plain', 'table', 'json', 'ndjson', 'name', 'raw'] as const;
 
-/** Resolves when the stream accepts more data, so that a slow reader slows the command down. */
-export async function write(stream: OutputStream, chunk: string | Uint8Array): Promise<void> {
+/** Writes exact bytes to a pipe or a file. On a terminal, it escapes control characters other than newline and tab. */
+export function write(stream: OutputStream, chunk: string | Uint8Array): Promise<void> {
+  return writeRaw(stream, stream.isTTY ? escapeBytes(Buffer.from(chunk)) : chunk);
+}
+
+/**
+ * Writes without escaping: for `-o raw`, and for colors and cursor movements around text that is already escaped.
+ * Resolves when the stream accepts more data, so that a slow reader slows the command down.
+ */
+export async function writeRaw(stream: OutputStream, chunk: string | Uint8Array): Promise<void> {
   if (chunk.length === 0 || stream.write(chunk)) return;
   await new Promise<void>((resolve, reject) => {
     const onDrain = (): void => {
@@ -25,7 +33,7 @@ export function writeLines(stream: OutputStream, lines: readonly string[]): Prom
   return write(stream, lines.map((line) => `${escapeLine(line)}\n`).join(''));
 }
 
-/** An answer for people, and the same for programs. `text` is printed as it is, and `lines` are escaped. */
+/** An answer for people, and the same for programs. `text` is escaped on a terminal, and `lines` everywhere. */
 export type Result =
   | { readonly text: string; readonly record: object }
   | { readonly lines: readonly string[]; readonly record: object };
@@ -142,12 +150,14 @@ const pieceBytes = 32 * 1024;
 /** Collects small pieces of output and writes them together, because a system call for each key is slow. */
 export class BufferedOutput {
   readonly #stream: OutputStream;
+  readonly #write: typeof write;
   #pieces: Uint8Array[] = [];
   /** What follows the pieces. To encode each line on its own would take longer than to make it. */
   #text = '';
   #sizeBytes = 0;
 
-  constructor(stream: OutputStream) {
+  constructor(stream: OutputStream, writer: typeof write = write) {
+    this.#write = writer;
     this.#stream = stream;
   }
 
@@ -163,7 +173,7 @@ export class BufferedOutput {
     const bytes = Buffer.concat(this.#allPieces());
     this.#pieces = [];
     this.#sizeBytes = 0;
-    await write(this.#stream, bytes);
+    await this.#write(this.#stream, bytes);
   }
 
   #allPieces(): Uint8Array[] {

@@ -4,7 +4,7 @@ import { formatContact } from '../../shared/quantity.ts';
 import { escapeBytes } from '../../terminal/escape-control.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
 import type { OutputOptions, OutputStream } from '../command-context.ts';
-import { write } from './output.ts';
+import { writeRaw } from './output.ts';
 import type { ShellScreen } from './shown-output.ts';
 
 export interface ValueOutputOptions extends OutputOptions {
@@ -34,7 +34,7 @@ export async function printValue(
     return showValue(screen, value);
   }
   const rendered = renderValue(value, options, stdout);
-  await write(stdout, typeof rendered === 'string' ? `${rendered}\n` : rendered);
+  await writeRaw(stdout, typeof rendered === 'string' ? `${rendered}\n` : rendered);
 }
 
 /** Renders a value for stdout: as its exact bytes or, for a terminal, with escaped control characters. */

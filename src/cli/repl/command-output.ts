@@ -3,7 +3,7 @@ import { createWriteStream, fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
-import { write } from '../output/output.ts';
+import { writeRaw } from '../output/output.ts';
 import type { Pipe } from './pipe.ts';
 
 type Streams = Pick<CommandContext, 'stdout' | 'stderr'>;
@@ -120,7 +120,7 @@ class SeparatedOutput {
     });
     const messages = streamLike(stderr, async (chunk) => {
       if (this.#isMixed) await this.endLine();
-      await write(stderr, chunk);
+      await writeRaw(stderr, chunk);
     });
     // A script has one signal, which would keep a record of each signal that is made from it.
     if (this.#joined?.[0] !== signal) {
@@ -147,7 +147,7 @@ class SeparatedOutput {
 
   async #write(chunk: string | Buffer): Promise<void> {
     if (this.#failed.signal.aborted) return;
-    await write(this.#streams.stdout, chunk).catch((error) => this.#failed.abort(error));
+    await writeRaw(this.#streams.stdout, chunk).catch((error) => this.#failed.abort(error));
   }
 }
 
@@ -163,7 +163,7 @@ export class HeldOutput {
   }
 
   async flush(streams: Streams): Promise<void> {
-    for (const [target, chunk] of this.#pieces) await write(streams[target], chunk);
+    for (const [target, chunk] of this.#pieces) await writeRaw(streams[target], chunk);
   }
 }
 

@@ -3,6 +3,7 @@ import type { ClusterClient } from '../../client/administration/cluster-client.t
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import type { Session } from './session.ts';
 
@@ -67,7 +68,7 @@ function linkWords(link: ServerLink): string[] {
       const { node, role, leaderId } = link;
       const isPlain = role === 'leader' || role === 'follower';
       return [
-        `${node}${role === 'leader' ? '*' : ''}`,
+        `${escapeLine(node)}${role === 'leader' ? '*' : ''}`,
         ...(isPlain ? [] : [`(${role})`]),
         ...(leaderId === '' ? ['(no leader)'] : []),
       ];

@@ -2,7 +2,7 @@ import { Writable } from 'node:stream';
 import type { ChalkInstance } from 'chalk';
 import { type Line, type Span, type Style, styles } from '../../terminal/styled-text.ts';
 import type { OutputStream } from '../command-context.ts';
-import { write } from '../output/output.ts';
+import { writeRaw } from '../output/output.ts';
 
 const limits = {
   /** More output is printed as it comes. */
@@ -82,7 +82,7 @@ class WatchedStream extends Writable {
     this.#target = target;
     this.#pass = pass;
     const textOf = (line: Line) => `${line.map((span) => painted(span, paint)).join('')}\n`;
-    this.show = target.isTTY ? (lines) => write(this, lines.map(textOf).join('')) : undefined;
+    this.show = target.isTTY ? (lines) => writeRaw(this, lines.map(textOf).join('')) : undefined;
   }
 
   get isTTY(): boolean {

@@ -8,7 +8,7 @@ import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/con
 import { withClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { printNote, printResult, write } from '../../output/output.ts';
+import { printNote, printResult, writeRaw } from '../../output/output.ts';
 import { clearLine, showsProgress } from '../../output/progress.ts';
 import { previewWith, previewWithout, printPreview } from './preview-change.ts';
 
@@ -137,9 +137,9 @@ async function showCatchingUp(
     if (!(status instanceof MokvError)) {
       const peer = status.peers.find((one) => one.id === id);
       const text = `${id} holds entry ${peer?.matchIndex ?? 0} of ${status.commitIndex}`;
-      if (peer) await write(run.stderr, `${clearLine}${escapeLine(text)}`);
+      if (peer) await writeRaw(run.stderr, `${clearLine}${escapeLine(text)}`);
     }
     await delay(limits.pollMs, undefined, { signal }).catch(() => undefined);
   }
-  await write(run.stderr, clearLine);
+  await writeRaw(run.stderr, clearLine);
 }

@@ -3,7 +3,7 @@ import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type Line, plain, type Style, styles, textOf } from '../../../terminal/styled-text.ts';
 import { type LocalRun, withOptions } from '../../command-context.ts';
 import { colorLevel, paintFor } from '../../output/color.ts';
-import { isJson, write } from '../../output/output.ts';
+import { isJson, writeRaw } from '../../output/output.ts';
 import { renderValue, screenOf } from '../../output/value-output.ts';
 import type { PlannedChange } from '../files/plan.ts';
 import { printPlan } from '../files/plan-output.ts';
@@ -66,7 +66,7 @@ async function writeStyled({ stdout, options, environment }: LocalRun, line: Lin
     const style = color ?? (bold ? 'bold' : dimColor && 'dim');
     return style ? paint[style](text) : text;
   });
-  await write(stdout, `${painted.join('')}\n`);
+  await writeRaw(stdout, `${painted.join('')}\n`);
 }
 
 function lastWordsOf({ expired, author }: KeyChange): string | undefined {

@@ -4,7 +4,7 @@ import { jsonText, quoted } from '../../../shared/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { colorLevel, paintFor } from '../../output/color.ts';
-import { isJson, printResult, write } from '../../output/output.ts';
+import { isJson, printResult, writeRaw } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { lineDifferences, sharedStart } from './line-differences.ts';
 import type { Plan, PlannedChange } from './plan.ts';
@@ -33,7 +33,7 @@ export async function printPlan(
   };
   for (const change of changes) {
     const text = `${signs[change.action]} ${escapeLine(change.key)}${showsValues ? valuesText(change) : ''}`;
-    await write(stdout, text.split('\n').map(painted).join(''));
+    await writeRaw(stdout, text.split('\n').map(painted).join(''));
   }
 }
 
