@@ -1,6 +1,7 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -70,6 +71,30 @@ describe.skipIf(!hasHelm)('the chart', () => {
     const { stdout } = helm(`template kv ${chart} ${image} --set=${value}`);
     expect([...new Set(stdout.match(/(?<=nodeSelector: ).*/g))]).toEqual([selector]);
   });
+
+  it.each(['=null', '.kubernetes\\.io/arch=', '.kubernetes\\.io/arch=null'])(
+    'selects no architecture with nodeSelector%s',
+    (value) => {
+      const { stdout, status } = helm(`template kv ${chart} ${image} --set=nodeSelector${value}`);
+      expect([status, stdout.includes('nodeSelector')]).toEqual([0, false]);
+    },
+  );
+
+  // --reuse-values replaces the defaults of the new chart with those of the installed one.
+  it.for(['1af3074', 'c18bc58'])(
+    'renders the same with the defaults of %s',
+    (commit, { onTestFinished }) => {
+      const copy = mkdtempSync(join(tmpdir(), 'mokv-chart-'));
+      onTestFinished(() => rmSync(copy, { recursive: true }));
+      cpSync(chart, copy, { recursive: true });
+      writeFileSync(
+        join(copy, 'values.yaml'),
+        execFileSync('git', ['show', `${commit}:./values.yaml`], { cwd: chart }),
+      );
+      const render = (path: string) => helm(`template kv ${path} ${image} --set=${everything}`);
+      expect(render(copy)).toMatchObject({ status: 0, stdout: render(chart).stdout });
+    },
+  );
 
   it.each([
     ['memory=512Mi', ['HISTORY_BYTES_MAX, value: 16MiB', 'SESSIONS_BYTES_MAX, value: 16MiB']],

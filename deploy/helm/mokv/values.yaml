@@ -80,9 +80,8 @@ terminationGracePeriodSeconds: 3600
 # null where the platform chooses the user, as OpenShift does.
 runAsUser: 65532
 
-# The Containerfile makes an image for amd64. Name the processor of yours, or null if it has several.
-nodeSelector:
-  kubernetes.io/arch: amd64
+# kubernetes.io/arch defaults to amd64, which the Containerfile builds. Set it to "" for a multi-architecture image.
+nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 podLabels: {}

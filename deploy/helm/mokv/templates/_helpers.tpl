@@ -101,8 +101,16 @@ imagePullSecrets:
   - name: {{ . | quote }}
   {{- end }}
 {{- end }}
-{{- with .Values.nodeSelector }}
+{{- /* The default is here, because --reuse-values ignores the defaults of a newer values.yaml. */}}
+{{- if kindIs "map" .Values.nodeSelector }}
+{{- $arch := "kubernetes.io/arch" }}
+{{- $selector := omit .Values.nodeSelector $arch }}
+{{- with ternary (get .Values.nodeSelector $arch) "amd64" (hasKey .Values.nodeSelector $arch) }}
+{{- $_ := set $selector $arch . }}
+{{- end }}
+{{- with $selector }}
 nodeSelector: {{ toJson . }}
+{{- end }}
 {{- end }}
 {{- with .Values.tolerations }}
 tolerations: {{ toJson . }}
