@@ -7,7 +7,7 @@ import { freePorts } from '../support/free-port.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { releasedSamples } from '../support/processes/released-build.ts';
 import { runProgram } from '../support/processes/source-program.ts';
-import { comparison, typeErrors } from '../support/released/types.ts';
+import { comparison, handWrittenValues, typeErrors } from '../support/released/types.ts';
 
 const built = (entry: string): string => join(import.meta.dirname, `../../dist/${entry}.d.ts`);
 const programs = (pattern: string): string[] => globSync(pattern, { cwd: releasedSamples }).sort();
@@ -15,8 +15,10 @@ const programs = (pattern: string): string[] => globSync(pattern, { cwd: release
 describe('the declarations of the build', () => {
   it('compile the programs of each release, and have all that its own had', () => {
     const files = programs('*/{.,programs}/*.ts').map((file) => join(releasedSamples, file));
-    const comparisons = programs('*/types/*.d.ts').map((file) =>
-      comparison(join(releasedSamples, file), built(basename(file, '.d.ts'))),
+    const comparisons = programs('*/types/*.d.ts').flatMap((file) =>
+      [comparison, handWrittenValues].map((program) =>
+        program(join(releasedSamples, file), built(basename(file, '.d.ts'))),
+      ),
     );
     expect(typeErrors(files, comparisons)).toBe('');
   });

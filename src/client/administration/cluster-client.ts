@@ -15,8 +15,8 @@ import type { NodeCalls } from './node-calls.ts';
 type Status = mokv.v1.StatusResponse;
 
 /** The members as Raft, gossip and the nodes themselves report them, merged and as they came. */
-export interface MembersView {
-  readonly members: readonly MemberRecord[];
+export interface MembersView<Member extends MemberRecord = MemberRecord> {
+  readonly members: readonly Member[];
   readonly view: ClusterView;
 }
 
@@ -171,7 +171,7 @@ export class ClusterClient {
    * Lists every node in the configuration or in the pool. For a node that does not answer in 500 ms, the list has what
    * the others know.
    */
-  async members(options: CallOptions = {}): Promise<MembersView> {
+  async members(options: CallOptions = {}): Promise<MembersView<Required<MemberRecord>>> {
     const view = await gatherView({ cluster: this, gossip: this.#gossip }, options);
     return { members: memberRecords(view), view };
   }

@@ -96,7 +96,7 @@ function poolFindings({ pool }: ClusterView): Finding[] {
 function versionFindings(members: readonly MemberRecord[]): Finding[] {
   const byVersion = Map.groupBy(
     members.filter(({ version }) => version !== null),
-    ({ version, commit }) => buildText({ version: version ?? '', commit }),
+    ({ version, commit = null }) => buildText({ version: version ?? '', commit }),
   );
   if (byVersion.size < 2) return [];
   const parts = [...byVersion].map(

@@ -9,7 +9,10 @@ const limits = {
   lagEntries: 1000,
 } as const;
 
-/** A member as Raft, gossip and the node itself report it. What none of them reports is null. */
+/**
+ * A member as Raft, gossip and the node itself report it. What none of them reports is null. The client sets every
+ * field; those added after 0.2.0 are optional for programs that build their own records.
+ */
 export interface MemberRecord {
   readonly id: string;
   /** Null when it is not in the Raft configuration. */
@@ -26,13 +29,13 @@ export interface MemberRecord {
   /** How many committed entries it does not have. */
   readonly lag: number | null;
   /** Whether it has not applied what was committed a few seconds ago. Null when no leader says. */
-  readonly behind: boolean | null;
+  readonly behind?: boolean | null;
   /** Milliseconds since it last answered the leader; null for the leader, and for a node that never did. */
   readonly contact_ms: number | null;
   /** The round trip from the node that gave the list of the pool. */
   readonly rtt_ms: number | null;
   readonly version: string | null;
-  readonly commit: string | null;
+  readonly commit?: string | null;
   readonly certificate_expiry_ms: number | null;
   /** Whether it knows a leader, and is neither behind nor drained. */
   readonly ready: boolean | null;
@@ -47,7 +50,7 @@ export interface MemberRecord {
  * The nodes in the Raft configuration or in the pool. A node that left the pool is listed only when it is in the
  * configuration.
  */
-export function memberRecords(view: ClusterView): MemberRecord[] {
+export function memberRecords(view: ClusterView): Required<MemberRecord>[] {
   const { status, pool } = view;
   const isServer = (name: unknown) => status.servers.some(({ id }) => id === name);
   const nonMembers = (pool?.members ?? []).filter(
@@ -60,7 +63,7 @@ export function memberRecords(view: ClusterView): MemberRecord[] {
 }
 
 type RaftMember = Pick<
-  MemberRecord,
+  Required<MemberRecord>,
   'id' | 'raft' | 'addr' | 'match_index' | 'lag' | 'behind' | 'contact_ms'
 >;
 
@@ -97,7 +100,7 @@ export function raftMember(
   };
 }
 
-function recordOf({ status, pool, nodes }: ClusterView, raft: RaftMember): MemberRecord {
+function recordOf({ status, pool, nodes }: ClusterView, raft: RaftMember): Required<MemberRecord> {
   const member = pool?.members.find(({ name }) => name === raft.id);
   const node = nodes.get(raft.id);
   const announced = member === undefined ? null : (rpcAddressOf(member) ?? null);

@@ -24,8 +24,6 @@ export function comparison(oldFile: string, newFile: string): string {
   const declarations = readFileSync(oldFile, 'utf8');
   const named = (kinds: string): string[] =>
     declarations.match(new RegExp(`(?<=^export (?:declare )?(?:${kinds}) )\\w+`, 'gm')) ?? [];
-  const listed = /^export type \{ (.*) \};$/m.exec(declarations)?.[1]?.split(', ') ?? [];
-  const imported = (file: string): string => JSON.stringify(file.replace(/\.d\.ts$/, '.js'));
   return [
     `import type { Corrected, Lost, Nothing } from ${JSON.stringify(join(import.meta.dirname, 'lost.ts'))};`,
     `import type * as Old from ${imported(oldFile)};`,
@@ -33,14 +31,48 @@ export function comparison(oldFile: string, newFile: string): string {
     ...new Set(
       named('function|class|const').map((name) => `New.${name} satisfies typeof Old.${name};`),
     ),
-    ...[...listed, ...named('class|interface|type')].map((name) => {
-      const needsArgument = new RegExp(`(?:type|class|interface) ${name}<[^=>]*>`).test(
-        declarations,
-      );
-      const type = needsArgument ? `${name}<object>` : name;
+    ...[...listedTypes(declarations), ...named('class|interface|type')].map((name) => {
+      const type = needsArgument(declarations, name) ? `${name}<object>` : name;
       return `type ${name} = Nothing<Exclude<Lost<Old.${type}, New.${type}, '${name}'>, Corrected>>;`;
     }),
   ].join('\n');
+}
+
+/** Types that 0.2.0 extended with required fields, which its own programs rely on, or that contain a MokvError. */
+const extendedAfterFirstRelease = [
+  'AttemptTrace',
+  'EmbeddedNode',
+  'OperationResult',
+  'Outcome',
+  'TxnResult',
+];
+
+/** A program that compiles if no exported type has gained a required field, which hand-written values would lack. */
+export function handWrittenValues(oldFile: string, newFile: string): string {
+  const declarations = readFileSync(oldFile, 'utf8');
+  const names = listedTypes(declarations)
+    .filter(
+      (name) =>
+        !new RegExp(`class ${name}\\b`).test(declarations) && !needsArgument(declarations, name),
+    )
+    .filter((name) => !(oldFile.includes('321f01d') && extendedAfterFirstRelease.includes(name)));
+  return [
+    `import type * as Old from ${imported(oldFile)};`,
+    `import type * as New from ${imported(newFile)};`,
+    ...names.map((name) => `(value: Old.${name}): New.${name} => value;`),
+  ].join('\n');
+}
+
+function listedTypes(declarations: string): string[] {
+  return /^export type \{ (.*) \};$/m.exec(declarations)?.[1]?.split(', ') ?? [];
+}
+
+function needsArgument(declarations: string, name: string): boolean {
+  return new RegExp(`(?:type|class|interface) ${name}<[^=>]*>`).test(declarations);
+}
+
+function imported(file: string): string {
+  return JSON.stringify(file.replace(/\.d\.ts$/, '.js'));
 }
 
 /**
