@@ -1,6 +1,7 @@
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from 'commander';
 import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
+import { endOfFlags } from './arguments/argv.ts';
 import { parseDuration, repeatable } from './arguments/flags.ts';
 import type { CommandContext, CommandEntry } from './command-context.ts';
 import { declare } from './declare.ts';
@@ -59,11 +60,12 @@ export function commandPaths(command: Command): readonly (readonly [string, Comm
 
 const limits = { wrapColumns: 20, descriptionColumns: 30 } as const;
 
-function createProgram({ stdout, environment }: CommandContext): Command {
+function createProgram({ argv, stdout, environment }: CommandContext): Command {
   return new Command('mokv')
     .exitOverride()
     .addHelpOption(new Option('-h, --help', 'show this help').helpGroup('Command:'))
     .helpCommand(false)
+    .hook('preAction', (_program, command) => rejectSwallowedFlag(command, argv))
     .hook('preAction', (_program, command) => applyEnvironment(command, environment))
     .configureHelp({ minWidthToWrap: limits.wrapColumns, formatItem })
     .configureOutput({
@@ -98,6 +100,22 @@ function refuseRepeatedFlags(command: Command): void {
     });
   }
   for (const subcommand of command.commands) refuseRepeatedFlags(subcommand);
+}
+
+/** These flags of writes accept any text, and the name of another flag is never a plausible one. */
+const textFlags: readonly string[] = ['-m', '--note', '--request-id', '--read', '--write'];
+
+/** With an empty variable in `-m $NOTE --dry-run`, commander would take `--dry-run` for the note. */
+function rejectSwallowedFlag({ options }: Command, argv: readonly string[]): void {
+  for (const [index, word] of argv.slice(0, endOfFlags(argv)).entries()) {
+    const option = options.find(({ short, long }) => word === short || word === long);
+    const [next = ''] = argv[index + 1]?.split('=') ?? [];
+    if (option?.required && textFlags.includes(word) && options.some(({ long }) => long === next)) {
+      throw new MokvError('USAGE', `${word} has no value: ${next} is another flag`, {
+        hint: `if that is the value, write ${option.long}=${next}`,
+      });
+    }
+  }
 }
 
 /** Takes the values of flags that were not given from the environment, and settles the format. */

@@ -9,7 +9,13 @@ import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../arguments/flags.ts';
 import { checkKey, onlyKey, underPrefix } from '../arguments/key-argument.ts';
 import type { GroupDeclaration, Run } from '../command-context.ts';
-import { listFormats, printListing, printNote, printResult } from '../output/output.ts';
+import {
+  listFormats,
+  printListing,
+  printNote,
+  printResult,
+  printWarning,
+} from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
 interface SetOptions {
@@ -131,6 +137,12 @@ async function set(run: Run<SetOptions>, prefix: string): Promise<void> {
     text: `OK ${keysText(prefix)} keep ${count(versions, 'version')} from now on`,
     record: { prefix, versions },
   });
+  await warnOfWildcard(run, prefix);
+}
+
+async function warnOfWildcard(run: Run, text: string): Promise<void> {
+  if (text.includes('*'))
+    await printWarning(run, `the * in ${quoted(text)} is a literal character, not a wildcard`);
 }
 
 async function list(run: Run): Promise<void> {
@@ -203,6 +215,13 @@ async function purge(run: Run<PurgeOptions>, key: string | undefined): Promise<v
         : `OK there was no earlier value of ${subject}`,
     record: { freed_bytes: freedBytes, compacted_rev: compactedRevision || undefined },
   });
+  await warnOfWildcard(run, key ?? prefix ?? '');
+  if (key?.endsWith('/'))
+    await printWarning(
+      run,
+      `the keys under ${subject} were not purged`,
+      'use --prefix to purge them',
+    );
   await printNote(
     run,
     'present values stay; copies of earlier ones remain in the log and snapshot files of the nodes, in answers remembered for request ids, in backups, and with whoever read them',

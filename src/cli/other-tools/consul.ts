@@ -72,7 +72,10 @@ function deleteKey(key: readonly string[], flags: Flags): Translation {
 
 /** Check-and-set with the index 0, which is its default, asks for a key that does not exist. */
 function conditionOf(flags: Flags): readonly string[] {
-  if (!flags.has('-cas')) return [];
   const index = flags.get('-modify-index') ?? '0';
+  if (!flags.has('-cas')) {
+    if (index === '0') return [];
+    throw new MokvError('USAGE', '-modify-index is not checked without -cas', { hint: 'add -cas' });
+  }
   return index === '0' ? ['--if-absent'] : ['--if-rev', index];
 }

@@ -27,6 +27,8 @@ it.each([
   "delete 'a'&& get b",
   'delete a|grep b',
   'delete a &',
+  'delete a>out',
+  'delete a -m why&& get b',
   'delete | cat',
   'delete -qy a && get b',
   'delete -- a > b',

@@ -63,7 +63,11 @@ async function findSyntax(
   }
   if (!isWrite) return names.slice(1, -1).find((name) => /^[&|<>]+$/.test(name));
   // As the only key, `|` has no complete command before it.
-  return names.join() === '|' ? undefined : (names.find(isSyntax) ?? joining);
+  if (names.join() === '|') return undefined;
+  // In `delete a -m why&& get b`, a value hides the operator.
+  const checked = isVariadic && names.length > 1 ? [...names, ...values] : names;
+  const redirection = names.find((name) => name === words.at(-1) && /^[^<]*\w>/.test(name));
+  return checked.find(isSyntax) ?? joining ?? redirection;
 }
 
 /** Matches an operator at either end of a word, or one inside it that is rare in text. Tags such as `<b>` are text. */
@@ -107,7 +111,7 @@ async function classifyArguments(
     names: [
       ...['--prefix', '--match'].flatMap((flag) => flags.get(flag) ?? []),
       ...operands.filter((_, index) => !isValue(index)),
-      ...others.filter((word) => !word.startsWith('-')),
+      ...others.filter((word) => !word.startsWith('-') || hasShellCharacter(word)),
     ],
     values: [...operands.filter((_, index) => isValue(index)), ...flags.values()],
     isVariadic: variadic !== undefined,

@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
+
+const node = nodeForEachTest();
+
+it('rejects a line whose condition would be dropped', async () => {
+  await node.kv.set('a', '1');
+  for (const line of [
+    'set a 2 -m --if-absent',
+    'set a 2 --request-id --if-rev=9',
+    'delete a --note --dry-run',
+    'kv put -modify-index=9 a 2',
+    'user add ann --read --observe',
+  ])
+    expect((await node.run(['repl', '-c', line])).exit, line).toBe(2);
+  expect((await node.run('set a 2 --if-value 1 --note=--if-absent')).exit).toBe(0);
+});
+
+it('warns of a write that does less than it seems to', async () => {
+  for (const [line, stdin, warning] of [
+    ['txn', '', 'the transaction is empty'],
+    ['txn', 'then: [{op: touch, key: a, ttl: 1h}]', 'no TTL was changed'],
+    ['txn', 'then: [{op: delete_range, prefix: tmp/*}]', 'no keys to delete under "tmp/*"'],
+    ['batch', 'set a {"b":1}', 'line 1: the JSON loses its double quotes'],
+    ['retention set c/*/db --versions 2', '', 'not a wildcard'],
+    ['retention purge --prefix c/* -y', '', 'not a wildcard'],
+    ['retention purge c/ -y', '', 'use --prefix'],
+  ] as const) {
+    expect(await node.run(line, { stdin })).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining(warning),
+    });
+  }
+});
