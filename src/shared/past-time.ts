@@ -1,31 +1,129 @@
 import { millisecondsOf } from './quantity.ts';
+import { formatUtcOffset, isLocalOffset, localOffsetsAround, offsetsOfZone } from './time-zones.ts';
 
 /** A time in Unix milliseconds, or so long before the present time of the cluster. */
 export type PastTime = { readonly timeMs: number } | { readonly agoMs: number };
 
-/** Reads a duration, the last time that a clock showed `14:30`, or a date. Without a zone it is local time. */
-export function pastTimeOf(text: string, nowMs: number): PastTime | undefined {
-  const agoMs = millisecondsOf(text);
-  if (agoMs > 0) return { agoMs };
-  const timeMs = timeOfDayOf(text, nowMs) ?? dateOf(text);
-  return timeMs >= 0 ? { timeMs } : undefined;
+/** A well-formed time that does not identify one moment. */
+interface Unclear {
+  /** A sentence with the cause and the fix. */
+  readonly problem: string;
 }
 
-function timeOfDayOf(text: string, nowMs: number): number | undefined {
-  const time = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text);
-  if (time === null) return undefined;
-  const then = new Date(nowMs);
-  then.setHours(Number(time[1]), Number(time[2]), Number(time[3] ?? 0), 0);
-  if (then.getTime() > nowMs) then.setDate(then.getDate() - 1);
-  return then.getTime();
+type Fields = Readonly<Record<string, string | undefined>>;
+
+const dayMs = 86_400_000;
+const months = 'JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC'.split(' ');
+const weekdays = 'SUN MON TUE WED THU FRI SAT'.split(' ');
+const forms = buildForms();
+
+/**
+ * Parses a duration, the last time that a clock showed `14:30`, or a date. Without a zone it is local time. Returns
+ * undefined for any other text.
+ */
+export function pastTimeOf(text: string, nowMs: number): PastTime | Unclear | undefined {
+  const words = text.trim().replaceAll(/\s+/g, ' ');
+  const agoMs = Math.round(millisecondsOf(words.replace(/ ago$/, '')));
+  if (Number.isSafeInteger(agoMs)) return { agoMs };
+  if (/^@\d{1,12}(\.\d+)?$/.test(words))
+    return { timeMs: Math.round(Number(words.slice(1)) * 1000) };
+  const fields = forms.map((form) => form.exec(words.toUpperCase())?.groups).find(Boolean);
+  if (fields === undefined) return undefined;
+  const shownMs = fields.year ? dayOf(fields) + timeOfDayOf(fields) : lastShown(fields, nowMs);
+  if (Number.isNaN(shownMs)) return undefined;
+  const time = fields.zone ? inZone(fields.zone, shownMs) : inLocalZone(fields, shownMs, nowMs);
+  return 'timeMs' in time && time.timeMs < 0 ? undefined : time;
 }
 
-const datePattern =
-  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?)?$/;
+function buildForms(): RegExp[] {
+  const seconds = String.raw`(?::(?<second>[0-5]\d)(?:[.,](?<fraction>\d+))?)?`;
+  const clock = String.raw`(?<hour>\d\d?):(?<minute>[0-5]\d)${seconds}(?: ?(?<half>[AP]M))?`;
+  const zone = String.raw`(?: ?(?<zone>[A-Z]{1,5}|(?:UTC|GMT)?[+-][\d:]{1,5}))`;
+  const year = String.raw`(?<year>[1-9]\d{3})`;
+  const date = String.raw`${year}-(?<month>\d\d)-(?<day>\d\d)`;
+  const weekday = `(?:(?<weekday>${weekdays.join('|')}),? )?`;
+  const [day, month] = [String.raw`(?<day>\d\d?)`, `(?<month>${months.join('|')})`];
+  return [
+    `${clock}${zone}?`,
+    `${date}(?:(?= )${zone})?`,
+    `${date}[T ]${clock}${zone}?`,
+    // date -Ihours
+    String.raw`${date}T(?<hour>\d\d)${zone}`,
+    // The names of backup files
+    String.raw`${year}(?<month>\d\d)(?<day>\d\d)T(?<hour>\d\d)(?<minute>[0-5]\d)(?<second>[0-5]\d)${zone}`,
+    // date in the C and English locales, and date -R
+    ...[`${month} ${day}`, `${day} ${month}`].flatMap((named) => [
+      `${weekday}${named} ${clock}${zone}? ${year}`,
+      `${weekday}${named},? ${year} ${clock}${zone}?`,
+    ]),
+  ].map((form) => new RegExp(`^${form}$`));
+}
 
-/** NaN for any other text. `Date.parse` alone takes February 30, and a day without a time as one in UTC. */
-function dateOf(text: string): number {
-  const [, day = '', time = '00:00', zone = ''] = datePattern.exec(text) ?? [];
-  const exists = new Date(day).getUTCDate() === Number(day.slice(-2));
-  return exists ? Date.parse(`${day}T${time}${zone}`) : Number.NaN;
+/** NaN for a day that does not exist, or falls on another weekday. */
+function dayOf({ year, month = '', day, weekday }: Fields): number {
+  const monthIndex = months.includes(month) ? months.indexOf(month) : Number(month) - 1;
+  const date = new Date(Date.UTC(Number(year), monthIndex, Number(day)));
+  const isRightWeekday = weekday === undefined || weekday === weekdays[date.getUTCDay()];
+  return date.getUTCMonth() === monthIndex && isRightWeekday ? date.getTime() : Number.NaN;
+}
+
+/** NaN for a time that no clock shows. After a date, 24:00 is the end of that day, as in ISO 8601. */
+function timeOfDayOf({
+  year,
+  hour = '0',
+  minute = '0',
+  second = '0',
+  fraction = '',
+  half,
+}: Fields): number {
+  if (half && (Number(hour) < 1 || Number(hour) > 12)) return Number.NaN;
+  const hours = half ? (Number(hour) % 12) + (half === 'PM' ? 12 : 0) : Number(hour);
+  const seconds = hours * 3600 + Number(minute) * 60 + Number(second);
+  const ms = seconds * 1000 + Number(fraction.padEnd(3, '0').slice(0, 3));
+  return ms < dayMs || (year && ms === dayMs) ? ms : Number.NaN;
+}
+
+/** Adds the last day on which a time of day has passed. In its zone, that is within two days of the day in UTC. */
+function lastShown(fields: Fields, nowMs: number): number {
+  const todayMs = nowMs - (nowMs % dayMs) + timeOfDayOf(fields);
+  const hasPassed = (shownMs: number): boolean => {
+    const offsets = fields.zone ? offsetsOfZone(fields.zone, shownMs) : localOffsetsOf(shownMs);
+    return offsets.some((offsetMs) => shownMs - offsetMs <= nowMs);
+  };
+  return [1, 0, -1, -2].map((days) => todayMs + days * dayMs).find(hasPassed) ?? todayMs;
+}
+
+function inZone(zone: string, shownMs: number): PastTime | Unclear {
+  const offsets = offsetsOfZone(zone, shownMs);
+  const [offsetMs] = offsets;
+  if (offsetMs === undefined) {
+    return { problem: `Unknown time zone ${zone}: use UTC or an offset such as +01:00.` };
+  }
+  if (offsets.length === 1) return { timeMs: shownMs - offsetMs };
+  return { problem: `The time zone ${zone} is ambiguous: use ${formatChoices(shownMs, offsets)}.` };
+}
+
+function inLocalZone({ hour }: Fields, shownMs: number, nowMs: number): PastTime | Unclear {
+  const offsets = localOffsetsOf(shownMs);
+  const [beforeMs = 0, afterMs] = offsets;
+  // A day has one beginning, and a repetition that is still to come cannot be meant.
+  if (afterMs === undefined || hour === undefined || shownMs - afterMs > nowMs) {
+    return { timeMs: shownMs - beforeMs };
+  }
+  const what = afterMs < beforeMs ? 'occurred twice' : 'was skipped';
+  return {
+    problem: `This local time ${what} because of daylight saving time: use ${formatChoices(shownMs, offsets)}.`,
+  };
+}
+
+/** One offset, or those before and after the change that repeats or skips the time. */
+function localOffsetsOf(shownMs: number): number[] {
+  const around = localOffsetsAround(shownMs);
+  const valid = around.filter((offsetMs) => isLocalOffset(offsetMs, shownMs));
+  return valid.length > 0 ? valid : around;
+}
+
+function formatChoices(shownMs: number, offsets: readonly number[]): string {
+  const shown = new Date(shownMs).toISOString().slice(0, 19).replace('T', ' ');
+  return offsets.map((offsetMs) => `'${shown} ${formatUtcOffset(offsetMs)}'`).join(' or ');
 }

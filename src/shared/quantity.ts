@@ -96,18 +96,31 @@ function scaled(number: number, base: number, units: readonly string[]): string 
   return `${digits}${units[power]}`;
 }
 
-const unitMs: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
+/** Largest first, which is their order in a duration. */
+const durationUnits = [
+  ['w|weeks?', 604_800_000],
+  ['d|days?', 86_400_000],
+  ['h|hours?', 3_600_000],
+  ['m|mins?|minutes?', 60_000],
+  ['s|secs?|seconds?', 1000],
+  ['ms', 1],
+] as const;
 
-/** NaN for a string that is no duration. */
+let durationPattern: RegExp | undefined;
+
+/** Parses a duration such as "1.5s", "1h30m" or "21 days"; NaN for any other text. */
 export function millisecondsOf(text: string): number {
-  const { count, unit } = /^(?<count>\d+(\.\d+)?)(?<unit>ms|s|m|h|d)$/.exec(text)?.groups ?? {};
-  return Number(count) * (unitMs[unit ?? ''] ?? Number.NaN);
+  durationPattern ??= new RegExp(
+    `^(?=\\d)${durationUnits.map(([names]) => `(?: ?(\\d+(?:\\.\\d+)?) ?(?:${names}))?`).join('')}$`,
+  );
+  const counts = durationPattern.exec(text);
+  if (counts === null) return Number.NaN;
+  const ms = durationUnits.reduce(
+    (sum, [, unitMs], at) => sum + Number(counts[at + 1] ?? 0) * unitMs,
+    0,
+  );
+  // In floating point, 16.1 * 1000 is not 16100.
+  return Number(ms.toFixed(6));
 }
 
 /** NaN for a string that is no size. A bare `G` is none: it is 10^9 to Kubernetes, and 2^30 to systemd. */

@@ -6,14 +6,21 @@ describe('a duration', () => {
     ['1ms', 1],
     ['5s', 5000],
     ['1.5m', 90_000],
+    ['1h30m', 5_400_000],
+    ['1d', 86_400_000],
     ['24h', 86_400_000],
   ])('reads %s', (text, durationMs) => {
     expect(parseDuration(text)).toBe(durationMs);
   });
 
-  it.each(['', '5', '0s', '-1s', '25h', '1d', '1 s', '1e3s', 's', '5S'])('refuses "%s"', (text) => {
-    expect(() => parseDuration(text)).toThrowError('It must be a duration such as 500ms, 5s or 1m');
-  });
+  it.each(['', '5', '0s', '-1s', '25h', '1d1s', '1s1m', '1e3s', 's', '5S'])(
+    'refuses "%s"',
+    (text) => {
+      expect(() => parseDuration(text)).toThrowError(
+        'It must be a duration such as 500ms, 5s or 1m',
+      );
+    },
+  );
 });
 
 describe('the time of a key', () => {
@@ -26,7 +33,7 @@ describe('the time of a key', () => {
     expect(parseTtl(text)).toBe(ttlMs);
   });
 
-  it.each(['', '30', '0s', '0.1ms', '3651d', '1w'])('refuses "%s"', (text) => {
+  it.each(['', '30', '0s', '0.1ms', '3651d', '1y'])('refuses "%s"', (text) => {
     expect(() => parseTtl(text)).toThrowError('It must be a duration such as 30s, 10m, 1h or 30d');
   });
 });

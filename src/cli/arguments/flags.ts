@@ -21,17 +21,14 @@ export function argument(name: string, meaning: string, parse?: Parser): Argumen
 
 const dayMs = 86_400_000;
 
-/** Parses `500ms`, `5s`, `1.5m` or `1h` to milliseconds: more than 0 and at most one day. */
+/** Parses `500ms`, `5s`, `1.5m` or `1h30m` to milliseconds: more than 0 and at most one day. */
 export function parseDuration(text: string): number {
   const durationMs = millisecondsOf(text);
-  if (durationMs > 0 && durationMs <= dayMs && !text.endsWith('d')) return durationMs;
+  if (durationMs > 0 && durationMs <= dayMs) return durationMs;
   throw new InvalidArgumentError('It must be a duration such as 500ms, 5s or 1m, at most 24h.');
 }
 
-/**
- * Parses a TTL to whole milliseconds. It may be longer than other durations: days are allowed (`30d`), up to ten
- * years.
- */
+/** Parses a TTL to whole milliseconds. It may be longer than other durations: up to ten years. */
 export function parseTtl(text: string): number {
   const ttlMs = millisecondsOf(text);
   if (ttlMs >= 1 && ttlMs <= 3650 * dayMs) return Math.round(ttlMs);

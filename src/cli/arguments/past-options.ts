@@ -29,14 +29,28 @@ export function parsePast(text: string): Past {
   return /^\d+$/.test(text) ? parseWholeNumber(text) : parseTime(text, 'a revision, or a time');
 }
 
+/** Parses the start of a period to Unix milliseconds, by this machine's clock. */
+export function parseSince(text: string): number {
+  const time = parseExactTime(text, 'a time');
+  return 'agoMs' in time ? Date.now() - time.agoMs : time.timeMs;
+}
+
 function parseTime(text: string, what: string): PastTime {
+  const time = parseExactTime(text, what);
+  if ('agoMs' in time || /\d[.,]\d/.test(text)) return time;
+  // A time that is copied from `mokv history` has whole seconds, and includes the change that it stood beside.
+  return { timeMs: Math.min(time.timeMs + 999, Date.now()) };
+}
+
+function parseExactTime(text: string, what: string): PastTime {
   const nowMs = Date.now();
   const time = pastTimeOf(text, nowMs);
   if (time === undefined) throw new InvalidArgumentError(`It must be ${what} such as ${times}.`);
-  if ('agoMs' in time) return time;
-  if (time.timeMs > nowMs) throw new InvalidArgumentError('It must not be in the future.');
-  // A time that is copied from `mokv history` has whole seconds, and includes the change that it stood beside.
-  return text.includes('.') ? time : { timeMs: Math.min(time.timeMs + 999, nowMs) };
+  if ('problem' in time) throw new InvalidArgumentError(time.problem);
+  if ('timeMs' in time && time.timeMs > nowMs) {
+    throw new InvalidArgumentError('It must not be in the future.');
+  }
+  return time;
 }
 
 /** The options that read a range as it was. */

@@ -3,7 +3,8 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { flag, parseTtl, parseWholeNumber } from '../arguments/flags.ts';
+import { flag, parseWholeNumber } from '../arguments/flags.ts';
+import { parseSince } from '../arguments/past-options.ts';
 import type { Declaration, Run } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { printData, writeLines } from '../output/output.ts';
@@ -31,7 +32,11 @@ export const command: Declaration = {
   ],
   exitCodes: [0, 2, 3, 5, 6],
   flags: [
-    flag('--since <duration>', 'how far back (by default all that is known)', parseTtl),
+    flag(
+      '--since <duration>',
+      'how far back, or a time such as 14:30 (by default all events)',
+      parseSince,
+    ),
     flag('-n, --last <n>', 'only the last n past events', parseWholeNumber),
     flag('-f, --follow', 'go on until interrupted'),
     flag('--node <node>', 'only the events of this node'),
@@ -52,7 +57,7 @@ export const command: Declaration = {
 };
 
 interface EventsOptions {
-  /** Milliseconds. */
+  /** Unix milliseconds. */
   readonly since?: number;
   readonly last?: number;
   readonly follow?: boolean;
@@ -90,10 +95,9 @@ async function pastOf(cluster: ClusterClient, call: NodeCallOptions): Promise<Cl
 
 function selectEvents(
   past: readonly ClusterEvent[],
-  { since, last }: EventsOptions,
+  { since = 0, last }: EventsOptions,
 ): ClusterEvent[] {
-  const from = since === undefined ? 0 : Date.now() - since;
-  const recent = past.filter(({ timeMs }) => timeMs >= from);
+  const recent = past.filter(({ timeMs }) => timeMs >= since);
   return last === undefined ? recent : recent.slice(-last);
 }
 

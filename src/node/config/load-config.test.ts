@@ -222,7 +222,7 @@ describe('loadConfig with wrong values', () => {
       '1G',
       'a number of bytes, or a size such as 512MiB or 2GB, from 0 to 64TiB',
     ],
-    ...['10', '9s', '24h', '1.5m', 'off', ''].map(
+    ...['10', '9s', '24h', '1m1h', 'off', ''].map(
       (text) =>
         ['remove-dead-after', text, 'never, or a time such as 10m, from 10s to 23h'] as const,
     ),

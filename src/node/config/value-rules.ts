@@ -289,7 +289,7 @@ function parsePlace(text: string): { readonly place: Place | undefined } | undef
 
 /** The milliseconds of a time such as `10m`; 0 for any other text. */
 export function durationMsOf(text: string): number {
-  return /^\d{1,7}[a-z]/.test(text) ? millisecondsOf(text) || 0 : 0;
+  return Math.round(millisecondsOf(text)) || 0;
 }
 
 function timeBetween(msMin: number, msMax: number): z.ZodString {

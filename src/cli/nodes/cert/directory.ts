@@ -2,6 +2,7 @@ import { join, resolve } from 'node:path';
 import { InvalidArgumentError, type Option } from 'commander';
 import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { millisecondsOf } from '../../../shared/quantity.ts';
 import { flag, parseWholeNumber } from '../../arguments/flags.ts';
 import type { LocalRun } from '../../command-context.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
@@ -43,8 +44,12 @@ export async function profilesOf({ profiles }: CertOptions): Promise<Profiles> {
 }
 
 /** Takes at most a century, because later dates cannot be read everywhere. */
+/** A number of days, or a duration of whole days such as `21d`. */
 export function parseDays(text: string): number {
-  const days = parseWholeNumber(text);
+  const durationMs = millisecondsOf(text);
+  const days = parseWholeNumber(
+    durationMs % 86_400_000 === 0 ? `${durationMs / 86_400_000}` : text,
+  );
   if (days <= 36_500) return days;
   throw new InvalidArgumentError('It must be at most 36500 days.');
 }

@@ -25,7 +25,7 @@ async function contents(): Promise<Record<string, string>> {
 }
 
 it("gives each node what it needs, and not the CA's key", async () => {
-  const { stdout } = await node('n1', 'n2', '--host', '10.0.0.1', '--days', '7');
+  const { stdout } = await node('n1', 'n2', '--host', '10.0.0.1', '--days', '1w');
   expect(stdout).toContain('next: copy the files of');
   expect((await readdir(path('nodes/n2'))).sort()).toEqual([
     ...['ca.pem', 'gossip.key', 'model.conf', 'peer-key.pem', 'peer.pem', 'policy.csv'],

@@ -1,0 +1,73 @@
+// In this file, `shownMs` is what a clock shows, counted in Unix milliseconds as if the clock were in UTC.
+
+const hourMs = 3_600_000;
+
+/** The abbreviations that date(1) prints, by their offset in hours. Some have several. */
+const abbreviations: readonly (readonly [hours: number, names: string])[] = [
+  [-11, 'SST'],
+  [-10, 'HST'],
+  [-9, 'AKST HDT'],
+  [-8, 'AKDT PST'],
+  [-7, 'MST PDT'],
+  [-6, 'CST MDT'],
+  [-5, 'CDT CST EST'],
+  [-4, 'AST CDT EDT'],
+  [-3.5, 'NST'],
+  [-3, 'ADT'],
+  [-2.5, 'NDT'],
+  [0, 'GMT UT UTC WET Z'],
+  [1, 'BST CET IST MET WAT WEST'],
+  [2, 'CAT CEST EET IST MEST SAST'],
+  [3, 'EAT EEST IDT MSK'],
+  [5, 'PKT'],
+  [5.5, 'IST'],
+  [7, 'WIB'],
+  [8, 'AWST CST HKT PST WITA'],
+  [9, 'JST KST WIT'],
+  [9.5, 'ACST'],
+  [10, 'AEST CHST'],
+  [10.5, 'ACDT'],
+  [11, 'AEDT'],
+  [12, 'NZST'],
+  [13, 'NZDT'],
+];
+
+/** The offsets in milliseconds that an uppercase zone can mean. The local zone decides between several if it is one. */
+export function offsetsOfZone(zone: string, shownMs: number): number[] {
+  const [, sign, hours, minutes = 0] =
+    /^(?:UTC|GMT)?([+-])([01]\d|2[0-3]|\d(?!\d))(?::?([0-5]\d))?$/.exec(zone) ?? [];
+  if (sign) return [Number(`${sign}1`) * (Number(hours) * hourMs + Number(minutes) * 60_000)];
+  const offsets = abbreviations
+    .filter(([, names]) => names.split(' ').includes(zone))
+    .map(([offset]) => offset * hourMs);
+  if (offsets.length < 2) return offsets;
+  const local = offsets.filter(
+    (ms) => isLocalOffset(ms, shownMs) && localAbbreviation(shownMs - ms) === zone,
+  );
+  return local.length > 0 ? local : offsets;
+}
+
+/** The local offset, or both if it changes within a day of that time. */
+export function localOffsetsAround(shownMs: number): number[] {
+  return [...new Set([-24, 24].map((hours) => localOffsetAt(shownMs + hours * hourMs)))];
+}
+
+export function isLocalOffset(offsetMs: number, shownMs: number): boolean {
+  return localOffsetAt(shownMs - offsetMs) === offsetMs;
+}
+
+/** For example "+01:00". */
+export function formatUtcOffset(offsetMs: number): string {
+  return `${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
+}
+
+function localOffsetAt(unixMs: number): number {
+  return -new Date(unixMs).getTimezoneOffset() * 60_000;
+}
+
+/** Intl has few abbreviations, but the ambiguous ones are the initials of its long names. Taiwan uses China's. */
+function localAbbreviation(unixMs: number): string {
+  const parts = new Intl.DateTimeFormat('en-US', { timeZoneName: 'long' }).formatToParts(unixMs);
+  const name = parts.find(({ type }) => type === 'timeZoneName')?.value ?? '';
+  return name.replace(/^Tai/, 'C').replaceAll(/[^A-Z]/g, '');
+}
