@@ -30,6 +30,7 @@ import {
 import { KvView } from './keys/kv-view.ts';
 import { readHistory } from './keys/read-history.ts';
 import { RetentionClient } from './keys/retention-client.ts';
+import { findRevisionAt } from './keys/revision-at.ts';
 import { stoppable } from './keys/stoppable.ts';
 import { jsonCodec, textCodec } from './keys/value-codec.ts';
 import { Watches } from './keys/watch-range.ts';
@@ -138,7 +139,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
 
   /**
    * Finds a revision at which a range was as it was at a time. Read it with `kept`, and use it for this range alone.
-   * Rejects with COMPACTED if that time is forgotten.
+   * Rejects with COMPACTED if that time is forgotten. If a wrong clock makes it ambiguous, it rejects with
+   * INVALID_ARGUMENT, and `metadata.revisions` lists the candidates, separated by commas.
    */
   revisionAt(range: KeyRange, time: PastTime, options: CallOptions = {}): Promise<number> {
     return clientCall({ method: 'revisionAt', key: range?.prefix }, options, async (call) => {
@@ -149,11 +151,15 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       if (Object.keys(given).length !== 1) {
         throw new MokvError('USAGE', 'the time must be { timeMs } or { agoMs }');
       }
-      const request = { range: rangeField(checkedRange(range)), ...given };
-      const answer = await this.#calls.unary(keysService.revisionAt, request, callKinds.read, call);
-      // A read would take revision 0 for the present.
-      if (answer.revision > 0) return answer.revision;
-      throw new MokvError('NOT_FOUND', 'nothing had been written by that time');
+      const keys = { range: rangeField(checkedRange(range)) };
+      return findRevisionAt(time, (fields) =>
+        this.#calls.unary(
+          keysService.revisionAt,
+          { ...keys, ...fields },
+          callKinds.leaderQuery,
+          call,
+        ),
+      );
     });
   }
 

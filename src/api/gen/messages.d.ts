@@ -3701,6 +3701,9 @@ export namespace mokv {
 
             /** RevisionAtRequest agoMs */
             agoMs?: (number|null);
+
+            /** RevisionAtRequest nowMs */
+            nowMs?: (number|null);
         }
 
         /** Represents a RevisionAtRequest. */
@@ -3720,6 +3723,9 @@ export namespace mokv {
 
             /** RevisionAtRequest agoMs. */
             public agoMs?: (number|null);
+
+            /** RevisionAtRequest nowMs. */
+            public nowMs: number;
 
             /** RevisionAtRequest time. */
             public time?: ("timeMs"|"agoMs");
@@ -3755,6 +3761,9 @@ export namespace mokv {
 
             /** RevisionAtResponse revision */
             revision?: (number|null);
+
+            /** RevisionAtResponse unambiguous */
+            unambiguous?: (boolean|null);
         }
 
         /** Represents a RevisionAtResponse. */
@@ -3768,6 +3777,9 @@ export namespace mokv {
 
             /** RevisionAtResponse revision. */
             public revision: number;
+
+            /** RevisionAtResponse unambiguous. */
+            public unambiguous: boolean;
 
             /**
              * Creates a new RevisionAtResponse instance using the specified properties.
@@ -4283,6 +4295,12 @@ export namespace mokv {
 
             /** StatusResponse lagMs */
             lagMs?: (number|null);
+
+            /** StatusResponse wallClockMs */
+            wallClockMs?: (number|null);
+
+            /** StatusResponse storeClockMs */
+            storeClockMs?: (number|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4416,6 +4434,12 @@ export namespace mokv {
 
             /** StatusResponse lagMs. */
             public lagMs?: (number|null);
+
+            /** StatusResponse wallClockMs. */
+            public wallClockMs?: (number|null);
+
+            /** StatusResponse storeClockMs. */
+            public storeClockMs?: (number|null);
 
             /**
              * Creates a new StatusResponse instance using the specified properties.
@@ -9530,6 +9554,9 @@ export namespace mokv {
 
             /** Round elapsedMs */
             elapsedMs?: (number|null);
+
+            /** Round aheadMs */
+            aheadMs?: (number|null);
         }
 
         /** Represents a Round. */
@@ -9549,6 +9576,9 @@ export namespace mokv {
 
             /** Round elapsedMs. */
             public elapsedMs: number;
+
+            /** Round aheadMs. */
+            public aheadMs: number;
 
             /**
              * Creates a new Round instance using the specified properties.
@@ -11492,6 +11522,15 @@ export namespace mokv {
 
             /** SnapshotHeader subjects */
             subjects?: (mokv.v1.IStoredSubjects|null);
+
+            /** SnapshotHeader wallMs */
+            wallMs?: (number|null);
+
+            /** SnapshotHeader epochs */
+            epochs?: (mokv.v1.IClockEpoch[]|null);
+
+            /** SnapshotHeader isContinuous */
+            isContinuous?: (boolean|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -11563,6 +11602,15 @@ export namespace mokv {
             /** SnapshotHeader subjects. */
             public subjects?: (mokv.v1.IStoredSubjects|null);
 
+            /** SnapshotHeader wallMs. */
+            public wallMs: number;
+
+            /** SnapshotHeader epochs. */
+            public epochs: mokv.v1.IClockEpoch[];
+
+            /** SnapshotHeader isContinuous. */
+            public isContinuous: boolean;
+
             /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @param [properties] Properties to set
@@ -11587,6 +11635,69 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotHeader;
+        }
+
+        /** Properties of a ClockEpoch. */
+        interface IClockEpoch {
+
+            /** ClockEpoch revision */
+            revision?: (number|null);
+
+            /** ClockEpoch startMs */
+            startMs?: (number|null);
+
+            /** ClockEpoch expectedMs */
+            expectedMs?: (number|null);
+
+            /** ClockEpoch isObserved */
+            isObserved?: (boolean|null);
+        }
+
+        /** Represents a ClockEpoch. */
+        class ClockEpoch implements IClockEpoch {
+
+            /**
+             * Constructs a new ClockEpoch.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IClockEpoch);
+
+            /** ClockEpoch revision. */
+            public revision: number;
+
+            /** ClockEpoch startMs. */
+            public startMs: number;
+
+            /** ClockEpoch expectedMs. */
+            public expectedMs: number;
+
+            /** ClockEpoch isObserved. */
+            public isObserved: boolean;
+
+            /**
+             * Creates a new ClockEpoch instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClockEpoch instance
+             */
+            public static create(properties?: mokv.v1.IClockEpoch): mokv.v1.ClockEpoch;
+
+            /**
+             * Encodes the specified ClockEpoch message. Does not implicitly {@link mokv.v1.ClockEpoch.verify|verify} messages.
+             * @param message ClockEpoch message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IClockEpoch, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClockEpoch message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ClockEpoch
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClockEpoch;
         }
 
         /** Properties of a SnapshotLease. */

@@ -9818,6 +9818,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IKeyRange|null} [range] RevisionAtRequest range
              * @property {number|null} [timeMs] RevisionAtRequest timeMs
              * @property {number|null} [agoMs] RevisionAtRequest agoMs
+             * @property {number|null} [nowMs] RevisionAtRequest nowMs
              */
 
             /**
@@ -9858,6 +9859,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             RevisionAtRequest.prototype.agoMs = null;
+
+            /**
+             * RevisionAtRequest nowMs.
+             * @member {number} nowMs
+             * @memberof mokv.v1.RevisionAtRequest
+             * @instance
+             */
+            RevisionAtRequest.prototype.nowMs = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -9907,6 +9916,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
                 if (message.agoMs != null && Object.hasOwnProperty.call(message, "agoMs"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.agoMs);
+                if (message.nowMs != null && Object.hasOwnProperty.call(message, "nowMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.nowMs);
                 return writer;
             };
 
@@ -9956,6 +9967,10 @@ export const mokv = $root.mokv = (() => {
                             message.agoMs = reader.uint64();
                             break;
                         }
+                    case 4: {
+                            message.nowMs = reader.uint64();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -9979,6 +9994,7 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface IRevisionAtResponse
              * @property {number|null} [revision] RevisionAtResponse revision
+             * @property {boolean|null} [unambiguous] RevisionAtResponse unambiguous
              */
 
             /**
@@ -10003,6 +10019,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             RevisionAtResponse.prototype.revision = 0;
+
+            /**
+             * RevisionAtResponse unambiguous.
+             * @member {boolean} unambiguous
+             * @memberof mokv.v1.RevisionAtResponse
+             * @instance
+             */
+            RevisionAtResponse.prototype.unambiguous = false;
 
             /**
              * Creates a new RevisionAtResponse instance using the specified properties.
@@ -10034,6 +10058,8 @@ export const mokv = $root.mokv = (() => {
                     throw Error("max depth exceeded");
                 if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                if (message.unambiguous != null && Object.hasOwnProperty.call(message, "unambiguous"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.unambiguous);
                 return writer;
             };
 
@@ -10073,6 +10099,10 @@ export const mokv = $root.mokv = (() => {
                     switch (tag >>> 3) {
                     case 1: {
                             message.revision = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.unambiguous = reader.bool();
                             break;
                         }
                     default:
@@ -11095,6 +11125,8 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [ownElectionTimeoutMs] StatusResponse ownElectionTimeoutMs
              * @property {boolean|null} [behind] StatusResponse behind
              * @property {number|null} [lagMs] StatusResponse lagMs
+             * @property {number|null} [wallClockMs] StatusResponse wallClockMs
+             * @property {number|null} [storeClockMs] StatusResponse storeClockMs
              */
 
             /**
@@ -11445,6 +11477,22 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.lagMs = null;
 
+            /**
+             * StatusResponse wallClockMs.
+             * @member {number|null|undefined} wallClockMs
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.wallClockMs = null;
+
+            /**
+             * StatusResponse storeClockMs.
+             * @member {number|null|undefined} storeClockMs
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.storeClockMs = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -11463,6 +11511,18 @@ export const mokv = $root.mokv = (() => {
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(StatusResponse.prototype, "_lagMs", {
                 get: $util.oneOfGetter($oneOfFields = ["lagMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_wallClockMs", {
+                get: $util.oneOfGetter($oneOfFields = ["wallClockMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_storeClockMs", {
+                get: $util.oneOfGetter($oneOfFields = ["storeClockMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -11581,6 +11641,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 45, wireType 0 =*/360).bool(message.behind);
                 if (message.lagMs != null && Object.hasOwnProperty.call(message, "lagMs"))
                     writer.uint32(/* id 46, wireType 0 =*/368).uint64(message.lagMs);
+                if (message.wallClockMs != null && Object.hasOwnProperty.call(message, "wallClockMs"))
+                    writer.uint32(/* id 47, wireType 0 =*/376).uint64(message.wallClockMs);
+                if (message.storeClockMs != null && Object.hasOwnProperty.call(message, "storeClockMs"))
+                    writer.uint32(/* id 48, wireType 0 =*/384).uint64(message.storeClockMs);
                 return writer;
             };
 
@@ -11790,6 +11854,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 46: {
                             message.lagMs = reader.uint64();
+                            break;
+                        }
+                    case 47: {
+                            message.wallClockMs = reader.uint64();
+                            break;
+                        }
+                    case 48: {
+                            message.storeClockMs = reader.uint64();
                             break;
                         }
                     default:
@@ -25385,6 +25457,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [timeMs] Round timeMs
              * @property {Array.<mokv.v1.ICommand>|null} [commands] Round commands
              * @property {number|null} [elapsedMs] Round elapsedMs
+             * @property {number|null} [aheadMs] Round aheadMs
              */
 
             /**
@@ -25428,6 +25501,14 @@ export const mokv = $root.mokv = (() => {
             Round.prototype.elapsedMs = 0;
 
             /**
+             * Round aheadMs.
+             * @member {number} aheadMs
+             * @memberof mokv.v1.Round
+             * @instance
+             */
+            Round.prototype.aheadMs = 0;
+
+            /**
              * Creates a new Round instance using the specified properties.
              * @function create
              * @memberof mokv.v1.Round
@@ -25462,6 +25543,8 @@ export const mokv = $root.mokv = (() => {
                         $root.mokv.v1.Command.encode(message.commands[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
                 if (message.elapsedMs != null && Object.hasOwnProperty.call(message, "elapsedMs"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.elapsedMs);
+                if (message.aheadMs != null && Object.hasOwnProperty.call(message, "aheadMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.aheadMs);
                 return writer;
             };
 
@@ -25511,6 +25594,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.elapsedMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.aheadMs = reader.uint64();
                             break;
                         }
                     default:
@@ -30448,6 +30535,9 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [kept] SnapshotHeader kept
              * @property {number|null} [restoredMs] SnapshotHeader restoredMs
              * @property {mokv.v1.IStoredSubjects|null} [subjects] SnapshotHeader subjects
+             * @property {number|null} [wallMs] SnapshotHeader wallMs
+             * @property {Array.<mokv.v1.IClockEpoch>|null} [epochs] SnapshotHeader epochs
+             * @property {boolean|null} [isContinuous] SnapshotHeader isContinuous
              */
 
             /**
@@ -30459,6 +30549,7 @@ export const mokv = $root.mokv = (() => {
              * @param {mokv.v1.ISnapshotHeader=} [properties] Properties to set
              */
             function SnapshotHeader(properties) {
+                this.epochs = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -30626,6 +30717,30 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.subjects = null;
 
             /**
+             * SnapshotHeader wallMs.
+             * @member {number} wallMs
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.wallMs = 0;
+
+            /**
+             * SnapshotHeader epochs.
+             * @member {Array.<mokv.v1.IClockEpoch>} epochs
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.epochs = $util.emptyArray;
+
+            /**
+             * SnapshotHeader isContinuous.
+             * @member {boolean} isContinuous
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.isContinuous = false;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -30693,6 +30808,13 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 22, wireType 0 =*/176).uint64(message.restoredMs);
                 if (message.subjects != null && Object.hasOwnProperty.call(message, "subjects"))
                     $root.mokv.v1.StoredSubjects.encode(message.subjects, writer.uint32(/* id 23, wireType 2 =*/186).fork(), q + 1).ldelim();
+                if (message.wallMs != null && Object.hasOwnProperty.call(message, "wallMs"))
+                    writer.uint32(/* id 24, wireType 0 =*/192).uint64(message.wallMs);
+                if (message.epochs != null && message.epochs.length)
+                    for (let i = 0; i < message.epochs.length; ++i)
+                        $root.mokv.v1.ClockEpoch.encode(message.epochs[i], writer.uint32(/* id 25, wireType 2 =*/202).fork(), q + 1).ldelim();
+                if (message.isContinuous != null && Object.hasOwnProperty.call(message, "isContinuous"))
+                    writer.uint32(/* id 26, wireType 0 =*/208).bool(message.isContinuous);
                 return writer;
             };
 
@@ -30810,6 +30932,20 @@ export const mokv = $root.mokv = (() => {
                             message.subjects = $root.mokv.v1.StoredSubjects.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 24: {
+                            message.wallMs = reader.uint64();
+                            break;
+                        }
+                    case 25: {
+                            if (!(message.epochs && message.epochs.length))
+                                message.epochs = [];
+                            message.epochs.push($root.mokv.v1.ClockEpoch.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 26: {
+                            message.isContinuous = reader.bool();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -30824,6 +30960,170 @@ export const mokv = $root.mokv = (() => {
             };
 
             return SnapshotHeader;
+        })();
+
+        v1.ClockEpoch = (function() {
+
+            /**
+             * Properties of a ClockEpoch.
+             * @memberof mokv.v1
+             * @interface IClockEpoch
+             * @property {number|null} [revision] ClockEpoch revision
+             * @property {number|null} [startMs] ClockEpoch startMs
+             * @property {number|null} [expectedMs] ClockEpoch expectedMs
+             * @property {boolean|null} [isObserved] ClockEpoch isObserved
+             */
+
+            /**
+             * Constructs a new ClockEpoch.
+             * @memberof mokv.v1
+             * @classdesc Represents a ClockEpoch.
+             * @implements IClockEpoch
+             * @constructor
+             * @param {mokv.v1.IClockEpoch=} [properties] Properties to set
+             */
+            function ClockEpoch(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ClockEpoch revision.
+             * @member {number} revision
+             * @memberof mokv.v1.ClockEpoch
+             * @instance
+             */
+            ClockEpoch.prototype.revision = 0;
+
+            /**
+             * ClockEpoch startMs.
+             * @member {number} startMs
+             * @memberof mokv.v1.ClockEpoch
+             * @instance
+             */
+            ClockEpoch.prototype.startMs = 0;
+
+            /**
+             * ClockEpoch expectedMs.
+             * @member {number} expectedMs
+             * @memberof mokv.v1.ClockEpoch
+             * @instance
+             */
+            ClockEpoch.prototype.expectedMs = 0;
+
+            /**
+             * ClockEpoch isObserved.
+             * @member {boolean} isObserved
+             * @memberof mokv.v1.ClockEpoch
+             * @instance
+             */
+            ClockEpoch.prototype.isObserved = false;
+
+            /**
+             * Creates a new ClockEpoch instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ClockEpoch
+             * @static
+             * @param {mokv.v1.IClockEpoch=} [properties] Properties to set
+             * @returns {mokv.v1.ClockEpoch} ClockEpoch instance
+             */
+            ClockEpoch.create = function create(properties) {
+                return new ClockEpoch(properties);
+            };
+
+            /**
+             * Encodes the specified ClockEpoch message. Does not implicitly {@link mokv.v1.ClockEpoch.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ClockEpoch
+             * @static
+             * @param {mokv.v1.IClockEpoch} message ClockEpoch message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ClockEpoch.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                if (message.startMs != null && Object.hasOwnProperty.call(message, "startMs"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.startMs);
+                if (message.expectedMs != null && Object.hasOwnProperty.call(message, "expectedMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.expectedMs);
+                if (message.isObserved != null && Object.hasOwnProperty.call(message, "isObserved"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isObserved);
+                return writer;
+            };
+
+            /**
+             * Decodes a ClockEpoch message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ClockEpoch
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ClockEpoch} ClockEpoch
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ClockEpoch.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ClockEpoch();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.revision = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.startMs = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.expectedMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.isObserved = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ClockEpoch;
         })();
 
         v1.SnapshotLease = (function() {

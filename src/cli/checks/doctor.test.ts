@@ -53,6 +53,17 @@ describe('doctor', () => {
     server.pool = { nodeId: 'n1', encrypted: true, members: [n1] };
   });
 
+  it('reports skew against this machine and a store clock that is ahead, as notices', async () => {
+    const wallClockMs = Date.now() - 3_630_000;
+    server.status = { ...server.status, wallClockMs, storeClockMs: wallClockMs + 7_200_000 };
+    expect(await mokv('doctor')).toMatchObject({
+      exit: 0,
+      stdout: expect.stringMatching(
+        /clock skew.*n1 is 1h0m behind.*store clock.*2h0m ahead of n1/s,
+      ),
+    });
+  });
+
   it('is silent but for one line when all is well', async () => {
     expect(await mokv('doctor')).toEqual({
       exit: 0,

@@ -2,6 +2,7 @@ import { electionTimeouts } from '../../shared/election-timeout.ts';
 import { count } from '../../shared/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { agreementOf } from './agreement.ts';
+import { clockFindings } from './clock-findings.ts';
 import { type ClusterView, rpcAddressOf } from './cluster-view.ts';
 import { type Finding, saveAndStartEmpty, severities } from './finding.ts';
 import { drainFindings, gossipFindings, quorumFindings, raftFindings } from './member-findings.ts';
@@ -25,6 +26,7 @@ export function findings(view: ClusterView): Finding[] {
     ...poolFindings(view),
     ...versionFindings(members),
     ...timeoutFindings(view, members),
+    ...clockFindings(view),
     ...clusterIdFindings(view),
     ...accessFindings(view),
     ...trustFindings(view),

@@ -26,6 +26,14 @@ export interface ClusterView {
   readonly nodes: ReadonlyMap<string, mokv.v1.StatusResponse>;
   /** Unix milliseconds. */
   readonly now: number;
+  /** By node name. Older nodes do not report their clocks. */
+  readonly clocks?: ReadonlyMap<string, ClockOffset>;
+}
+
+/** Bounds on how far a node's clock is ahead of this machine's. They differ by the latency of the request. */
+export interface ClockOffset {
+  readonly minMs: number;
+  readonly maxMs: number;
 }
 
 /** The calls that a view needs. */
@@ -39,7 +47,9 @@ interface StatusClient {
 }
 
 /** Queries all nodes at the same time. Rejects only when none of them lists the members. */
-export async function gatherView(client: StatusClient, call: CallOptions): Promise<ClusterView> {
+export async function gatherView(source: StatusClient, call: CallOptions): Promise<ClusterView> {
+  const clocks = new Map<string, ClockOffset>();
+  const client = measureClocks(source, clocks);
   const status = await knownStatus(client, call);
   const nodeMs = scaled(limits.nodeMs, status);
   const [pool, known] = await Promise.all([
@@ -48,7 +58,32 @@ export async function gatherView(client: StatusClient, call: CallOptions): Promi
   ]);
   const nonMembers = await statusesOf(client, call, nonMembersIn(pool, status), nodeMs);
   const nodes = new Map([[status.nodeId, status], ...known, ...nonMembers]);
-  return { status, pool, nodes, now: Date.now() };
+  return { status, pool, nodes, now: Date.now(), clocks };
+}
+
+/** Returns a client that records the clock offset of every status response. */
+function measureClocks(
+  { cluster, gossip }: StatusClient,
+  clocks: Map<string, ClockOffset>,
+): StatusClient {
+  const measure = async (
+    ask: () => Promise<mokv.v1.StatusResponse>,
+  ): Promise<mokv.v1.StatusResponse> => {
+    const sentMs = Date.now();
+    const status = await ask();
+    const { nodeId, wallClockMs } = status;
+    if (wallClockMs)
+      clocks.set(nodeId, { minMs: wallClockMs - Date.now(), maxMs: wallClockMs - sentMs });
+    return status;
+  };
+  return {
+    gossip,
+    cluster: {
+      status: (call) => measure(() => cluster.status(call)),
+      leaderStatus: (call) => measure(() => cluster.leaderStatus(call)),
+      statusAt: (address, call) => measure(() => cluster.statusAt(address, call)),
+    },
+  };
 }
 
 /** The call that comparing hashes needs. */

@@ -11,7 +11,7 @@ export type Stamp = ByteString & { readonly __stamp: unique symbol };
 export interface Author {
   /** Empty for an expiry. */
   readonly user: string;
-  /** By the clock of the state machine, Unix milliseconds. */
+  /** By the leader's wall clock (time/timeline.ts), Unix milliseconds. */
   readonly timeMs: number;
   readonly note?: string;
   readonly changeset?: string;

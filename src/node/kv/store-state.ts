@@ -7,6 +7,7 @@ import { emptyHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
 import { defaultStateLimits, type StateLimits } from './state-limits.ts';
 import { noSubjects, type Subjects } from './subjects.ts';
+import { steadyTimeline, type Timeline } from './time/timeline.ts';
 import { Items, type ItemsView } from './tree/items.ts';
 
 /** The whole replicated state. */
@@ -21,6 +22,7 @@ export interface StoreState {
   readonly timeMs: number;
   /** The clock that leases run by (keyspace.ts). */
   readonly leaseClockMs: number;
+  readonly timeline: Timeline;
   readonly limits: StateLimits;
   readonly history: HistoryState;
   readonly retention: Retention;
@@ -56,6 +58,7 @@ export function readsOf(items: Items): KeyReads {
 export interface StoreView extends KeyReads {
   readonly appliedIndex: number;
   readonly revision: number;
+  readonly timeline: Timeline;
   readonly retention: Retention;
   readonly subjects: Subjects;
   /** The hash of every command applied so far (running-hash.ts), equal on all nodes at the same index. */
@@ -75,6 +78,7 @@ export function emptyState(): StoreState {
     cluster: undefined,
     timeMs: 0,
     leaseClockMs: 0,
+    timeline: steadyTimeline(0),
     limits: defaultStateLimits,
     history: noHistory(0),
     retention: new Retention(),

@@ -37,6 +37,13 @@ import {
   type StoreView,
 } from './store-state.ts';
 import { type SubjectChange, type Subjects, subjectsAfter, subjectsAt } from './subjects.ts';
+import {
+  advanceTimeline,
+  type BatchTimes,
+  restoredTimeline,
+  steadyTimeline,
+  type Timeline,
+} from './time/timeline.ts';
 import { type Past, transact } from './transaction.ts';
 import type { Item, Items } from './tree/items.ts';
 
@@ -60,6 +67,7 @@ export class Store {
   #history: RecentChanges;
   #retention: Retention;
   #subjects: Subjects;
+  #timeline: Timeline;
   readonly #stamper = new Stamper();
   readonly #sessions: ClientSessions;
   #staged: StagedRestore;
@@ -79,6 +87,7 @@ export class Store {
     this.#history = new RecentChanges(state.history, state.limits.historyBytes);
     this.#retention = state.retention;
     this.#subjects = state.subjects;
+    this.#timeline = state.timeline;
     this.#sessions = state.sessions;
     this.#sessions.bytesMax = state.limits.sessionsBytes;
     this.#staged = state.staged;
@@ -113,6 +122,11 @@ export class Store {
   /** The clock of the state machine, Unix milliseconds. */
   get timeMs(): number {
     return this.#keys.timeMs;
+  }
+
+  /** The timestamp of the last batch, Unix milliseconds. Unlike `timeMs`, it can go back. */
+  get wallMs(): number {
+    return this.#timeline.wallMs;
   }
 
   /** The clock that leases run by, at the last batch. */
@@ -218,13 +232,13 @@ export class Store {
    * cannot be decoded. Any bytes are allowed, and have the same effect on every node.
    */
   apply(entry: { readonly index: number; readonly data: Uint8Array }): AppliedEntry {
-    this.advanceTo(entry.index);
+    this.#advanceIndex(entry.index);
     this.#appliedHash = extendHash(this.#appliedHash, entry.index, entry.data);
-    const { timeMs, elapsedMs = 0, commands } = decodeCommands(entry.data);
-    this.#keys.advance(timeMs, this.#hasEtcdRules ? elapsedMs : undefined);
+    const batch = decodeCommands(entry.data);
+    this.#advanceClocks(batch);
     this.#changes = [];
     this.#restored = false;
-    const outcomes = commands.map((command) => this.#answer(command));
+    const outcomes = batch.commands.map((command) => this.#answer(command));
     this.#past.forgetBefore(this.#history.compactedRevision);
     return { outcomes, changes: this.#changes, restored: this.#restored };
   }
@@ -239,6 +253,11 @@ export class Store {
 
   /** Passes the next entry of the log, which has no command: a no-op, a barrier or a configuration. */
   advanceTo(index: number): void {
+    this.#advanceIndex(index);
+    this.#timeline = { ...this.#timeline, isContinuous: false };
+  }
+
+  #advanceIndex(index: number): void {
     invariant(
       index === this.#appliedIndex + 1,
       `entry ${index} was applied right after entry ${this.#appliedIndex}`,
@@ -257,6 +276,7 @@ export class Store {
     return {
       appliedIndex: this.#appliedIndex,
       revision,
+      timeline: this.#timeline,
       retention: this.#retention.clone(),
       subjects: this.#subjects,
       appliedHash: BigInt(this.#appliedHash),
@@ -276,6 +296,7 @@ export class Store {
       appliedIndex: this.#appliedIndex,
       appliedHash: this.#appliedHash,
       cluster: this.#cluster,
+      timeline: this.#timeline,
       limits: this.#limits,
       history: this.#hasEtcdRules ? this.#history.state() : noHistory(this.revision),
       retention: this.#retention.clone(),
@@ -313,6 +334,18 @@ export class Store {
 
   get #hasAuthors(): boolean {
     return this.clusterVersion >= clusterVersions.authors;
+  }
+
+  get #followsWallClock(): boolean {
+    return this.clusterVersion >= clusterVersions.wallClock;
+  }
+
+  #advanceClocks(batch: BatchTimes): void {
+    const { timeMs, elapsedMs = 0 } = batch;
+    this.#timeline = this.#followsWallClock
+      ? advanceTimeline(this.#timeline, this.#keys, batch)
+      : steadyTimeline(Math.max(timeMs, this.timeMs));
+    this.#keys.advance(timeMs, this.#hasEtcdRules ? elapsedMs : undefined);
   }
 
   readonly #sharedPast: Past = {
@@ -364,7 +397,7 @@ export class Store {
         return this.#changeRetention(command);
       default: {
         if (this.#hasAuthors)
-          this.#keys.stamp = this.#stamper.stampOf(this.timeMs, this.#signatureOf(command));
+          this.#keys.stamp = this.#stamper.stampOf(this.wallMs, this.#signatureOf(command));
         if (command.type === 'expire') this.#retention.ageOut(this.timeMs, command.keysMax);
         const outcome = applyCommand(this.#keys, this.#sharedPast, command);
         this.#record(this.#keys.commit());
@@ -387,7 +420,7 @@ export class Store {
   }
 
   get #now(): Since {
-    return { sinceRevision: this.revision, sinceMs: this.timeMs };
+    return { sinceRevision: this.revision, sinceMs: this.wallMs };
   }
 
   #setLimits(limits: StateLimits): CommandOutcome {
@@ -436,6 +469,7 @@ export class Store {
     if (this.#hasAuthors) {
       this.#retention = this.#staged.retention.restoredAt(this.#now, this.#retention.rules);
     }
+    if (this.#followsWallClock) this.#timeline = restoredTimeline(revision, this.wallMs);
     if (command.subjects) this.#subjects = subjectsAt(this.#subjects.version + 1, command.subjects);
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);

@@ -143,6 +143,7 @@ describe('a lease', () => {
     expect(replica.store.firstLeaseLeftMs).toBe(1000);
     pass(20);
     expect(replica.store.lease(1)).toBeUndefined();
+    expect(replica.store.wallMs).toBe(harness.wallOriginMs + harness.now);
     const { appliedIndex } = replica.store;
     pass(5000);
     expect(replica.store.appliedIndex).toBe(appliedIndex);

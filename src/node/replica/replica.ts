@@ -125,13 +125,19 @@ export class Replica {
 
   /** The time that the leader would give the next batch, as far as this node knows: the clock by which keys expire. */
   get timeMs(): number {
+    return this.#timeAt(this.#ports.wallClock());
+  }
+
+  /** How far `timeMs` is ahead of this node's wall clock. */
+  get aheadMs(): number {
+    const wallMs = this.#ports.wallClock();
+    return this.#timeAt(wallMs) - wallMs;
+  }
+
+  #timeAt(wallMs: number): number {
     const now = this.#ports.now();
     const leaderMs = this.#raft.isLeader ? undefined : this.#leaderClock.at(now);
-    return this.#clock.timeMs({
-      storeMs: this.store.timeMs,
-      wallMs: leaderMs ?? this.#ports.wallClock(),
-      now,
-    });
+    return this.#clock.timeMs({ storeMs: this.store.timeMs, wallMs: leaderMs ?? wallMs, now });
   }
 
   /** The leader's clock when it confirmed the last read barrier, or at the last batch if that is later. */
@@ -339,7 +345,12 @@ export class Replica {
     for (const [place, waiting] of batches.entries()) {
       const commands = waiting.map(({ command }) => command);
       const { elapsedMs } = this;
-      const data = encodeCommands(format, commands, this.timeMs, elapsedMs);
+      const wallMs = this.#ports.wallClock();
+      const timeMs = this.#timeAt(wallMs);
+      const data = encodeCommands(format, commands, timeMs, {
+        elapsedMs,
+        aheadMs: timeMs - wallMs,
+      });
       const answer = this.#raft.propose([data], now);
       if (answer.type !== 'proposed') {
         this.#proposals.refused(batches.slice(place).flat(), answer);

@@ -57,8 +57,10 @@ export interface LocalNode extends StoreClock {
   readBarrier(): Promise<void>;
   /** The leader's clock when it confirmed the last barrier. Unlike `timeMs`, it is no estimate that could be ahead. */
   readonly barrierTimeMs: number;
+  /** How far `timeMs` is ahead of this node's wall clock. */
+  readonly aheadMs: number;
   readonly revision: number;
-  /** When the last applied batch was proposed, by the clock of that leader, Unix milliseconds; 0: none was. */
+  /** When the last applied batch was proposed, by the store clock, Unix milliseconds; 0: none was. */
   readonly lastBatchMs: number;
   /** The clock that leases run by, at that batch. */
   readonly leaseClockMs: number;

@@ -53,6 +53,9 @@ export function localNodeOf(
     get timeMs() {
       return replica.timeMs;
     },
+    get aheadMs() {
+      return replica.aheadMs;
+    },
     get currency() {
       return replica.currency;
     },

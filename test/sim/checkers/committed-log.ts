@@ -4,6 +4,7 @@ import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
 import { emptyHash, extendHash } from '../../../src/node/kv/running-hash.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
+import { type BatchTimes, timelineLimits } from '../../../src/node/kv/time/timeline.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import {
@@ -184,7 +185,8 @@ export class CommittedLog {
       }
     }
     this.history.applied(entry.index, changes);
-    const { commands } = decodeCommands(entry.data);
+    const { commands, ...times } = decodeCommands(entry.data);
+    checkTimestamp(times, this.#store);
     checkPast(() => this.#past.applied(commands, applied, this.#store));
     this.#keys.applied(commands, { outcomes, changes }, this.#store);
     if (commands.some((command) => command.type !== 'rejected' && command.request !== undefined)) {
@@ -192,6 +194,14 @@ export class CommittedLog {
     }
     return { appliedHash: extendHash(before.appliedHash, entry.index, entry.data), content };
   }
+}
+
+/** A timestamp stands still while the clock is slightly behind the last one. */
+function checkTimestamp({ timeMs, aheadMs = 0 }: BatchTimes, store: Store): void {
+  const followsWallClock = store.clusterVersion >= clusterVersions.wallClock;
+  const errorMs = store.wallMs - (followsWallClock ? timeMs - aheadMs : store.timeMs);
+  const isRight = timeMs === 0 || (errorMs >= 0 && errorMs <= timelineLimits.jumpMsMin);
+  check(isRight, 'I31', () => `a timestamp is off by ${errorMs} ms`);
 }
 
 /** The time of the state machine decides. A key with a lease has no expiry of its own. */

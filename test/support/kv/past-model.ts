@@ -17,7 +17,7 @@ import { type ByteString, byteStringOfText } from '../../../src/shared/byte-stri
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
 
 type Asked = Exclude<LoggedCommand, { type: 'rejected' }>;
-type Moment = Pick<Store, 'timeMs' | 'clusterVersion'>;
+type Moment = Pick<Store, 'timeMs' | 'wallMs' | 'clusterVersion'>;
 
 const allKeys = rangeOfName({});
 
@@ -85,7 +85,7 @@ export class PastModel {
   #changed(command: Asked, { revision, events }: RevisionChange, at: Moment) {
     const { user = '', note } = command;
     const hasAuthors = at.clusterVersion >= clusterVersions.authors && events.length > 0;
-    const author = hasAuthors ? { user, timeMs: at.timeMs, ...(note && { note }) } : undefined;
+    const author = hasAuthors ? { user, timeMs: at.wallMs, ...(note && { note }) } : undefined;
     assert.deepEqual(events.stamp && authorOf(events.stamp), author);
     for (const event of events) {
       const { key, item } = event;

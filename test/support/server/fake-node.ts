@@ -43,6 +43,7 @@ export class FakeNode implements LocalNode {
   leaderContactMs: number | undefined = 0;
   /** The leader's clock, Unix milliseconds. */
   timeMs = 1_800_000_000_000;
+  aheadMs = 0;
   /** What the next batch adds to the lease clock. */
   elapsedMs = 0;
   /** Replaces what a proposal does. */
@@ -72,7 +73,7 @@ export class FakeNode implements LocalNode {
 
   applyBatch(commands: readonly Command[]): readonly CommandOutcome[] {
     const index = this.#store.appliedIndex + 1;
-    const data = encodeBatch(this.timeMs, commands, this.elapsedMs);
+    const data = encodeBatch(this.timeMs, commands, this.elapsedMs, this.aheadMs);
     this.elapsedMs = 0;
     const { outcomes, changes, restored } = this.#store.apply({ index, data });
     for (const listener of this.listeners) {

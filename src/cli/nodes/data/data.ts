@@ -128,7 +128,7 @@ function dataLines(data: OfflineData): string[] {
     members: members.join(', '),
     keys: `${store.keys}, ${formatBytes(store.bytes)}`,
     revision: `${store.revision}`,
-    'last write': store.timeMs === 0 ? 'unknown' : new Date(store.timeMs).toISOString(),
+    'last write': store.wallMs === 0 ? 'unknown' : new Date(store.wallMs).toISOString(),
   });
 }
 
@@ -141,7 +141,7 @@ function dataRecord(data: OfflineData): object {
     commit_index: commitIndex,
     snapshot: durable.snapshot ? positionRecord(durable.snapshot) : null,
     store: { keys: store.keys, bytes: store.bytes, revision: store.revision },
-    last_write_ms: store.timeMs === 0 ? null : store.timeMs,
+    last_write_ms: store.wallMs === 0 ? null : store.wallMs,
     servers: servers.map(({ id, address, suffrage }) => ({
       id,
       addr: address,

@@ -5,6 +5,7 @@ import { messageOf } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { lengthDelimitedBytes, varintBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
+import type { BatchTimes } from '../time/timeline.ts';
 import type { Command, LoggedCommand } from './command.ts';
 import { loggedCommand, messageOfCommand } from './command-message.ts';
 import {
@@ -24,18 +25,14 @@ const { Command: CommandMessage, DeleteCommand, SetCommand } = mokv.v1;
 const formats = { set: 0, delete: 1, batch: 2 } as const;
 
 /** The tags of a mokv.v1.Round. */
-const batchTags = { timeMs: 0x08, command: 0x12, elapsedMs: 0x18 } as const;
-const batchFields = { timeMs: 1, command: 2, elapsedMs: 3 } as const;
+const batchTags = { timeMs: 0x08, command: 0x12, elapsedMs: 0x18, aheadMs: 0x20 } as const;
+const batchFields = { timeMs: 1, command: 2, elapsedMs: 3, aheadMs: 4 } as const;
 
 /** An entry has a batch of commands, or a single one, which is all that nodes of mökv can read. */
 export type CommandFormat = 'batch' | 'single';
 
 /** The commands of one log entry. */
-export interface LoggedBatch {
-  /** The leader's clock when it proposed the batch, Unix milliseconds; 0 for the formats of mökv. */
-  readonly timeMs: number;
-  /** Since the leader's batch before, by its monotonic clock. */
-  readonly elapsedMs?: number;
+export interface LoggedBatch extends BatchTimes {
   readonly commands: readonly LoggedCommand[];
 }
 
@@ -62,9 +59,9 @@ export function encodeCommands(
   format: CommandFormat,
   commands: readonly Command[],
   timeMs: number,
-  elapsedMs = 0,
+  { elapsedMs, aheadMs }: Omit<BatchTimes, 'timeMs'> = {},
 ): Uint8Array {
-  if (format === 'batch') return encodeBatch(timeMs, commands, elapsedMs);
+  if (format === 'batch') return encodeBatch(timeMs, commands, elapsedMs, aheadMs);
   const [command, ...others] = commands;
   invariant(command !== undefined && others.length === 0, 'nodes of mökv read single commands');
   return encodeSingle(command);
@@ -75,12 +72,14 @@ export function encodeBatch(
   timeMs: number,
   commands: readonly Command[],
   elapsedMs = 0,
+  aheadMs = 0,
 ): Uint8Array {
   const parts = commands.map(encodedUnlessPlain);
   let bytes = 2;
   for (const part of parts) bytes += lengthDelimitedBytes(bytesOfPart(part));
-  const elapsedBytes = elapsedMs > 0 ? 1 + varintBytes(elapsedMs) : 0;
-  const data = memoryOfEntry(bytes + varintBytes(timeMs) + elapsedBytes);
+  if (elapsedMs > 0) bytes += 1 + varintBytes(elapsedMs);
+  if (aheadMs > 0) bytes += 1 + varintBytes(aheadMs);
+  const data = memoryOfEntry(bytes + varintBytes(timeMs));
   data[0] = formats.batch;
   data[1] = batchTags.timeMs;
   let at = writeVarint(data, 2, timeMs);
@@ -95,6 +94,10 @@ export function encodeBatch(
   if (elapsedMs > 0) {
     data[at] = batchTags.elapsedMs;
     at = writeVarint(data, at + 1, elapsedMs);
+  }
+  if (aheadMs > 0) {
+    data[at] = batchTags.aheadMs;
+    at = writeVarint(data, at + 1, aheadMs);
   }
   invariant(at === data.length, 'a batch fills its bytes');
   return data;
@@ -184,6 +187,7 @@ function decodeBatch(body: Buffer): LoggedBatch {
   const commands: LoggedCommand[] = [];
   let timeMs = 0;
   let elapsedMs = 0;
+  let aheadMs = 0;
   while (reader.pos < reader.len) {
     const tag = reader.uint32();
     switch (tag >>> 3) {
@@ -192,6 +196,9 @@ function decodeBatch(body: Buffer): LoggedBatch {
         break;
       case batchFields.elapsedMs:
         elapsedMs = Number(reader.uint64());
+        break;
+      case batchFields.aheadMs:
+        aheadMs = Number(reader.uint64());
         break;
       case batchFields.command: {
         const bytes = reader.uint32();
@@ -205,6 +212,7 @@ function decodeBatch(body: Buffer): LoggedBatch {
         reader.skipType(tag & 7);
     }
   }
+  if (aheadMs > 0) return { timeMs, elapsedMs, aheadMs, commands };
   return elapsedMs > 0 ? { timeMs, elapsedMs, commands } : { timeMs, commands };
 }
 

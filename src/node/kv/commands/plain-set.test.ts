@@ -105,8 +105,15 @@ function messageOf(command: Command): mokv.v1.ICommand {
 
 function readByGeneratedCode(body: Buffer | Uint8Array): LoggedBatch {
   try {
-    const { timeMs, elapsedMs, commands } = Round.decode(StrictReader.over(Buffer.from(body)));
-    return { timeMs, ...(elapsedMs > 0 && { elapsedMs }), commands: commands.map(loggedCommand) };
+    const { timeMs, elapsedMs, aheadMs, commands } = Round.decode(
+      StrictReader.over(Buffer.from(body)),
+    );
+    return {
+      timeMs,
+      ...(elapsedMs > 0 && { elapsedMs }),
+      ...(aheadMs > 0 && { elapsedMs, aheadMs }),
+      commands: commands.map(loggedCommand),
+    };
   } catch (error) {
     const reason = `malformed command: ${error instanceof Error ? error.message : ''}`;
     return { timeMs: 0, commands: [{ type: 'rejected', reason }] };

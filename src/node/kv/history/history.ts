@@ -194,10 +194,19 @@ function eventsIn(blocks: readonly HistoryBlock[], revision: number): Events {
   return (blocks[low] as HistoryBlock).eventsAt(revision);
 }
 
-/** The revision that the store had at a time; undefined unless the history has a change from then or before. */
-export function revisionAt(history: History, last: number, timeMs: number): number | undefined {
-  let found: number | undefined;
-  for (let low = history.compactedRevision + 1, high = last; low <= high; ) {
+/**
+ * The revision that the store had at a time, given that it was from `first` to `last` and that the clock was not set
+ * back in between. Undefined unless the history reaches back to that time.
+ */
+export function revisionAt(
+  history: History,
+  last: number,
+  timeMs: number,
+  first = 0,
+): number | undefined {
+  const { compactedRevision } = history;
+  let found = first > 0 && first >= compactedRevision ? first : undefined;
+  for (let low = Math.max(first, compactedRevision) + 1, high = last; low <= high; ) {
     const middle = low + Math.floor((high - low) / 2);
     // A revision without events has no time.
     let revision = middle;

@@ -2,6 +2,7 @@ import type { ByteString } from '../../../shared/byte-string.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../key-range.ts';
 import { type Stamp, timeOf } from '../stamp.ts';
 import { readsOf, type StoreView } from '../store-state.ts';
+import { allRevisions, type RevisionSpan } from '../time/timeline.ts';
 import type { Items } from '../tree/items.ts';
 import { type Item, pack } from '../tree/packed-item.ts';
 import { isGap, type KeptVersion } from './kept-record.ts';
@@ -23,8 +24,7 @@ export function* keptViewAt(
   revision: number,
   matters: (key: ByteString) => boolean,
 ): Generator<void, StoreView | Forgotten> {
-  const since = present.retention.sinceOf(range);
-  const areKeysKnown = revision >= (since?.sinceRevision ?? Number.POSITIVE_INFINITY);
+  const areKeysKnown = knowsKeysAt(present, range, revision);
   if (!areKeysKnown && !isOneKey(range)) return { forgotten: range };
   const items = yield* unchangedSince(present, range, revision);
   for (const version of present.retention.kept.in(range)) {
@@ -67,23 +67,47 @@ export function* keptRevisionAt(
   present: StoreView,
   range: KeyRange,
   timeMs: number,
+  { first, last }: RevisionSpan = allRevisions,
 ): Generator<void, number | undefined> {
-  if (timeMs < present.retention.restoredMs) return undefined;
+  if (first === 0 && timeMs < present.retention.restoredMs) return undefined;
   const since = present.retention.sinceOf(range);
-  const areKeysKnown = since !== undefined && timeMs >= since.sinceMs;
-  if (!areKeysKnown && !isOneKey(range)) return undefined;
-  let last = areKeysKnown ? since.sinceRevision : 0;
-  const see = (revision: number, stamp: Stamp | undefined): void => {
-    if (revision > last && stamp && timeOf(stamp) <= timeMs) last = revision;
-  };
-  for (const [, item] of present.entries(range.start, range.end)) {
-    see(item.modRevision, item.stamp);
+  if (since === undefined && !isOneKey(range)) return undefined;
+  // At the span's last revision, `sinceMs` may already be by the next clock.
+  const hasBegun = since !== undefined && since.sinceRevision < last && since.sinceMs <= timeMs;
+  let found = Math.max(first, hasBegun ? since.sinceRevision : 0);
+  for (const [revision, stamp] of changesOf(present, range)) {
+    if (revision > found && revision <= last && stamp && timeOf(stamp) <= timeMs) found = revision;
     yield;
   }
+  return found > 0 && (isOneKey(range) || knowsKeysAt(present, range, found)) ? found : undefined;
+}
+
+/** Whether the retained versions prove that a range did not change between two revisions. */
+export function* isKeptUnchanged(
+  present: StoreView,
+  range: KeyRange,
+  first: number,
+  last: number,
+): Generator<void, boolean> {
+  for (const [revision] of changesOf(present, range)) {
+    if (revision > first && revision <= last) return false;
+    yield;
+  }
+  return !('forgotten' in (yield* keptViewAt(present, range, first, () => true)));
+}
+
+function knowsKeysAt({ retention }: StoreView, range: KeyRange, revision: number): boolean {
+  return revision >= (retention.sinceOf(range)?.sinceRevision ?? Number.POSITIVE_INFINITY);
+}
+
+function* changesOf(
+  present: StoreView,
+  range: KeyRange,
+): Generator<readonly [revision: number, stamp: Stamp | undefined]> {
+  for (const [, item] of present.entries(range.start, range.end))
+    yield [item.modRevision, item.stamp];
   for (const { item, endRevision, endStamp } of present.retention.kept.in(range)) {
-    see(item.modRevision, item.stamp);
-    see(endRevision, endStamp);
-    yield;
+    yield [item.modRevision, item.stamp];
+    yield [endRevision, endStamp];
   }
-  return last || undefined;
 }

@@ -2,6 +2,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { revisionMax } from '../commands/command-message.ts';
 import { noHistory } from '../history/history.ts';
 import type { StateView } from '../store-state.ts';
+import { restoredTimeline } from '../time/timeline.ts';
 import { Items } from '../tree/items.ts';
 import { pack } from '../tree/packed-item.ts';
 
@@ -39,9 +40,17 @@ export function raiseRevisions(state: StateView, timeMs: number): StateView {
     items.write(key, pack(key, { ...item, modRevision }));
   }
   const lastLeaseId = Math.max(state.lastLeaseId, revision);
-  const sinceMs = Math.max(timeMs, state.timeMs);
-  const retention = state.retention.restoredAt({ sinceRevision: revision, sinceMs });
-  return { ...state, revision, items, lastLeaseId, retention, history: noHistory(revision) };
+  const timeline = restoredTimeline(revision, timeMs);
+  const retention = state.retention.restoredAt({ sinceRevision: revision, sinceMs: timeMs });
+  return {
+    ...state,
+    revision,
+    items,
+    lastLeaseId,
+    retention,
+    timeline,
+    history: noHistory(revision),
+  };
 }
 
 function* modRevisionsOf(items: Items): Generator<number> {

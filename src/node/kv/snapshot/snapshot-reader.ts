@@ -17,6 +17,7 @@ import { defaultStateLimits } from '../state-limits.ts';
 import { Store } from '../store.ts';
 import type { StoreState } from '../store-state.ts';
 import { readSubjects, subjectsAt } from '../subjects.ts';
+import { steadyTimeline, type Timeline } from '../time/timeline.ts';
 import { KeyRecord } from '../tree/key-record.ts';
 import { type ItemRecord, pack, readItemRecord } from '../tree/packed-item.ts';
 import { UndoReader } from './snapshot-history.ts';
@@ -237,6 +238,7 @@ interface Header {
     | 'revision'
     | 'appliedHash'
     | 'timeMs'
+    | 'timeline'
     | 'leaseClockMs'
     | 'lastLeaseId'
     | 'cluster'
@@ -306,6 +308,7 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
       revision,
       appliedHash: header.appliedHash,
       timeMs,
+      timeline: readTimeline(header),
       leaseClockMs: format < snapshotFormats.withHistory ? timeMs : header.leaseClockMs,
       limits,
       subjects: subjectsAt(header.subjects?.version ?? 0, readSubjects(header.subjects ?? {})),
@@ -315,6 +318,18 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
     },
     history: { compactedRevision: revision - historyRevisions, compaction: header.compaction },
     counts: header,
+  };
+}
+
+function readTimeline({ timeMs, wallMs, isContinuous, epochs }: mokv.v1.SnapshotHeader): Timeline {
+  if (epochs.length === 0) return steadyTimeline(timeMs);
+  return {
+    wallMs,
+    isContinuous,
+    epochs: epochs.map((fields) => {
+      const { revision, startMs, expectedMs, isObserved } = new mokv.v1.ClockEpoch(fields);
+      return { revision, startMs, jumpMs: startMs - expectedMs, isObserved };
+    }),
   };
 }
 

@@ -278,6 +278,17 @@ function formatOf(state: StateView): mokv.v1.ISnapshotHeader {
     limits: areSameLimits(limits, defaultStateLimits) ? null : limits,
     restoredMs: retention.restoredMs || null,
     subjects: subjects.version === 0 ? null : messageOfSubjects(subjects),
+    ...(cluster.version >= clusterVersions.wallClock && timelineFields(state)),
+  };
+}
+
+function timelineFields({ timeline: { epochs, ...clock } }: StateView): mokv.v1.ISnapshotHeader {
+  return {
+    ...clock,
+    epochs: epochs.map(({ jumpMs, ...epoch }) => ({
+      ...epoch,
+      expectedMs: epoch.startMs - jumpMs,
+    })),
   };
 }
 

@@ -189,6 +189,8 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     logBytes: raft.logBytes,
     snapshotIndex: raft.snapshotIndex,
     uptimeMs: Math.round(uptimeMs),
+    wallClockMs: Date.now(),
+    storeClockMs: node.timeMs,
     ...options.tls(),
     revocations: options.revocations() ?? null,
     configurationIndex: raft.configurationIndex,

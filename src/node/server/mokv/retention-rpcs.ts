@@ -11,6 +11,7 @@ import type { StoreClock } from '../local-node.ts';
 import { objectOf } from '../store/key-audit.ts';
 import { namedRange } from '../store/key-uses.ts';
 import type { Listing } from '../store/listing.ts';
+import { revisionAt } from '../store/revision-at.ts';
 import type { StoreService } from '../store/store-service.ts';
 import { keyOf } from './command-of-request.ts';
 import { rangeRules } from './key-rpc.ts';
@@ -49,12 +50,12 @@ export function retentionRpcs(store: StoreService): Rpc[] {
     }),
     unary({
       method: keysService.revisionAt,
-      onLeader: 'ifNeeded',
+      onLeader: true,
       ...rangeRules('list'),
-      handle: ({ range, timeMs, agoMs }, call) =>
+      handle: ({ range, timeMs, agoMs, nowMs }, call) =>
         store.list(call, namedRange(range), {}, async (listing) => {
-          const wantedMs = timeMs ?? Math.max(node.timeMs - (agoMs ?? 0), 0);
-          return { revision: await retention.revisionAt(listing, wantedMs) };
+          const time = typeof timeMs === 'number' ? { timeMs } : { agoMs: agoMs ?? 0 };
+          return { revision: await revisionAt(node, listing, time, nowMs), unambiguous: true };
         }),
     }),
     unary({

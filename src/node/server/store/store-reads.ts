@@ -264,7 +264,7 @@ export class StoreReads {
     if (this.#hasCaughtUp() && leaderContactMs !== undefined) {
       return Math.max(leaderContactMs, lagMs);
     }
-    const { lastBatchMs } = this.#node;
+    const lastBatchMs = this.#node.view().timeline.wallMs;
     if (leader === undefined && lastBatchMs > 0) {
       // The clocks of two nodes can differ, but the data is at least as old as the start.
       return Math.max(Date.now() - lastBatchMs, performance.now() - this.#startedAt);

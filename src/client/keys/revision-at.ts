@@ -1,0 +1,29 @@
+import type { mokv } from '../../api/gen/messages.js';
+import { ambiguousTime, clientSkewMsMax } from '../../shared/clock-skew.ts';
+import { MokvError } from '../../shared/errors.ts';
+import type { PastTime } from '../../shared/past-time.ts';
+
+type Ask = (time: mokv.v1.IRevisionAtRequest) => Promise<mokv.v1.RevisionAtResponse>;
+
+export async function findRevisionAt(time: PastTime, ask: Ask): Promise<number> {
+  const { revision, unambiguous } = await ask({ ...time, nowMs: Date.now() });
+  // A read would take revision 0 for the present.
+  if (revision === 0) throw new MokvError('NOT_FOUND', 'nothing had been written by that time');
+  const timeMs = 'timeMs' in time ? time.timeMs : undefined;
+  if (unambiguous || timeMs === undefined || !(await isClockAhead(ask))) return revision;
+  // A duration is measured correctly by a clock that is ahead.
+  const other = await ask({ agoMs: Math.max(Date.now() - timeMs, 0) });
+  if (other.revision <= revision || timeMs > Date.now()) return revision;
+  throw ambiguousTime("the cluster's clock is ahead of this machine's", [revision, other.revision]);
+}
+
+/** Release 0.3.0 does not report its clock, but rejects a time that is more than a minute ahead of it. */
+async function isClockAhead(ask: Ask): Promise<boolean> {
+  try {
+    await ask({ timeMs: Date.now() + 60_000 + clientSkewMsMax });
+    return true;
+  } catch (error) {
+    if (error instanceof MokvError && error.code === 'INVALID_ARGUMENT') return false;
+    throw error;
+  }
+}

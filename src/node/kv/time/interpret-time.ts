@@ -1,0 +1,149 @@
+import {
+  allRevisions,
+  type Epoch,
+  type RevisionSpan,
+  type Timeline,
+  timelineLimits,
+} from './timeline.ts';
+
+// docs/internals/decisions.md, "A time resolves to one state, or is rejected", explains these rules. Only reads use
+// them, so they can change without a cluster version.
+
+const limits = {
+  /** A time this far ahead of the leader's clock still means the present. */
+  futureMs: 60_000,
+  /** A clock that ran this long without a correction is a reference for earlier ones. */
+  referenceMs: 24 * 3600_000,
+  /** Of two clocks that contradict each other, one is trusted if it is this many times closer to the reference. */
+  closerFactor: 10,
+  /** Downtime hides a part of a setback, so a clock's error can be this many times the measured one. */
+  errorFactor: 2,
+} as const;
+
+/** One possible meaning of a time: the last revision of the span with a timestamp up to `timeMs`. */
+export interface Interpretation {
+  readonly span: RevisionSpan;
+  readonly timeMs: number;
+  /** It only counts if the span has a change between this time and `timeMs`. */
+  readonly ifChangedSinceMs?: number | undefined;
+}
+
+interface Period extends Epoch {
+  readonly index: number;
+  readonly endMs: number;
+  /** The sum of all jumps so far. With correct clocks it is the downtime, and so never decreases. */
+  readonly offsetMs: number;
+}
+
+interface RatedPeriod extends Period {
+  /** Its clock was ahead of the reference. */
+  readonly isAhead: boolean;
+  /** How wrong its clock may have been; 0 if it is trusted. */
+  readonly errorMs: number;
+}
+
+/**
+ * The earliest and the latest moment that a time can mean, and each moment at which a clock showed it. Undefined
+ * stands for a moment before the timeline. A time in the future has no interpretation.
+ */
+export function interpretTime(timeline: Timeline, timeMs: number): (Interpretation | undefined)[] {
+  const periods = ratePeriods(periodsOf(timeline));
+  const shown = periods.flatMap((period) => interpretAsShown(periods, period, timeMs) ?? []);
+  if (timeMs > timeline.wallMs + limits.futureMs) return shown;
+  const corrected = (['earliest', 'latest'] as const).map((bound) => {
+    const shownMs = (period: RatedPeriod): number => timeMs + errorOf(periods, period, bound);
+    const period = periods.findLast((one) => one.startMs <= shownMs(one));
+    if (period === undefined) return undefined;
+    return { span: spanOf(periods, period), timeMs: Math.min(shownMs(period), period.endMs) };
+  });
+  return [...corrected, ...shown, ...interpretAsSkipped(periods, timeMs)];
+}
+
+function periodsOf({ epochs, wallMs }: Timeline): Period[] {
+  let offsetMs = 0;
+  return epochs.map((epoch, index) => {
+    const next = epochs[index + 1];
+    offsetMs += epoch.jumpMs;
+    return { ...epoch, index, offsetMs, endMs: next ? next.startMs - next.jumpMs : wallMs };
+  });
+}
+
+function ratePeriods(periods: readonly Period[]): RatedPeriod[] {
+  const references = periods.filter(({ startMs, endMs }) => endMs - startMs >= limits.referenceMs);
+  const referenceAfter = ({ index }: Period): Period =>
+    references.find((one) => one.index > index) ?? (periods.at(-1) as Period);
+  const ahead = new Set(periods.filter((one) => setbackBetween(one, referenceAfter(one)) > 0));
+  return periods.map((period) => {
+    const [isAhead, reference] = [ahead.has(period), referenceAfter(period)];
+    if (isAhead) {
+      return {
+        ...period,
+        isAhead,
+        errorMs: limits.errorFactor * setbackBetween(period, reference),
+      };
+    }
+    if (references.includes(period)) return { ...period, isAhead, errorMs: 0 };
+    const distance = ({ offsetMs }: Period): number => Math.abs(offsetMs - reference.offsetMs);
+    const setbacks = periods
+      .filter((one) => !ahead.has(one) && distance(one) <= limits.closerFactor * distance(period))
+      .map((one) => setbackBetween(one, period));
+    return { ...period, isAhead, errorMs: limits.errorFactor * Math.max(...setbacks) };
+  });
+}
+
+/** How far the later clock is behind the earlier one; 0 if both can be correct. */
+function setbackBetween(one: Period, other: Period): number {
+  const ms = (one.offsetMs - other.offsetMs) * Math.sign(other.index - one.index);
+  return ms > timelineLimits.jumpMsMin ? ms : 0;
+}
+
+/** A bound on how far a period's clock was ahead. Its true offset lies between those of its trusted neighbors. */
+function errorOf(
+  periods: readonly RatedPeriod[],
+  { index, offsetMs, errorMs }: RatedPeriod,
+  bound: 'earliest' | 'latest',
+): number {
+  if (errorMs === 0) return 0;
+  const neighbor =
+    bound === 'earliest'
+      ? periods.find((one) => one.errorMs === 0 && one.index > index)
+      : periods.findLast((one) => one.errorMs === 0 && one.index < index);
+  return neighbor ? Math.max(-errorMs, Math.min(offsetMs - neighbor.offsetMs, errorMs)) : errorMs;
+}
+
+/** The user may have copied the time from the history, so this counts even if the clock was wrong. */
+function interpretAsShown(
+  periods: readonly Period[],
+  period: RatedPeriod,
+  timeMs: number,
+): Interpretation | undefined {
+  const { index, startMs, endMs, isAhead, errorMs } = period;
+  // A copied time stands for the end of its second.
+  if (timeMs < startMs || timeMs > endMs + (errorMs > 0 ? 999 : 0)) return undefined;
+  // The first epoch hides the jumps before cluster version 10, so its clock may have skipped the time.
+  const correctedMs = index === 0 && isAhead ? periods[1]?.startMs : undefined;
+  const ifChangedSinceMs = correctedMs && correctedMs <= timeMs ? correctedMs : undefined;
+  return { span: spanOf(periods, period), timeMs, ifChangedSinceMs };
+}
+
+/** A running leader's clock skips a time because its machine was suspended, or because the clock had been behind. */
+function interpretAsSkipped(periods: readonly RatedPeriod[], timeMs: number): Interpretation[] {
+  const after = periods.find(({ errorMs, endMs }) => errorMs === 0 && endMs >= timeMs);
+  if (after === undefined || after.startMs <= timeMs) return [];
+  const first = periods.findLastIndex((one) => one.index <= after.index && !one.isObserved);
+  return periods.slice(Math.max(first, 0), after.index).flatMap((period) => {
+    const shownMs = timeMs + period.offsetMs - after.offsetMs;
+    if (shownMs < period.startMs || shownMs > period.endMs) return [];
+    // The first epoch reaches back to before the first write.
+    const ifChangedSinceMs = period.index === 0 ? 0 : undefined;
+    return { span: spanOf(periods, period), timeMs: shownMs, ifChangedSinceMs };
+  });
+}
+
+function spanOf(periods: readonly Period[], { index }: Period): RevisionSpan {
+  const starts = periods.filter((one) => one.index === 0 || one.jumpMs < 0);
+  return {
+    first: (starts.findLast((one) => one.index <= index) as Period).revision,
+    last: starts.find((one) => one.index > index)?.revision ?? allRevisions.last,
+  };
+}

@@ -1,0 +1,67 @@
+import { type History, revisionAt } from '../history/history.ts';
+import type { KeyRange } from '../key-range.ts';
+import { isKeptUnchanged, keptRevisionAt } from '../retention/kept-past.ts';
+import type { StoreView } from '../store-state.ts';
+import type { Interpretation } from './interpret-time.ts';
+import { allRevisions, type RevisionSpan } from './timeline.ts';
+
+interface Source {
+  readonly view: StoreView;
+  readonly history: History;
+  readonly range: KeyRange;
+}
+
+type Resolution =
+  | { readonly type: 'resolved'; readonly revision: number }
+  /** The candidates that are still known, in ascending order. */
+  | { readonly type: 'ambiguous'; readonly revisions: readonly number[] }
+  | { readonly type: 'forgotten' };
+
+/** Finds a revision that fits every interpretation of a time. It yields often, so that other requests are served. */
+export function* resolveTime(
+  source: Source,
+  interpretations: readonly (Interpretation | undefined)[],
+): Generator<void, Resolution> {
+  const candidates = new Set<number | undefined>();
+  // With correct clocks they are all equal, and each can cost a scan of the range.
+  for (const one of new Map(interpretations.map((each) => [JSON.stringify(each), each])).values()) {
+    const revision = one && (yield* findRevision(source, one.span, one.timeMs));
+    const isSkipped =
+      one?.ifChangedSinceMs !== undefined &&
+      revision === (yield* findRevision(source, one.span, one.ifChangedSinceMs));
+    if (!isSkipped) candidates.add(revision);
+  }
+  const revisions = [...candidates].filter((one) => one !== undefined).sort((a, b) => a - b);
+  const [first, last] = [revisions[0], revisions.at(-1)];
+  if (first === undefined || last === undefined) return { type: 'forgotten' };
+  return !candidates.has(undefined) && (yield* isUnchanged(source, first, last))
+    ? { type: 'resolved', revision: last }
+    : { type: 'ambiguous', revisions };
+}
+
+function* findRevision(
+  { view, history, range }: Source,
+  span: RevisionSpan,
+  timeMs: number,
+): Generator<void, number | undefined> {
+  if (span.last === allRevisions.last && timeMs >= view.timeline.wallMs) return view.revision;
+  return (
+    revisionAt(history, Math.min(span.last, view.revision), timeMs, span.first) ??
+    (yield* keptRevisionAt(view, range, timeMs, span))
+  );
+}
+
+function* isUnchanged(
+  { view, history, range }: Source,
+  first: number,
+  last: number,
+): Generator<void, boolean> {
+  for (let revision = last; revision > first; revision -= 1) {
+    if (revision <= history.compactedRevision) {
+      return yield* isKeptUnchanged(view, range, first, revision);
+    }
+    if (history.eventsAt(revision).count(range.start, range.end) > 0) return false;
+    yield;
+  }
+  return true;
+}

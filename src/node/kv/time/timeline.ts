@@ -1,0 +1,95 @@
+export interface BatchTimes {
+  /** The store clock when the leader proposed the batch, Unix milliseconds; 0 for the formats of mökv. */
+  readonly timeMs: number;
+  /** Since the leader's batch before, by its monotonic clock. */
+  readonly elapsedMs?: number;
+  /** How far `timeMs` is ahead of the leader's wall clock. */
+  readonly aheadMs?: number;
+}
+
+/** A period in which the leaders' wall clocks ran without a jump. */
+export interface Epoch {
+  /** The store's revision when it began. */
+  readonly revision: number;
+  /** Unix milliseconds. */
+  readonly startMs: number;
+  /** Negative if the clock was set back. */
+  readonly jumpMs: number;
+  /** One leader observed the jump. Otherwise it includes the downtime between two leaders. */
+  readonly isObserved: boolean;
+}
+
+/** The clock of author timestamps, and its jumps (docs/internals/decisions.md, "Timestamps follow the wall clock"). */
+export interface Timeline {
+  /** The timestamp of the last batch, Unix milliseconds. It never decreases within an epoch. */
+  readonly wallMs: number;
+  /** No other entry, such as a new leader's no-op, has followed the last batch. */
+  readonly isContinuous: boolean;
+  /** Oldest first, at least one. */
+  readonly epochs: readonly Epoch[];
+}
+
+/** The revisions that the store had while its clock was never set back, so that their timestamps are sorted. */
+export interface RevisionSpan {
+  /** This revision was written before the span began. */
+  readonly first: number;
+  /** Infinite for the latest span. */
+  readonly last: number;
+}
+
+export const allRevisions: RevisionSpan = { first: 0, last: Number.POSITIVE_INFINITY };
+
+/** These are rules of the state machine: other numbers need another cluster version. */
+export const timelineLimits = {
+  /** A smaller difference is ordinary skew between leaders. */
+  jumpMsMin: 1000,
+  epochsMax: 256,
+} as const;
+
+const oneEpoch: readonly Epoch[] = [{ revision: 0, startMs: 0, jumpMs: 0, isObserved: false }];
+
+export function steadyTimeline(wallMs: number): Timeline {
+  return { wallMs, isContinuous: false, epochs: oneEpoch };
+}
+
+/** Restored keys keep their timestamps, which say nothing about this store's past. */
+export function restoredTimeline(revision: number, wallMs: number): Timeline {
+  return {
+    wallMs,
+    isContinuous: false,
+    epochs: [{ revision, startMs: wallMs, jumpMs: 0, isObserved: false }],
+  };
+}
+
+/** `store` has the revision and the store clock before the batch. */
+export function advanceTimeline(
+  timeline: Timeline,
+  store: { readonly revision: number; readonly timeMs: number },
+  { timeMs, elapsedMs = 0, aheadMs = 0 }: BatchTimes,
+): Timeline {
+  const { wallMs: lastMs, epochs } = timeline;
+  const wallMs = timeMs - aheadMs;
+  // Entries in the formats of mökv have no time.
+  if (wallMs <= 0 || !Number.isSafeInteger(wallMs + elapsedMs)) return timeline;
+  // A store clock that is ahead runs by monotonic time, and unlike `elapsedMs` it also runs during a failover.
+  const passedMs = Math.max(elapsedMs, aheadMs > 0 ? timeMs - Math.max(store.timeMs, lastMs) : 0);
+  const jumpMs = wallMs - lastMs - passedMs;
+  if (lastMs === 0 || Math.abs(jumpMs) <= timelineLimits.jumpMsMin) {
+    return { wallMs: Math.max(wallMs, lastMs), isContinuous: true, epochs };
+  }
+  const epoch = {
+    revision: store.revision,
+    startMs: wallMs,
+    jumpMs,
+    isObserved: timeline.isContinuous,
+  };
+  return { wallMs, isContinuous: true, epochs: trim([...epochs, epoch]) };
+}
+
+/** Merges the two oldest epochs if their timestamps are sorted, and otherwise forgets the oldest. */
+function trim(epochs: Epoch[]): Epoch[] {
+  if (epochs.length > timelineLimits.epochsMax) {
+    epochs.splice((epochs[1] as Epoch).jumpMs > 0 ? 1 : 0, 1);
+  }
+  return epochs;
+}

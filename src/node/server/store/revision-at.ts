@@ -1,0 +1,74 @@
+import { ambiguousTime, clientSkewMsMax } from '../../../shared/clock-skew.ts';
+import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { notLeader } from '../../../shared/leader-errors.ts';
+import type { PastTime } from '../../../shared/past-time.ts';
+import { formatAge } from '../../../shared/quantity.ts';
+import { interpretTime } from '../../kv/time/interpret-time.ts';
+import { resolveTime } from '../../kv/time/resolve-time.ts';
+import { advanceTimeline, type Timeline } from '../../kv/time/timeline.ts';
+import type { LocalNode } from '../local-node.ts';
+import { invalid, notKept } from '../refusals.ts';
+import type { Listing } from './listing.ts';
+
+/**
+ * Finds a revision at which the range of a listing was as at a time. It needs the leader's clocks. `callerMs` is the
+ * caller's clock, or 0. Rejects with COMPACTED, or with INVALID_ARGUMENT if the time is ambiguous or in the future.
+ */
+export async function revisionAt(
+  node: LocalNode,
+  { view, right: { range }, pacer }: Listing,
+  time: PastTime,
+  callerMs: number,
+): Promise<number> {
+  if (node.leader?.id !== node.id) throw notLeader(node.leader);
+  if (node.clusterVersion < clusterVersions.authors) {
+    throw new MokvError('UNIMPLEMENTED', 'the changes of this cluster have no times yet', {
+      hint: "name a revision, or run this version of mokv on all members; 'mokv status' shows theirs",
+    });
+  }
+  // Older cluster versions stamp changes with the store clock, which measures durations correctly even when it is ahead.
+  const usesStoreClock = 'agoMs' in time && node.clusterVersion < clusterVersions.wallClock;
+  // The clock may have jumped since the last batch.
+  const timeline = advanceTimeline(
+    view.timeline,
+    { revision: view.revision, timeMs: node.lastBatchMs },
+    usesStoreClock ? { timeMs: node.timeMs } : node,
+  );
+  const timeMs = 'agoMs' in time ? Math.max(timeline.wallMs - time.agoMs, 0) : time.timeMs;
+  const skewMs = callerMs && timeline.wallMs - callerMs;
+  const otherMs = timeByCaller(timeline, time, skewMs);
+  const times = otherMs === undefined ? [timeMs] : [timeMs, otherMs];
+  const interpretations = times.flatMap((ms) => interpretTime(timeline, ms));
+  if (interpretations.length === 0) {
+    throw invalid(`that time is still to come: the cluster has ${dateOf(timeline.wallMs)}`);
+  }
+  const found = await pacer.run(
+    resolveTime({ view, history: node.history, range }, interpretations),
+  );
+  if (found.type === 'resolved') return found.revision;
+  if (found.type === 'forgotten') throw notKept(node, range, dateOf(timeMs));
+  const cause =
+    otherMs === undefined
+      ? "the cluster's clock jumped"
+      : `the clocks of the leader and this machine differ by ${formatAge(Math.abs(skewMs))}`;
+  throw ambiguousTime(cause, found.revisions);
+}
+
+/** The other timestamp that a time can mean if the leader's clock is `skewMs` ahead of the caller's. */
+function timeByCaller(
+  { wallMs, epochs }: Timeline,
+  time: PastTime,
+  skewMs: number,
+): number | undefined {
+  if (Math.abs(skewMs) <= clientSkewMsMax) return undefined;
+  if ('timeMs' in time) return time.timeMs + skewMs;
+  // A duration is the same on both clocks, unless it reaches back over a jump that explains most of their difference.
+  const timeMs = wallMs - time.agoMs;
+  const hasJumped = epochs.some(({ startMs, jumpMs }) => startMs > timeMs && jumpMs / skewMs > 0.5);
+  return hasJumped ? timeMs - skewMs : undefined;
+}
+
+function dateOf(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
