@@ -75,8 +75,9 @@ async function warnOfNoEffect(
     const result = results[index];
     if (operation.type === 'touch' && result?.type === 'failure')
       await printNote(run, `no TTL was changed: ${result.error.message}`);
-    if (operation.type === 'deleteRange' && result?.type === 'deleteRange' && result.deleted === 0)
-      await printNote(run, `no keys to delete ${rangeText(operation.range)}`);
+    const isPattern = operation.type === 'deleteRange' && operation.range.prefix?.includes('*');
+    if (isPattern && result?.type === 'deleteRange' && result.deleted === 0)
+      await printNote(run, `no keys to delete ${rangeText(operation.range)}: * is not a wildcard`);
   }
 }
 
