@@ -51,6 +51,8 @@ const extendedAfterFirstRelease = [
 export function handWrittenValues(oldFile: string, newFile: string): string {
   const declarations = readFileSync(oldFile, 'utf8');
   const names = listedTypes(declarations)
+    // It holds generated messages, which grow with the protocol.
+    .filter((name) => name !== 'MembersView')
     .filter(
       (name) =>
         !new RegExp(`class ${name}\\b`).test(declarations) && !needsArgument(declarations, name),
