@@ -11,6 +11,10 @@ export const limits = {
   shortTxnListMax: 128,
   /** All keys and values of a transaction: one entry of the log holds them, and every peer takes it whole. */
   txnBytesMax: 2 * 1024 * 1024,
+  /** Keys in the input of `apply` or `diff`, which is held in memory. */
+  fileKeysMax: 100_000,
+  /** Lines, words or JSON tokens of one command or record. Each takes far more memory than its characters. */
+  recordPartsMax: 1_000_000,
   noteBytesMax: 256,
   /** How many versions a rule of retention can keep of each key. */
   versionsMax: 1000,

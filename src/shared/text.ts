@@ -161,7 +161,7 @@ export function refuseDatabaseOfEtcd(
 const encodingHint = "save it as UTF-8; 'file' tells what it is now, and 'iconv' converts it";
 
 /** By the byte-order mark or, without one, by the zero byte of a first character in ASCII (YAML 1.2 §5.2). */
-function encodingOf([first, second]: Uint8Array): string {
+export function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
   return 'utf-8';
@@ -175,4 +175,20 @@ export function halfCharacterIn(text: string): string | undefined {
   if (text.isWellFormed()) return undefined;
   const half = /\p{Surrogate}/u.exec(text)?.[0].charCodeAt(0).toString(16);
   return `\\u${half} is half of a character, so the text was cut in the middle of one`;
+}
+
+/** Both from 1. */
+export interface TextPlace {
+  readonly line: number;
+  readonly col: number;
+}
+
+export function placeIn(text: string, offset: number): TextPlace {
+  let line = 1;
+  let start = 0;
+  for (let at = text.indexOf('\n'); at !== -1 && at < offset; at = text.indexOf('\n', start)) {
+    line += 1;
+    start = at + 1;
+  }
+  return { line, col: offset - start + 1 };
 }

@@ -1,3 +1,5 @@
+import { MokvError } from '../shared/errors.ts';
+import { limits } from '../shared/size-limits.ts';
 import { isJson } from './json-lines.ts';
 
 /** A typed word: its value, and its place in the text. */
@@ -23,6 +25,7 @@ export interface SplitText {
  */
 export function splitText(text: string): SplitText {
   const commands: Word[][] = [[]];
+  let words = 0;
   for (let at = skipBlanks(text, 0); at < text.length; at = skipBlanks(text, at)) {
     const separator = /[;\n]/.test(text.charAt(at));
     if (separator) {
@@ -30,6 +33,9 @@ export function splitText(text: string): SplitText {
       at += 1;
       continue;
     }
+    words += 1;
+    if (words > limits.recordPartsMax)
+      throw new MokvError('USAGE', `a line has more than ${limits.recordPartsMax} words`);
     const { open, ...word } = readWord(text, at);
     commands.at(-1)?.push(word);
     if (open !== undefined) return { commands, open };
@@ -52,9 +58,13 @@ export function splitTyped(text: string): SplitText & { readonly pipe?: string }
 
 /** Skips blanks, comments, and line ends after a backslash. */
 function skipBlanks(text: string, from: number): number {
-  const blank = /(?:[^\S\n]|\\\n|#[^\n]*)*/y;
-  blank.lastIndex = from;
-  return from + (blank.exec(text)?.[0].length ?? 0);
+  return endOfRun(/(?:[^\S\n]+|\\\n|#[^\n]*)*/y, text, from);
+}
+
+/** The offset after what a sticky pattern matches at `from`. */
+function endOfRun(pattern: RegExp, text: string, from: number): number {
+  pattern.lastIndex = from;
+  return from + (pattern.exec(text)?.[0].length ?? 0);
 }
 
 function readWord(text: string, start: number): Word & Pick<SplitText, 'open'> {
@@ -64,7 +74,7 @@ function readWord(text: string, start: number): Word & Pick<SplitText, 'open'> {
   let open: SplitText['open'];
   while (at < text.length && !/[\s;]/.test(text.charAt(at))) {
     const read = readPiece(text, at);
-    const isQuoted = read.end > at + 1;
+    const isQuoted = /['"\\]/.test(text.charAt(at));
     value += read.piece;
     masked += isQuoted ? read.piece.replace(/[&|<>`$(]/g, '_') : read.piece;
     at = read.end;
@@ -85,7 +95,7 @@ interface Piece extends Pick<SplitText, 'open'> {
   readonly end: number;
 }
 
-/** Reads a quoted part, an escape or one character. */
+/** Reads a quoted part, an escape or a run of other characters. */
 function readPiece(text: string, at: number): Piece {
   const character = text.charAt(at);
   if (character === '"') return readDoubleQuoted(text, at);
@@ -94,7 +104,10 @@ function readPiece(text: string, at: number): Piece {
     if (end < 0) return { piece: text.slice(at + 1), end: text.length, open: "'" };
     return { piece: text.slice(at + 1, end), end: end + 1, open: undefined };
   }
-  if (character !== '\\') return { piece: character, end: at + 1, open: undefined };
+  if (character !== '\\') {
+    const end = endOfRun(/[^\s;'"\\]*/y, text, at);
+    return { piece: text.slice(at, end), end, open: undefined };
+  }
   const escaped = text.charAt(at + 1);
   if (escaped === '') return { piece: '', end: text.length, open: '\\' };
   return { piece: escaped === '\n' ? '' : escaped, end: at + 2, open: undefined };
@@ -108,7 +121,9 @@ function readDoubleQuoted(text: string, start: number): Piece {
     const character = text.charAt(at);
     if (character === '"') return { piece, end: at + 1, open: undefined };
     if (character !== '\\') {
-      piece += character;
+      const end = endOfRun(/[^"\\]*/y, text, at);
+      piece += text.slice(at, end);
+      at = end - 1;
       continue;
     }
     at += 1;

@@ -44,3 +44,9 @@ it.each([
 ])('refuses %j', (text, message) => {
   expect(() => [...jsonRecordsIn(text)]).toThrow(message);
 });
+
+it('gives up on an object that only gets deeper', () => {
+  expect(() => [...jsonRecordsIn(`{"a":${'{'.repeat(1_000_001)}`)]).toThrow(
+    'within 1000000 lines and tokens',
+  );
+});

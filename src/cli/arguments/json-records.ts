@@ -1,8 +1,13 @@
 import { MokvError } from '../../shared/errors.ts';
 import { endOfString } from '../../shared/json.ts';
+import { limits as sizes } from '../../shared/size-limits.ts';
 import { type InputContext, type InputLine, linesOf } from './read-input.ts';
 
 const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;
+
+export interface JsonRecord extends InputLine {
+  readonly isInArray: boolean;
+}
 
 /**
  * Yields the objects of a file of JSON with their first lines, however the file is laid out: one on each line, indented,
@@ -12,7 +17,7 @@ const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;
 export async function* readJsonRecords(
   context: InputContext,
   file: string,
-): AsyncGenerator<InputLine, void, void> {
+): AsyncGenerator<JsonRecord, void, void> {
   const splitter = new RecordSplitter();
   for await (const pieces of linesOf(context, file, { isInPieces: true })) {
     for (const piece of pieces) for (const record of splitter.push(piece)) yield record;
@@ -20,9 +25,9 @@ export async function* readJsonRecords(
   splitter.finish();
 }
 
-export function* jsonRecordsIn(text: string): Generator<InputLine, void, void> {
+export function* jsonRecordsIn(text: string): Generator<JsonRecord, void, void> {
   const splitter = new RecordSplitter();
-  for (const line of text.split(/(?<=\n)/)) yield* splitter.push(line);
+  for (const [line] of text.matchAll(/[^\n]*\n|[^\n]+/g)) yield* splitter.push(line);
   splitter.finish();
 }
 
@@ -30,6 +35,8 @@ interface OpenRecord {
   readonly number: number;
   text: string;
   depth: number;
+  /** Lines, strings and brackets so far. */
+  parts: number;
 }
 
 /** The objects in the list `kvs` of an answer of etcd come one by one, and then the answer with an empty list. */
@@ -41,7 +48,7 @@ class RecordSplitter {
   #rest = '';
 
   /** Takes a line, or a piece of a long one. */
-  *push(piece: string): Generator<InputLine, void, void> {
+  *push(piece: string): Generator<JsonRecord, void, void> {
     const text = this.#rest + piece;
     const endsLine = /[\r\n]/.test(text.slice(-1));
     this.#rest = '';
@@ -50,7 +57,7 @@ class RecordSplitter {
       const record = this.#record;
       if (record?.depth === 0) {
         this.#record = undefined;
-        yield record;
+        yield { number: record.number, text: record.text, isInArray: this.#list !== undefined };
       }
     }
     if (endsLine && this.#rest !== '') throw wrong(this.#number, 'a string has no closing quote');
@@ -84,6 +91,7 @@ class RecordSplitter {
       number: this.#number,
       text: text.slice(at, end).trimEnd(),
       depth: isOpen ? 1 : 0,
+      parts: 0,
     };
     return end;
   }
@@ -92,6 +100,7 @@ class RecordSplitter {
   #readWithin(record: OpenRecord, text: string, from: number): number {
     let at = from;
     do {
+      this.#countPart(record);
       at = search(marks, text, at);
       const mark = text[at];
       if (mark === undefined) break;
@@ -110,9 +119,16 @@ class RecordSplitter {
     return at;
   }
 
+  #countPart(record: OpenRecord): void {
+    record.parts += 1;
+    if (record.parts > sizes.recordPartsMax)
+      throw this.#endless(`within ${sizes.recordPartsMax} lines and tokens`);
+  }
+
   #opensList(record: OpenRecord, latest: string): boolean {
     if (this.#list !== undefined || record.depth !== 1) return false;
     if (!/"kvs"\s*:\s*\[$/.test(record.text.slice(-100) + latest.slice(-100))) return false;
+    if (/"key"\s*:/.test(record.text + latest)) return false;
     this.#list = { number: this.#number, around: record };
     this.#record = undefined;
     return true;

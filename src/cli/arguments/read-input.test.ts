@@ -32,7 +32,9 @@ describe('lines', () => {
 
   it('end with CRLF, or with a CR that is not in quotes', async () => {
     const stdin = Readable.from(["# mine\ra\r\nb '\r#'\rc"]);
-    const lines = readLines({ stdin, signal }, '-', (text) => text.split("'").length === 2);
+    const lines = readLines({ stdin, signal }, '-', (text) =>
+      text.split("'").length === 2 ? "'" : undefined,
+    );
     expect(await Readable.from(lines).toArray()).toEqual([
       { number: 2, text: 'a' },
       { number: 3, text: "b '\r#'" },

@@ -4,10 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { TextDecoder } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import { limits as storeLimits } from '../../shared/size-limits.ts';
-import { decodeLines, decodeText, withLineFeeds } from '../../shared/text.ts';
+import {
+  decodeLines,
+  decodeText,
+  encodingOf,
+  refuseDatabaseOfEtcd,
+  withLineFeeds,
+} from '../../shared/text.ts';
 import type { CommandContext } from '../command-context.ts';
 import { checkText } from './key-argument.ts';
 
@@ -28,32 +35,47 @@ export interface InputLine {
 
 /**
  * Reads the lines of a file, or of stdin if the file is `-` or undefined. Skips blank lines and comments. A CR ends a
- * line, too, unless `isInQuotes` says so of the text before it.
+ * line, too, unless `openQuote` finds an unclosed quote before it.
  */
 export async function* readLines(
   context: InputContext,
   file: string | undefined,
-  isInQuotes: (text: string) => boolean = () => false,
+  openQuote: (text: string) => string | undefined = () => undefined,
 ): AsyncGenerator<InputLine, void, void> {
   let number = 1;
+  let parts = 0;
+  let quote: string | undefined;
   let text = '';
   for await (const lines of linesOf(context, file)) {
     for (const line of lines) {
       text += line;
-      if (line.endsWith('\r') && isInQuotes(text)) continue;
+      parts += 1;
+      checkOpenCommand(text.length, parts);
+      quote = line.endsWith('\r') ? openQuote(`${quote ?? ''}${line}`) : undefined;
+      if (quote !== undefined) continue;
       if (isContent(text)) yield { number, text: text.replace(/\r?\n$|\r$/, '') };
       number += 1;
       text = '';
+      parts = 0;
     }
   }
   if (text !== '') yield { number, text };
+}
+
+/** Limits a command of a batch or script that a quote or backslash continues over several lines. */
+export function checkOpenCommand(chars: number, lines: number): void {
+  if (chars <= limits.documentCharsMax && lines <= storeLimits.recordPartsMax) return;
+  throw new MokvError(
+    'USAGE',
+    `a quote is not closed within ${limits.documentCharsMax} characters or ${storeLimits.recordPartsMax} lines`,
+  );
 }
 
 /** Decodes a file or stdin. Yields the lines that each chunk completes, with their ends. */
 export function linesOf(
   context: InputContext,
   file: string | undefined,
-  how: { readonly isInPieces?: boolean; readonly isVerbatim?: boolean } = {},
+  how: { readonly isInPieces?: boolean } = {},
 ): AsyncIterable<readonly string[]> {
   return decodeLines(bytesOf(context, file), { name: nameOf(file), code: 'USAGE', ...how });
 }
@@ -64,13 +86,42 @@ export async function readDocument(
   file: string | undefined,
   { isVerbatim } = { isVerbatim: true },
 ): Promise<string> {
+  return decodeDocument(await readChunks(context, file, limits.documentCharsMax), file, isVerbatim);
+}
+
+/** Reads a whole file or stdin without splitting it into lines, so that input beyond `charsMax` fails quickly. */
+export async function readChunks(
+  context: InputContext,
+  file: string | undefined,
+  charsMax: number,
+): Promise<Uint8Array[]> {
+  const chunks: Uint8Array[] = [];
+  let decoder: TextDecoder | undefined;
+  let chars = 0;
+  for await (const chunk of bytesOf(context, file)) {
+    const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
+    if (decoder === undefined) refuseDatabaseOfEtcd(bytes, { name: nameOf(file), code: 'USAGE' });
+    decoder ??= new TextDecoder(encodingOf(bytes));
+    chars += decoder.decode(bytes, { stream: true }).length;
+    if (chars > charsMax)
+      throw new MokvError('USAGE', `${nameOf(file)} is longer than ${charsMax} characters`);
+    chunks.push(bytes);
+  }
+  return chunks;
+}
+
+export async function decodeDocument(
+  chunks: readonly Uint8Array[],
+  file: string | undefined,
+  isVerbatim = true,
+): Promise<string> {
   let text = '';
-  const name = nameOf(file);
-  for await (const lines of linesOf(context, file, { isVerbatim })) {
+  for await (const lines of decodeLines(chunks, {
+    name: nameOf(file),
+    code: 'USAGE',
+    isVerbatim,
+  })) {
     text += lines.join('');
-    if (text.length > limits.documentCharsMax) {
-      throw new MokvError('USAGE', `${name} is longer than ${limits.documentCharsMax} characters`);
-    }
   }
   return withLineFeeds(text);
 }

@@ -1,6 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { decodeLines } from '../../shared/text.ts';
 import { maskedWordsOf, type SplitText, splitText, wordsOf } from '../../terminal/shell-words.ts';
+import { checkOpenCommand } from '../arguments/read-input.ts';
 
 /** The text of a script in pieces that may end anywhere. */
 export type ScriptText = AsyncIterable<string | Uint8Array> | Iterable<string>;
@@ -8,8 +9,6 @@ export type ScriptText = AsyncIterable<string | Uint8Array> | Iterable<string>;
 const limits = {
   /** The maximum of commands that run at the same time. */
   togetherMax: 64,
-  /** The length of a command that goes over several lines. */
-  entryCharsMax: 32 * 1024 * 1024,
 } as const;
 
 interface ScriptRun {
@@ -109,23 +108,21 @@ interface ScriptEntry {
 /** Yields the entries that each piece of the text completes. */
 async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEntry[], void, void> {
   let pending: string[] = [];
-  let isInQuotes = false;
+  let open: SplitText['open'];
   let line = 0;
   let chars = 0;
   for await (const lines of decodeLines(chunks, { name: 'script', code: 'USAGE' })) {
     const entries: ScriptEntry[] = [];
     for (const text of lines) {
       line += 1;
-      chars = checkLength(chars + text.length);
-      pending.push(text);
-      // Only a line with a quote or a backslash can close an open quote.
-      if (isInQuotes && !/['"\\]/.test(text)) continue;
-      const { commands, open } = splitLines(pending);
-      isInQuotes = open === '"' || open === "'";
+      chars += text.length;
+      checkOpenCommand(chars, pending.push(text));
+      const split = splitIfComplete(pending, open);
+      open = split.open;
       // A line end in quotes stays as it is. After a backslash, CRLF and CR mean what LF does.
       if (open === '\\') pending[pending.length - 1] = text.replace(lineEnd, '\n');
       if (open !== undefined) continue;
-      entries.push(entryOf({ commands, open }, line - pending.length + 1));
+      entries.push(entryOf(split, line - pending.length + 1));
       pending = [];
       chars = 0;
     }
@@ -139,12 +136,14 @@ function entryOf({ commands, open }: SplitText, line: number): ScriptEntry {
   return { commands: wordsOf(commands), masked: maskedWordsOf(commands), open, line };
 }
 
-function checkLength(chars: number): number {
-  if (chars <= limits.entryCharsMax) return chars;
-  throw new MokvError('USAGE', `a quote is not closed within ${limits.entryCharsMax} characters`);
-}
-
 const lineEnd = /\r?\n$|\r$/;
+
+/** Looks only at the last line while that leaves the command open, so that a long command takes linear time. */
+function splitIfComplete(lines: readonly string[], before: SplitText['open']): SplitText {
+  if (before === undefined) return splitLines(lines);
+  const { open } = splitLines([before === '\\' ? '' : before, ...lines.slice(-1)]);
+  return open === undefined ? splitLines(lines) : { commands: [], open };
+}
 
 function splitLines(lines: readonly string[]): SplitText {
   return splitText(lines.join('').replace(lineEnd, ''));

@@ -59,7 +59,7 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
     // A marker takes several requests, which later operations on its key must not overtake.
     const markers = new Map<string, Promise<OperationResult>>();
     try {
-      for await (const line of readLines(run, file, isInQuotes)) {
+      for await (const line of readLines(run, file, (text) => splitText(text).open)) {
         const operation = operationIn(line);
         if (losesQuotes(line.text))
           await printNote(
@@ -88,10 +88,6 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
 
 function losesQuotes(text: string): boolean {
   return /^\s*set\s.*\s[[{]/.test(text) && hasBareJson(text, splitText(text).commands);
-}
-
-function isInQuotes(text: string): boolean {
-  return splitText(text).open !== undefined;
 }
 
 /** Throws USAGE with the number of the line. */
