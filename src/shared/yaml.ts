@@ -1,45 +1,135 @@
 import {
+  Composer,
+  CST,
   type Document,
   type DocumentOptions,
   type ErrorCode,
   isScalar,
-  LineCounter,
+  Lexer,
   type ParseOptions,
-  parseDocument,
+  Parser,
   type SchemaOptions,
   visit,
 } from 'yaml';
-import type { MokvError } from './errors.ts';
-import { halfCharacterIn } from './text.ts';
+import { MokvError } from './errors.ts';
+import { invariant } from './invariant.ts';
+import { limits as sizes } from './size-limits.ts';
+import { halfCharacterIn, placeIn, type TextPlace } from './text.ts';
 
-/** Both from 1. */
-export interface TextPlace {
-  readonly line: number;
-  readonly col: number;
-}
+const limits = {
+  /** The syntax tree takes a few hundred bytes for each token. */
+  tokensMax: 20 * sizes.fileKeysMax,
+  /** Enough for the largest value with every byte escaped. */
+  tokenCharsMax: 7 * sizes.valueBytesMax,
+  /** The library recurses for each level. */
+  depthMax: 500,
+} as const;
 
 export interface ParsedYaml {
   readonly document: Document.Parsed;
   readonly placeOf: (offset: number | undefined) => TextPlace;
 }
 
+type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
+type ErrorFactory = (place: TextPlace, what: string) => MokvError;
+type Fail = (offset: number | undefined, what: string) => MokvError;
+
 /** Parses one document of YAML or JSON. Throws what `wrong` makes of the first mistake. */
 export function parseYamlDocument(
   text: string,
-  options: ParseOptions & DocumentOptions & SchemaOptions,
-  wrong: (place: TextPlace, what: string) => MokvError,
+  options: YamlOptions,
+  wrong: ErrorFactory,
 ): ParsedYaml {
-  const lineCounter = new LineCounter();
-  const document = parseDocument(text, {
-    ...options,
-    lineCounter,
-    prettyErrors: false,
-    logLevel: 'error',
-  });
-  const placeOf = (offset: number | undefined) => lineCounter.linePos(offset ?? 0);
-  const mistake = syntaxMistakeIn(document, text) ?? scalarMistakeIn(document);
-  if (mistake !== undefined) throw wrong(placeOf(mistake.offset), mistake.what);
-  return { document, placeOf };
+  const [first, second] = parseYamlStream(text, options, wrong);
+  if (second === undefined) return first;
+  throw wrong(second.placeOf(second.document.range[0]), 'a second document starts here');
+}
+
+/** Parses all documents. Empty ones, as after a trailing `---`, are dropped unless there is no other. */
+export function parseYamlStream(
+  text: string,
+  options: YamlOptions,
+  wrong: ErrorFactory,
+): [ParsedYaml, ...ParsedYaml[]] {
+  const placeOf = (offset: number | undefined): TextPlace => placeIn(text, offset ?? 0);
+  const fail: Fail = (offset, what) => wrong(placeOf(offset), what);
+  checkSize(text, fail);
+  const composer = new Composer({ ...options, logLevel: 'error' });
+  const parsed: ParsedYaml[] = [];
+  let empty: ParsedYaml | undefined;
+  for (const document of composer.compose(tokensOf(text, fail), true, text.length)) {
+    if (isEmpty(document)) {
+      empty ??= { document, placeOf };
+      continue;
+    }
+    const isSuspect =
+      document.errors.length > 0 || (parsed.length === 0 && isScalar(document.contents));
+    const mistake =
+      (isSuspect ? syntaxMistakeIn(document, text) : undefined) ?? scalarMistakeIn(document);
+    if (mistake !== undefined) throw fail(mistake.offset, mistake.what);
+    parsed.push({ document, placeOf });
+  }
+  const [first = empty, ...others] = parsed;
+  invariant(first !== undefined, 'the composer yields at least one document');
+  return [first, ...others];
+}
+
+function isEmpty({ contents, errors }: Document.Parsed): boolean {
+  if (errors.length > 0) return false;
+  return contents === null || (isScalar(contents) && contents.range[0] === contents.range[1]);
+}
+
+/** Runs only the lexer, which needs no memory, so that an oversized text never becomes a syntax tree. */
+function checkSize(text: string, fail: Fail): void {
+  if (text.length <= sizes.fileKeysMax) return;
+  let tokens = 0;
+  let values = 0;
+  let offset = 0;
+  let previous: CST.TokenType | null = null;
+  for (const token of new Lexer().lex(text)) {
+    const type = CST.tokenType(token);
+    tokens += 1;
+    values += valuesAddedBy(type, previous);
+    if (type !== 'space' && type !== 'newline') previous = type;
+    const excess = exceededLimit(tokens, values - 1, token.length);
+    if (excess !== undefined) throw limitError(fail, offset, excess);
+    if (token !== CST.SCALAR && token !== CST.DOCUMENT) offset += token.length;
+  }
+}
+
+/** A scalar counts as a value until a colon shows that it was a key. Empty collections and items count, too. */
+function valuesAddedBy(type: CST.TokenType | null, previous: CST.TokenType | null): number {
+  if (type === 'map-value-ind') return -1;
+  if (type === 'comma') return Number(previous === 'comma');
+  if (type === 'flow-seq-end') return Number(previous === 'flow-seq-start');
+  if (type === 'flow-map-end') return Number(previous === 'flow-map-start');
+  return type?.endsWith('scalar') ? 1 : 0;
+}
+
+function limitError(fail: Fail, offset: number, limit: string): MokvError {
+  const { code, message } = fail(offset, `it exceeds the limit of ${limit}`);
+  return new MokvError(code, message, { hint: 'split the input into smaller parts' });
+}
+
+function exceededLimit(tokens: number, values: number, tokenChars: number): string | undefined {
+  if (values > sizes.fileKeysMax) return `${sizes.fileKeysMax} keys`;
+  if (tokens > limits.tokensMax) return `${limits.tokensMax} YAML tokens`;
+  return tokenChars > limits.tokenCharsMax ? `${sizes.valueBytesMax} bytes per value` : undefined;
+}
+
+/** Like `Parser.parse`, but limits the depth and stops at the first error. */
+function* tokensOf(text: string, fail: Fail): Generator<CST.Token, void, void> {
+  const parser = new Parser();
+  for (const lexeme of new Lexer().lex(text)) {
+    for (const token of parser.next(lexeme)) {
+      yield token;
+      if (token.type === 'error') return yield* parser.end();
+    }
+    if (parser.stack.length > limits.depthMax) {
+      throw limitError(fail, parser.offset, `${limits.depthMax} levels`);
+    }
+  }
+  yield* parser.end();
 }
 
 interface Mistake {
@@ -63,14 +153,12 @@ const pasted = [
 
 /** In place of messages that speak of the options of the library. */
 const ownWords: Partial<Record<ErrorCode, string>> = {
-  MULTIPLE_DOCS: 'a second document starts here',
   NON_STRING_KEY:
     'this is no text, as a key must be; put one that begins with ! * [ or { in quotes',
 };
 
-function syntaxMistakeIn({ errors, contents }: Document.Parsed, text: string): Mistake | undefined {
+function syntaxMistakeIn({ errors }: Document.Parsed, text: string): Mistake | undefined {
   const [error] = errors;
-  if (error === undefined && !isScalar(contents)) return undefined;
   const [first] = pasted
     .map(({ pattern, what }) => ({ offset: text.search(pattern), what }))
     .filter(({ offset }) => offset !== -1)

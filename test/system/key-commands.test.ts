@@ -310,7 +310,7 @@ describe('apply and diff', () => {
     expect((await run('apply - -q', { stdin: document })).code).toBe(0);
     await expectRun('list ad/ --values', [0, 'ad/port\t8400\nad/text\thello\n\n']);
     expect((await run('diff -', { stdin: document })).code).toBe(0);
-    expect((await run('apply -', { stdin: 'a: {b: null}' })).code).toBe(2);
+    expect((await run('apply -', { stdin: 'a: #fff' })).code).toBe(2);
     expect((await run('apply -', { stdin: '- a' })).code).toBe(2);
     const path = join(home, 'ad.ndjson');
     await writeFile(path, (await run('export ad/')).stdout);

@@ -100,7 +100,7 @@ it.each([
   ['; note: mine\na: 1', 'line 1, column 1: a comment of YAML begins with #'],
   ['! note: mine', 'line 1, column 1: this is no text, as a key must be'],
   ['a: 1\nGREETING="Note: hello"', 'line 2, column 1: YAML has NAME: value, and not NAME=value'],
-  ['greeting=Note: hello', 'line 1, column 1: YAML has NAME: value'],
+  ['GREETING=Note: hello', 'line 1, column 1: YAML has NAME: value'],
   ['a: 1\ntitle = "Note: hello"', 'line 2, column 1: YAML has NAME: value'],
   ['# mine\nexport A=1\nB=2\n', 'line 2, column 1: YAML has NAME: value'],
   ['[server]\nport = 1\n', 'line 1, column 1: YAML has no [section]'],

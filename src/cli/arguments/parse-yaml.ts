@@ -11,11 +11,14 @@ import {
 import { MokvError } from '../../shared/errors.ts';
 import { withoutJsonComments } from '../../shared/json.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { type ParsedYaml, parseYamlDocument, type TextPlace } from '../../shared/yaml.ts';
+import type { TextPlace } from '../../shared/text.ts';
+import { type ParsedYaml, parseYamlDocument, parseYamlStream } from '../../shared/yaml.ts';
 
 const limits = {
   /** The length of all strings of a document, with each alias counted as what it stands for. */
   charsMax: 256 * 1024 * 1024,
+  /** The number of nodes, counted the same way. */
+  nodesMax: 1_000_000,
 } as const;
 
 export interface YamlContent {
@@ -28,26 +31,65 @@ export interface YamlContent {
   readonly notes: readonly string[];
 }
 
+/** A scalar together with how it was written. */
+export class YamlScalar {
+  readonly value: string | Uint8Array;
+  /** `blank` is `a:`. `swallowed` is empty too, but its syntax may have been meant as the value, as in `a: >`. */
+  readonly style: 'plain' | 'string' | 'null' | 'blank' | 'swallowed';
+
+  constructor(value: YamlScalar['value'], style: YamlScalar['style']) {
+    this.value = value;
+    this.style = style;
+  }
+}
+
+// The library searches all earlier keys for each key, and all earlier nodes for each alias. The reader has maps.
+const options = { schema: 'failsafe', stringKeys: true, uniqueKeys: false } as const;
+
 /** Parses YAML or JSON, and refuses what its writer cannot have meant. `what` names the document in errors. */
 export function parseYaml(given: string, what: string): YamlContent {
-  const wrong = ({ line, col }: TextPlace, why: string) =>
-    new MokvError('USAGE', `${what} is malformed at line ${line}, column ${col}: ${why}`);
   const text = withoutJsonComments(given);
-  // The library searches all earlier keys for each key, and all earlier nodes for each alias. The reader has maps.
-  const options = { schema: 'failsafe', stringKeys: true, uniqueKeys: false };
+  const wrong = errorFactory(what);
   const { document, placeOf } = parseYamlDocument(text, options, wrong);
-  const reader = new NodeReader(text, placeOf, wrong);
+  const reader = new NodeReader(text, placeOf, wrong, ({ value, style }, offset) => {
+    if (style !== 'null') return style === 'blank' || style === 'swallowed' ? null : value;
+    throw wrong(
+      placeOf(offset),
+      `${value} is no value; leave it out, or put it in quotes to mean the text`,
+    );
+  });
   return { value: reader.read(document.contents), notes: reader.finish() };
 }
 
-export function isYamlMap(value: unknown): value is Readonly<Record<string, unknown>> {
-  return value instanceof Object && !Array.isArray(value) && !(value instanceof Uint8Array);
+/** Like `parseYaml` for the documents that `select` picks, but every scalar is a `YamlScalar`. */
+export function parseYamlDocuments(
+  given: string,
+  select: (all: readonly ParsedYaml[]) => readonly ParsedYaml[],
+): { readonly documents: readonly unknown[]; readonly notes: readonly string[] } {
+  const text = withoutJsonComments(given);
+  const wrong = errorFactory('the document');
+  const all = parseYamlStream(text, options, wrong);
+  const reader = new NodeReader(text, all[0].placeOf, wrong, (scalar) => scalar);
+  const documents = select(all).map(({ document }) => reader.read(document.contents));
+  return { documents, notes: reader.finish() };
 }
+
+function errorFactory(what: string): (place: TextPlace, why: string) => MokvError {
+  return ({ line, col }, why) =>
+    new MokvError('USAGE', `${what} is malformed at line ${line}, column ${col}: ${why}`);
+}
+
+export function isYamlMap(value: unknown): value is Readonly<Record<string, unknown>> {
+  return value instanceof Object && Object.getPrototypeOf(value) === Object.prototype;
+}
+
+type ScalarConverter = (scalar: YamlScalar, offset: number) => unknown;
 
 interface Anchored {
   readonly node: ParsedNode;
   readonly value: unknown;
   readonly chars: number;
+  readonly nodes: number;
 }
 
 class NodeReader {
@@ -56,13 +98,17 @@ class NodeReader {
   readonly #wrong: (place: TextPlace, why: string) => MokvError;
   readonly #anchors = new Map<string, Anchored>();
   readonly #unused = new Set<Anchored>();
+  readonly #convert: ScalarConverter;
   #chars = 0;
+  #nodes = 0;
 
   constructor(
     text: string,
     placeOf: ParsedYaml['placeOf'],
     wrong: (place: TextPlace, why: string) => MokvError,
+    convert: ScalarConverter,
   ) {
+    this.#convert = convert;
     this.#text = text;
     this.#placeOf = placeOf;
     this.#wrong = wrong;
@@ -70,10 +116,11 @@ class NodeReader {
 
   read(node: ParsedNode | null): unknown {
     if (node === null) return null;
-    const before = this.#chars;
+    const [chars, nodes] = [this.#chars, this.#nodes];
+    this.#nodes += 1;
     const value = this.#valueOf(node);
     if (node.anchor === undefined) return value;
-    const anchored = { node, value, chars: this.#chars - before };
+    const anchored = { node, value, chars: this.#chars - chars, nodes: this.#nodes - nodes };
     this.#anchors.set(node.anchor, anchored);
     if (isScalar(node)) this.#unused.add(anchored);
     return value;
@@ -81,15 +128,17 @@ class NodeReader {
 
   /** An anchor that no alias names may be the beginning of a string, such as a password. Returns the notes. */
   finish(): readonly string[] {
-    for (const { node, value } of this.#unused) {
-      if (value !== null && /^[\w.-]+$/.test(node.anchor ?? '')) continue;
+    for (const { node } of this.#unused) {
+      if (!/^([|>][+-]?\s*)?$/.test(this.#sourceOf(node)) && /^[\w.-]+$/.test(node.anchor ?? ''))
+        continue;
       this.#refuse(node, 'a string that begins with & is an anchor; put it in quotes');
     }
-    const lines = [...this.#unused].map(({ node }) => this.#placeOf(node.range[0]).line);
-    if (lines.length === 0) return [];
-    const others = lines.length > 1 ? ` and ${lines.length - 1} more` : '';
+    const [first] = this.#unused;
+    if (first === undefined) return [];
+    const { line } = this.#placeOf(first.node.range[0]);
+    const others = this.#unused.size > 1 ? ` and ${this.#unused.size - 1} more` : '';
     return [
-      `line ${lines[0]}${others}: the word with & is an anchor, and no part of the text unless that is in quotes`,
+      `line ${line}${others}: the word with & is an anchor, and no part of the text unless that is in quotes`,
     ];
   }
 
@@ -103,31 +152,62 @@ class NodeReader {
       }
       this.#unused.delete(anchored);
       this.#chars += anchored.chars;
-      if (this.#chars > limits.charsMax) this.#refuse(node, 'aliases make the document too large');
+      this.#nodes += anchored.nodes;
+      if (this.#chars > limits.charsMax || this.#nodes > limits.nodesMax)
+        this.#refuse(node, 'aliases make the document too large');
       return anchored.value;
     }
     this.#doubt(node, doubtAboutTag(node));
     const text = String(node.value);
     this.#chars += text.length + 1;
-    if (node.tag === 'tag:yaml.org,2002:binary') return this.#bytesOf(node);
-    return text === '' && !node.type?.startsWith('QUOTE') ? null : text;
+    const scalar =
+      node.tag === 'tag:yaml.org,2002:binary'
+        ? new YamlScalar(this.#bytesOf(node), 'string')
+        : new YamlScalar(text, this.#styleOf(node, text));
+    return this.#convert(scalar, node.range[0]);
+  }
+
+  #styleOf(node: Scalar.Parsed, text: string): YamlScalar['style'] {
+    const { type, tag } = node;
+    if (tag?.endsWith(':null')) return 'null';
+    if (text === '' && !type?.startsWith('QUOTE')) {
+      return type === 'PLAIN' && !/^#+([^\s#]|$)/.test(this.#commentAfter(node))
+        ? 'blank'
+        : 'swallowed';
+    }
+    if (tag !== undefined) return tag.endsWith(':str') ? 'string' : 'plain';
+    if (type !== 'PLAIN') return 'string';
+    return /^(~|null|Null|NULL)$/.test(text) ? 'null' : 'plain';
+  }
+
+  /** Only a comment on the same line can be a value that lacks its quotes. */
+  #commentAfter({ range }: Scalar.Parsed): string {
+    return /^[ \t]*(#.*)/.exec(this.#text.slice(range[1]))?.[1] ?? '';
+  }
+
+  #nameOf(key: ParsedNode): string {
+    if (!isScalar(key)) this.#refuse(key, 'a key must be a string');
+    if (key.anchor !== undefined) this.read(key);
+    return String(key.value ?? '');
   }
 
   #mapOf({ items, flow = false }: YAMLMap.Parsed): object {
     const entries = new Map<string, unknown>();
-    let merged: [string, unknown][] = [];
-    const isAssignments = items.every(({ key }) => assignment.test(this.#sourceOf(key)));
+    const merged: [string, unknown][][] = [];
+    const isAssignments =
+      items.length > 1 && items.every(({ key }) => assignment.test(this.#sourceOf(key)));
     for (const { key, value } of items) {
-      const name = String(this.read(key) ?? '');
+      const name = this.#nameOf(key);
+      this.#chars += name.length;
       if (isBare(key)) this.#doubt(key, doubtAboutKey(this.#sourceOf(key), isAssignments));
       if (entries.has(name)) this.#refuse(key, `the key ${quoted(name)} is given twice`);
       if (value === null) this.#refuse(key, `${quoted(name)} has no colon and value`);
       const content = this.#readValue(value, flow);
-      if (name === '<<' && isBare(key) && typeof content !== 'string') {
-        merged = merged.concat(this.#mergedEntries(key, content));
+      if (name === '<<' && isBare(key) && !isText(content)) {
+        merged.push(this.#mergedEntries(key, content));
       } else entries.set(name, content);
     }
-    return Object.fromEntries([...merged, ...entries]);
+    return Object.fromEntries([...merged.flat(), ...entries]);
   }
 
   /** Of the maps after `<<` the first one wins, so its entries come last. */
@@ -157,10 +237,7 @@ class NodeReader {
 
   #doubtAboutValue(scalar: Scalar.Parsed, isInBraces: boolean): string | undefined {
     const source = this.#sourceOf(scalar);
-    if (/^(~|null|Null|NULL)$/.test(source)) {
-      return `${source} is no value; leave it out, or put it in quotes to mean the text`;
-    }
-    if (source === '' && /^[^\s#]/.test(scalar.comment ?? '')) {
+    if (source === '' && /^#[^\s#]/.test(this.#commentAfter(scalar))) {
       return 'a value that begins with # is a comment; put it in quotes';
     }
     const endsLine = /[\r\n]/.test(this.#text.charAt(scalar.range[1]));
@@ -186,8 +263,12 @@ function isBare(node: Node): node is Scalar.Parsed {
   return isScalar(node) && node.type === 'PLAIN' && node.tag === undefined;
 }
 
+function isText(content: unknown): boolean {
+  return content instanceof YamlScalar ? content.style !== 'null' : typeof content === 'string';
+}
+
 function doubtAboutTag({ tag }: Scalar): string | undefined {
-  if (tag === undefined || /^tag:yaml.org,2002:(str|int|float|bool|binary)$/.test(tag))
+  if (tag === undefined || /^tag:yaml.org,2002:(str|int|float|bool|null|binary)$/.test(tag))
     return undefined;
   const name = tag.replace('tag:yaml.org,2002:', '!!');
   return `the tag ${name} is not supported; put a string that begins with ! in quotes`;
@@ -201,17 +282,23 @@ const assignment = /^(export\s+)?[\w.-]+\s*=/;
 /** Keys such as `env=prod/replicas`, `cn=admin,dc=org` and Base64. */
 const nameWithEquals = /^[\w.-]+=(=?|[^\s"':/,]*[/,][^\s"']*)$/;
 
-/** Says why a key without quotes is not what its writer meant. `isAssignments`: all keys of its map have an =. */
+/** `GREETING=Note` or `title=Read this`, but not `env=prod` or `cn=Ann Lee,dc=org`. */
+function looksLikeVariable(source: string): boolean {
+  return /^[A-Z_\d]+=|\s/.test(source) && source.indexOf('=') === source.lastIndexOf('=');
+}
+
+/** Says why a key without quotes is not what its writer meant. `isAssignments`: its map has several keys, all with an =. */
 function doubtAboutKey(source: string, isAssignments: boolean): string | undefined {
   if (source === '') return 'there is no key before the colon';
   if (/^(\/[/*]|;)\S*\s|^\/\*.*\*\/.*"/.test(source)) return noComment;
   const quoteIt = `put ${quoted(source)} in quotes if it is the key`;
   if (assignment.test(source) && !nameWithEquals.test(source)) {
-    const isSure = isAssignments || /^[A-Z_\d]+=|[\s"']/.test(source);
+    const isSure =
+      /["']|\s=|^export\s/.test(source) || (!isAssignments && looksLikeVariable(source));
     if (isSure) return `YAML has NAME: value, and not NAME=value; ${quoteIt}`;
   }
   if (source.includes('\n')) return `a key goes over several lines; ${quoteIt}`;
-  if (/^[“”„‘’].*[“”‘’]$|^[^"\s]+"$/.test(source))
+  if (/^[“”„‘’].*[“”‘’]$|^[^"\s]+(?<!\d)"$/.test(source))
     return `a key needs two straight quotes, or none; ${quoteIt}`;
   return /^[\u200B\u2060\uFEFF]|[\u200B\u2060\uFEFF]$/.test(source)
     ? `a key has an invisible character; ${quoteIt}`

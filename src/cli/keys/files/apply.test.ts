@@ -73,9 +73,9 @@ it('prunes no key that follows a comment in JSON', async () => {
   });
 });
 
-it('takes a missing value as empty, unless that empties a key', async () => {
+it('does not empty a key whose value YAML reads as syntax', async () => {
   cluster.setKeys({ full: 'precious', empty: '' });
-  for (const stdin of ['new:\nfull:\n', 'full: |\nnew: 1\n', 'full: !!str\n']) {
+  for (const stdin of ['full: >\n', 'full: |\nnew: 1\n', 'full: ##x1\n', 'full: #\n']) {
     expect(await cluster.run('apply -', { stdin })).toMatchObject({
       exit: 2,
       stderr: expect.stringContaining('"full" has a value, and the file gives none for it'),
@@ -97,4 +97,43 @@ it('says what it does not take of an export', async () => {
 
 it('says so if the input is empty, as after a program that failed', async () => {
   expect((await cluster.run('diff -')).stderr).toBe('mokv: there is no key in stdin\n');
+});
+
+it('clears a value that the file leaves blank, with a warning', async () => {
+  cluster.setKeys({ proxy: 'old' });
+  expect((await cluster.run('apply -', { stdin: 'proxy:\n' })).stderr).toContain(
+    '("proxy") will be emptied',
+  );
+  expect(cluster.store.items.get('proxy')?.value).toBe('');
+});
+
+it('neither empties nor prunes what is null in the file', async () => {
+  cluster.setKeys({ 'p/a': '1', 'p/ab': '2', 'p/b/c': '3' });
+  expect(
+    await cluster.run('apply - --prefix p/ --prune -y', { stdin: 'a: null\nb: ~' }),
+  ).toMatchObject({
+    stdout: expect.stringMatching(/^- p\/ab\n0 created, 0 updated, 1 deleted/),
+    stderr: expect.stringContaining('2 keys ("p/a", "p/b/c") not pruned'),
+  });
+});
+
+it('does not prune against an export that etcd cut off', async () => {
+  cluster.setKeys({ 'p/z': '1' });
+  const stdin = '{"kvs":[{"create_revision":1,"key":"YQ==","value":"Yg=="}],"more":true}';
+  expect((await cluster.run('apply - --prefix p/ --prune -y', { stdin })).exit).toBe(2);
+  expect([...cluster.store.items.keys()]).toEqual(['p/z']);
+});
+
+it('warns when an update removes a TTL', async () => {
+  await cluster.run('set a 1 --ttl 1h');
+  expect((await cluster.run('apply -', { stdin: 'a: 2' })).stderr).toContain(
+    '("a") will no longer expire',
+  );
+});
+
+it('passes --var, --no-interpolate and --document to the reader', async () => {
+  await cluster.run('apply - --var X=1 --var Y=a=b', { stdin: 'A=$X$Y' });
+  await cluster.run('apply - --no-interpolate', { stdin: 'B=$X' });
+  await cluster.run('apply - --document 3,2', { stdin: 'D: 1\n---\nC: 2\n---\nC: 3' });
+  expect([...cluster.store.items.values()].map(({ value }) => value)).toEqual(['1a=b', '$X', '2']);
 });

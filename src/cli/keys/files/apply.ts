@@ -2,19 +2,22 @@ import { count } from '../../../shared/quantity.ts';
 import { requireAnswer } from '../../arguments/confirm.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
+import { printWarning } from '../../output/output.ts';
 import { samplesText } from '../key-selection.ts';
 import { type ApplyOptions, applyFlags, applyPlan } from './apply-plan.ts';
+import { fileFlags } from './file-format.ts';
 import { checkPrune, makePlan, type PlanOptions, planHelp } from './file-plan.ts';
 import type { Plan } from './plan.ts';
 import { outcomeSchema } from './plan-output.ts';
 import { siblingsFlag } from './sibling-trees.ts';
+import { replaceListsFlag } from './stored-lists.ts';
 
 export const command: Declaration = {
   sentence: 'Make keys have the values of a file, unless somebody changes them meanwhile.',
   examples: [
     'mokv apply config.yaml --dry-run',
     'mokv apply .env --prefix cfg/api/',
-    'mokv apply config/ --prefix cfg/',
+    'mokv apply application.yml --document 1,2 --replace-lists',
     'mokv apply config/ --prefix cfg/ --prune -y',
     'mokv diff config/ --prefix cfg/',
   ],
@@ -25,6 +28,8 @@ export const command: Declaration = {
     flag('--prefix <prefix>', 'put this before every key'),
     flag('--prune', 'delete the keys under --prefix that the file does not have'),
     siblingsFlag,
+    replaceListsFlag,
+    ...fileFlags,
     ...applyFlags,
   ],
   connection: 'transfer',
@@ -38,7 +43,10 @@ async function apply(run: Run<PlanOptions & ApplyOptions>, path: string): Promis
   if (options.prune && !options.dryRun) requireAnswer(run, '--prune');
   const plan = await makePlan(run, path);
   if (plan.objection) throw plan.objection;
-  await applyPlan(run, plan, { question: questionOf(plan) });
+  for (const note of plan.roundTripNotes ?? []) await printWarning(run, note);
+  // --replace-lists deletes only within lists that the file spells out, so a script needs no --yes for it.
+  const asks = options.prune || (run.stdin.isTTY && options.input);
+  await applyPlan(run, plan, { question: asks ? questionOf(plan) : undefined });
 }
 
 function questionOf({ changes }: Plan): string | undefined {

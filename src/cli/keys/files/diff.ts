@@ -4,10 +4,12 @@ import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printResult, printWarning } from '../../output/output.ts';
+import { fileFlags } from './file-format.ts';
 import { type FilePlan, makePlan, type PlanOptions, planHelp } from './file-plan.ts';
 import type { PlannedChange } from './plan.ts';
 import { countsOf, printPlan, summaryOf } from './plan-output.ts';
 import { siblingsFlag } from './sibling-trees.ts';
+import { replaceListsFlag } from './stored-lists.ts';
 import { compareTrees, refuseTreeFlags, type TreeOptions, treeFlags, treeOf } from './two-trees.ts';
 
 export const command: Declaration = {
@@ -28,6 +30,8 @@ export const command: Declaration = {
     flag('--prefix <prefix>', 'put this before every key'),
     flag('--prune', 'show the keys under --prefix that the file does not have, too'),
     siblingsFlag,
+    replaceListsFlag,
+    ...fileFlags,
     ...treeFlags,
   ],
   connection: 'transfer',
@@ -79,6 +83,16 @@ function planOf(
     throw new MokvError('USAGE', '-r takes two prefixes as arguments, and no --prefix', {
       hint: 'as in mokv diff -r cfg/staging/ cfg/prod/',
     });
+  }
+  const { format, document, var: variables } = run.options;
+  if (format || document || variables) {
+    throw new MokvError(
+      'USAGE',
+      '--format, --document and --var apply to a file, and -r reads none',
+      {
+        hint: '-o selects the output format',
+      },
+    );
   }
   return compareTrees(treeOf(run, first, fromContext), treeOf(run, second, toContext));
 }

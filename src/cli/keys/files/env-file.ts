@@ -1,22 +1,23 @@
 import { isUtf8 } from 'node:buffer';
-import { basename } from 'node:path';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { placeIn } from '../../../shared/text.ts';
 import { malformed } from '../../errors.ts';
+import { emptyKeyComments, isFolderKey } from './empty-keys.ts';
+import type { FileContent } from './file-content.ts';
+import { envAssignment, type FileOptions } from './file-format.ts';
+import { Interpolator } from './interpolation.ts';
 import { byVariableName, variableName } from './variable-names.ts';
-
-const limits = {
-  /** All that the references of a file stand for. */
-  expandedCharsMax: 32 * 1024 * 1024,
-} as const;
 
 /** `DB_HOST` does not tell whether it was `db/host` or `db-host`, so this comment above it does. */
 const keyComment = '# key: ';
 
 /** Writes keys as a .env file that a shell can read, too. */
 export function envOf(items: readonly Pick<Item, 'key' | 'value'>[], prefix: string): string {
-  const lines = [...byVariableName(items, prefix)].map(([name, { key, value }]) => {
+  const folders = items.filter((item) => isFolderKey(item, prefix));
+  const variables = items.filter((item) => !isFolderKey(item, prefix));
+  const lines = [...byVariableName(variables, prefix)].map(([name, { key, value }]) => {
     const text = Buffer.from(value).toString();
     if (!isUtf8(value) || /[\0\r\ufeff]/.test(text)) {
       throw new MokvError(
@@ -30,7 +31,7 @@ export function envOf(items: readonly Pick<Item, 'key' | 'value'>[], prefix: str
     const relative = key.slice(prefix.length);
     return `${relative === name ? '' : `${keyComment}${relative}\n`}${name}=${wordOf(text)}\n`;
   });
-  return lines.join('');
+  return emptyKeyComments(folders, prefix) + lines.join('');
 }
 
 /** Few readers of .env know the `'\''` of a shell, so a text with an apostrophe gets double quotes. */
@@ -39,36 +40,51 @@ function wordOf(text: string): string {
   return text.includes("'") ? `"${text.replaceAll(/["\\$`]/g, '\\$&')}"` : `'${text}'`;
 }
 
-const assignment = /^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=/;
+export function readEnv(text: string, options: FileOptions, content: FileContent): void {
+  const interpolator = new Interpolator(options);
+  // A line that is appended to an export overrides the earlier one, and so shares its key.
+  const variables = new Map<string, Variable>();
+  const reader = new EnvReader(text, interpolator, options.format === 'compose');
+  for (const variable of reader.variables()) {
+    const earlier = variables.get(variable.name);
+    const key = variable.key ?? earlier?.key;
+    for (const note of interpolator.takeNotes()) content.noteKey(key ?? variable.name, note);
+    if (earlier !== undefined) content.noteRepeated(key ?? variable.name);
+    content.checkCount(variables.set(variable.name, { ...variable, key }).size);
+  }
+  for (const variable of variables.values()) addVariable(content, variable);
+}
 
-/** Decides by the first line. `env=prod/size: 3` could be YAML as well, and is unless the file is named like a .env. */
-export function isEnvFile(path: string, text: string): boolean {
-  const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];
-  if (/\.(ya?ml|json|toml|ini|properties)$/i.test(path)) return false;
-  if (/\.env(\.|$)/i.test(basename(path))) return /^[^:{"']*=/.test(first);
-  return assignment.test(first) && !/^\s*[^\s"']+\s*:(\s|$)/.test(first);
+function addVariable(content: FileContent, { name, key, value }: Variable): void {
+  if (key === undefined) content.variables.add(name);
+  if (value === undefined) content.skip(key ?? name, 'skipped: no value in the file or in --var');
+  else if (value === null) content.setBlank(key ?? name);
+  else content.set(key ?? name, value);
 }
 
 interface Variable {
   readonly name: string;
   /** The relative key that the comment above it gives. */
   readonly key: string | undefined;
-  /** Null where nothing is written. */
-  readonly value: string | null;
+  /** Null if it is empty without being written as `""`. Undefined if Compose would read it from the environment. */
+  readonly value: string | null | undefined;
 }
 
-const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '\n': '' };
+/** Compose also accepts `NAME: value`, a name alone, and more characters in names. */
+const composeAssignment = /^[ \t]*(?:export[ \t]+)?([\p{L}\w.[\]-]+)[ \t]*(?:[=:]|(?=\n|$))/u;
 
 /** Reads a .env file. The package `dotenv` and Node's `parseEnv` skip wrong lines, whose keys --prune would delete. */
-export class EnvReader {
+class EnvReader {
   readonly #text: string;
-  readonly #values = new Map<string, string>();
+  readonly #interpolator: Interpolator;
+  readonly #isCompose: boolean;
   #rest: string;
-  #expandedChars = 0;
 
-  constructor(text: string) {
+  constructor(text: string, interpolator: Interpolator, isCompose: boolean) {
     this.#text = text.replaceAll('\r\n', '\n');
     this.#rest = this.#text;
+    this.#interpolator = interpolator;
+    this.#isCompose = isCompose;
   }
 
   /** Throws USAGE with the number of the line. */
@@ -84,56 +100,50 @@ export class EnvReader {
   #variable(above: string): Variable {
     const start = this.#text.length - this.#rest.length;
     try {
-      const name = this.#take(assignment)?.[1];
+      const [head = '', name] =
+        this.#take(this.#isCompose ? composeAssignment : envAssignment) ?? [];
       if (name === undefined) throw new Error('this is not NAME=value');
-      const value = this.#take(/^[ \t]*(?=["'])/) ? this.#quotedValue() : this.#bareValue();
+      const value = /[=:]$/.test(head) ? this.#value() : this.#interpolator.lookUp(name);
       if (this.#takeLineEnd() === undefined) throw new Error('text follows the closing quote');
-      this.#values.set(name, value ?? '');
+      if (value !== undefined) this.#interpolator.define(name, value ?? '');
       const key = above.startsWith(keyComment) ? above.slice(keyComment.length) : '';
       return { name, value, key: variableName(key) === name ? key : undefined };
     } catch (error) {
-      const line = this.#text.slice(0, start).split('\n').length;
-      throw malformed(`line ${line}`, error, "in NAME='value' the value is taken as it is");
+      throw malformed(`line ${placeIn(this.#text, start).line}`, error);
     }
   }
 
-  #bareValue(): string | null {
-    const [written = ''] = this.#take(/^[^\n]*/) ?? [];
-    const text = written.replace(/[ \t]#.*/s, '').trim();
-    if (/^[`“”„‘’]/.test(text)) throw new Error(`only ' and " are quotes`);
-    if (written.startsWith('#')) throw new Error('a # after the = may be a value or a comment');
-    return text === ''
-      ? null
-      : text.replaceAll(/\\(\$)|\$(?:\{\w+\}|[A-Za-z_]\w*|[{(])/g, this.#resolve);
+  #value(): string | null {
+    if (!this.#take(/^[ \t]*(?=["'])/)) return this.#bareValue() || null;
+    const isWrittenEmpty = /^(""|'')/.test(this.#rest);
+    return this.#quotedValue() || (isWrittenEmpty ? '' : null);
   }
 
-  /** Parts may follow each other, as in `'it'\''s'`. */
+  #bareValue(): string {
+    const [written = ''] = this.#take(/^[^\n]*/) ?? [];
+    const text = written.replace(/[ \t]#.*/s, '').trim();
+    if (!this.#isCompose) {
+      const hint = '--format compose reads it as part of the value';
+      if (/^[`“”„‘’]/.test(text)) throw new MokvError('USAGE', `only ' and " are quotes`, { hint });
+      if (written.startsWith('#'))
+        throw new MokvError('USAGE', 'a # after the = may be a value or a comment', { hint });
+    }
+    return this.#interpolator.expand(text, 'bare');
+  }
+
+  /** Parts may follow each other, as in `'it'\''s'`. Compose writes that as `'it\'s'`. */
   #quotedValue(): string {
+    const escaped = this.#isCompose ? this.#take(/^'([^'\\]*(?:\\.[^'\\]*)*)'/s)?.[1] : undefined;
+    if (escaped !== undefined) return escaped.replaceAll("\\'", "'");
     let value = '';
     while (/^(["']|\\')/.test(this.#rest)) {
       const part = this.#take(/^(?:'([^']*)'|\\(')|"([^"\\]*(?:\\.[^"\\]*)*)")/s);
       if (part === null) throw new Error('a quote is not closed');
       const [, single, apostrophe, double = ''] = part;
-      value +=
-        single ??
-        apostrophe ??
-        double.replaceAll(/\\([nrt\n"\\$`])|\$(?:\{\w+\}|[A-Za-z_]\w*|[{(])/g, this.#resolve);
+      value += single ?? apostrophe ?? this.#interpolator.expand(double, 'quoted');
     }
     return value;
   }
-
-  /** What an escape or a reference stands for. The environment is never read, so a file means the same everywhere. */
-  readonly #resolve = (written: string, escaped: string | undefined): string => {
-    if (escaped !== undefined) return escapes[escaped] ?? escaped;
-    const value = this.#values.get(written.replaceAll(/[${}]/g, ''));
-    // The text after the $ may be a part of a password, and stays out of the message.
-    if (value === undefined)
-      throw new Error('what follows the $ is no variable of an earlier line');
-    this.#expandedChars += value.length;
-    if (this.#expandedChars > limits.expandedCharsMax)
-      throw new Error('variables make the file too large');
-    return value;
-  };
 
   /** Returns the comment that ends the line, or undefined if something else comes first. */
   #takeLineEnd(): string | undefined {

@@ -1,4 +1,4 @@
-import type { CallOptions } from '../../../client/kv-api.ts';
+import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
@@ -6,43 +6,49 @@ import { limits } from '../../../shared/size-limits.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
-import { KeyTally } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
-import { type Desired, readDesired } from './desired-values.ts';
+import { readDesired } from './desired-values.ts';
+import { foldersOf } from './empty-keys.ts';
+import type { FileContent } from './file-content.ts';
+import type { FileOptions } from './file-format.ts';
+import { listsAround } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { readAllItems, readItems } from './read-items.ts';
-import { endsInName } from './read-tree.ts';
+import { endsInName, warnOfKeys } from './read-tree.ts';
 import { type SiblingOptions, siblingError } from './sibling-trees.ts';
+import { checkLeftovers, readLists } from './stored-lists.ts';
 import { byVariableName, variableName } from './variable-names.ts';
 
 /** Explains the files of `apply` and `diff` in their help. */
 export const planHelp = `A directory: each file is a key (its path) with its bytes as the value; hidden ones are left out.
-An export: what import takes. YAML or JSON: maps and lists are folders, so db/port and hosts/0 are
+An export: what import takes. YAML, JSON, TOML: maps and lists are folders; db/port and hosts/0 are
   db:
     port: 5432
   hosts: [web-1]
+A null is skipped. A .properties file: db.port=5432 sets db.port.
 A .env file: DB_PORT=5432 sets db/port if that key exists, and else DB_PORT.
 The plan has + for new keys, ~ for new values, - for keys that go. Up to ${limits.txnListMax} keys and 2 MiB change
 at one revision; more take several, which can stop between them: run it again then.`;
 
-export interface PlanOptions extends SiblingOptions {
-  readonly prefix?: string;
+export interface PlanOptions extends SiblingOptions, FileOptions {
+  readonly replaceLists?: boolean;
   readonly prune?: boolean;
 }
 
 export interface FilePlan extends Plan {
   /** Why `apply` rejects the plan. `diff` shows it anyway. */
   readonly objection?: MokvError | undefined;
+  /** How an export of the changed keys will differ from the file. */
+  readonly roundTripNotes?: readonly string[];
 }
 
 /** Compares the cluster with a file or directory, and plans the changes that `mokv apply` makes. */
 export async function makePlan(run: Run<PlanOptions>, path: string): Promise<FilePlan> {
   checkPrune(run.options);
-  const { prefix = '', prune } = run.options;
-  const file = await readDesired(run, path, prefix);
-  for (const note of file.notes) await printWarning(run, note);
+  const { prefix = '' } = run.options;
+  const file = await readDesired(run, path, run.options);
+  for (const note of file.warnings()) await printWarning(run, note);
   const [first = ''] = file.values.keys();
   if (endsInName(prefix) && endsInName(first.charAt(prefix.length))) {
     await printWarning(
@@ -51,37 +57,92 @@ export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Fil
     );
   }
   return withTransferClient(run, async (client, call) => {
-    const { values: desired, blank } = await withKeysOfVariables(client, file, prefix, call);
-    const left = prune ? undefined : await leftInLists(client, file, prefix, call);
-    if (left !== undefined)
-      await printWarning(run, left, '--prune deletes what the file does not have');
-    const items = prune
-      ? await readAllItems(client, prefix, {
-          ...call,
-          ...warnIfRestricted(run, { prefix }, '--prune may miss some'),
-        })
-      : await readItems(client, [...desired.keys()], call);
-    const planned = planChanges(desired, items);
-    refuseEmptying(planned, blank);
-    const pruned = prune ? planPruning(desired, items) : [];
-    const reach = { prefix, affected: pruned.map(({ key }) => key), intended: [...desired.keys()] };
-    return {
-      changes: [...planned, ...pruned],
-      unchanged: desired.size - planned.length,
-      objection: siblingError(run.options, 'delete', reach),
-    };
+    await resolveVariables(client, file, prefix, call);
+    return planFile(run, file, await readStored(run, client, file, call));
   });
 }
 
-/** `DB_HOST` means the key `db/host` where that exists: a second key for one variable would make the tree unusable. */
-async function withKeysOfVariables(
+/** Reads the keys that the plan may change, and the rest of the file's lists. */
+async function readStored(
+  run: Run<PlanOptions>,
   client: KvClient,
-  file: Desired,
+  file: FileContent,
+  call: CallOptions,
+): Promise<Map<string, Item>> {
+  const { prefix = '', prune } = run.options;
+  if (prune) {
+    return readAllItems(client, prefix, {
+      ...call,
+      ...warnIfRestricted(run, { prefix }, '--prune may miss some'),
+    });
+  }
+  const inLists = await readLists(run, client, file.lists, call);
+  const others = [...file.values.keys()].filter((key) => !inLists.has(key));
+  return new Map([...inLists, ...(await readItems(client, others, call))]);
+}
+
+async function planFile(
+  run: Run<PlanOptions>,
+  file: FileContent,
+  stored: ReadonlyMap<string, Item>,
+): Promise<FilePlan> {
+  const { prefix = '', prune, replaceLists } = run.options;
+  const written = planChanges(file.values, stored);
+  await checkUpdates(run, file, written);
+  const deletes = prune || replaceLists;
+  const deleted = deletes ? await planDeletions(run, file, stored) : [];
+  const reach = {
+    prefix,
+    affected: deleted.map(({ key }) => key),
+    intended: [...file.values.keys(), ...file.lists],
+  };
+  return {
+    changes: [...written, ...deleted],
+    unchanged: file.values.size - written.length,
+    objection: deletes
+      ? (siblingError(run.options, 'delete', reach) ?? partialFileError(file, deleted))
+      : await checkLeftovers(run, file, stored),
+    roundTripNotes: file.roundTripNotes(written.map(({ key }) => key)),
+  };
+}
+
+/** A skipped key keeps its value and its subtree, except in a list, where the value may be that of another item. */
+async function planDeletions(
+  run: Run,
+  { values, skipped, lists }: FileContent,
+  stored: ReadonlyMap<string, Item>,
+): Promise<PlannedChange[]> {
+  const isKept = (key: string): boolean =>
+    foldersOf(`${key}/`).some((folder) => skipped.has(folder.slice(0, -1))) &&
+    listsAround(key, lists).length === 0;
+  const kept = [...stored.values()].filter(({ key }) => !values.has(key) && isKept(key));
+  await warnOfKeys(run, kept, 'not pruned: skipped in the file, not absent from it');
+  return planPruning({ has: (key) => values.has(key) || isKept(key) }, stored);
+}
+
+function partialFileError(
+  { isPartial }: FileContent,
+  deleted: readonly PlannedChange[],
+): MokvError | undefined {
+  if (!isPartial || deleted.length === 0) return undefined;
+  return new MokvError(
+    'USAGE',
+    'the export is incomplete, so --prune could delete keys that etcd has',
+    {
+      hint: 'export without --limit, or omit --prune',
+    },
+  );
+}
+
+/** `DB_HOST` means the key `db/host` where that exists: a second key for one variable would make the tree unusable. */
+async function resolveVariables(
+  client: KvClient,
+  file: FileContent,
   prefix: string,
   call: CallOptions,
-): Promise<Desired> {
-  const { values, blank, variables } = file;
-  if (variables.size === 0) return file;
+): Promise<void> {
+  const { values, variables } = file;
+  if (variables.size === 0) return;
   const meant: { readonly key: string }[] = [];
   for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, keysOnly: true })) {
     // A file may have both http_proxy and HTTP_PROXY.
@@ -92,48 +153,39 @@ async function withKeysOfVariables(
       continue;
     if (variables.has(variableName(entry.key.slice(prefix.length)) ?? '')) meant.push(entry);
   }
-  const existing = byVariableName(meant, prefix);
-  const keyOf = (key: string): string => existing.get(key.slice(prefix.length))?.key ?? key;
-  return {
-    ...file,
-    values: new Map([...values].map(([key, value]) => [keyOf(key), value])),
-    blank: new Set([...blank].map(keyOf)),
-  };
+  for (const [name, { key }] of byVariableName(meant, prefix)) file.rename(name, key);
 }
 
 function isVariable(name: string): boolean {
   return variableName(name) === name;
 }
 
-/** Whoever shortens a list expects its last items to go. Returns a note on those that stay. */
-async function leftInLists(
-  client: KvClient,
-  { lists, values }: Desired,
-  prefix: string,
-  call: CallOptions,
-): Promise<string | undefined> {
-  const left = new KeyTally();
-  for (const list of lists) {
-    const read = client.range({ prefix: prefix + list }, { ...call, keysOnly: true });
-    const page = await orFailure(read, ['PERMISSION_DENIED']);
-    if (page instanceof MokvError) continue;
-    for (const entry of page.entries) {
-      if (entry.type === 'item' && !values.has(entry.key)) left.add(entry.key);
-    }
+/** Reports what an update does beyond what the file spells out. Throws if a misread value would empty a key. */
+async function checkUpdates(
+  run: Run,
+  { blank, swallowed }: FileContent,
+  changes: readonly PlannedChange[],
+): Promise<void> {
+  const updated = changes.flatMap((change) => (change.action === 'update' ? [change.before] : []));
+  const misread = updated.find(({ key }) => swallowed.has(key));
+  if (misread !== undefined) {
+    throw new MokvError(
+      'USAGE',
+      `${quoted(misread.key)} has a value, and the file gives none for it`,
+      {
+        hint: 'quote a value that begins with |, > or #; to empty the key, write ""',
+      },
+    );
   }
-  return left.note('left over from an earlier list');
-}
-
-/** A template whose variable is not set leaves nothing after the colon. */
-function refuseEmptying(changes: readonly PlannedChange[], blank: ReadonlySet<string>): void {
-  const emptied = changes.find(({ action, key }) => action === 'update' && blank.has(key));
-  if (emptied === undefined) return;
-  throw new MokvError(
-    'USAGE',
-    `${quoted(emptied.key)} has a value, and the file gives none for it`,
-    {
-      hint: 'to empty it, write "" as its value',
-    },
+  await warnOfKeys(
+    run,
+    updated.filter(({ key }) => blank.has(key)),
+    'will be emptied: the file gives no value',
+  );
+  await warnOfKeys(
+    run,
+    updated.filter(({ leaseId, expiresAtMs }) => leaseId !== 0 || expiresAtMs !== undefined),
+    'will no longer expire: an update removes the TTL or lease',
   );
 }
 

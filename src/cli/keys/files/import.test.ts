@@ -93,6 +93,9 @@ describe('an export of Consul', () => {
       exit: 0,
       stderr:
         'mokv: this is an export of Consul, so its Base64 is decoded\n' +
+        (stdin.startsWith('{')
+          ? 'mokv: --format mokv stores the values as written instead\n'
+          : '') +
         'mokv: 1 key ("app/db") without the flags of Consul, which mokv does not have\n',
       keys: { 'app/': '', 'app/bytes': '\0\xff', 'app/db': 'postgres' },
     });
@@ -114,6 +117,38 @@ describe('an export of Consul', () => {
       stderr: expect.stringContaining('line 4: the value is not Base64'),
     });
   });
+});
+
+describe('NDJSON with fields of its own', () => {
+  it.each([
+    [[{ key: 'a', value: 'aGk=', flags: 1 }]],
+    [[{ key: 'a', flags: 0, value: 'aGk=', owner: 'ann' }]],
+    [[{ key: 'a', flags: 0, value: 'd41d8cd98f00b204e9800998ecf8427e' }]],
+    [
+      [
+        { key: 'a', flags: 0, value: 'aGk=' },
+        { key: 'b', flags: 2, value: 'web-1' },
+      ],
+    ],
+    [[{ key: 'a', value: '1', kvs: [1] }]],
+  ])('is stored as written: %j', async (records) => {
+    const keys = Object.fromEntries(records.map(({ key, value }) => [key, value]));
+    expect(await imported(lines(records))).toMatchObject({ exit: 0, keys });
+  });
+
+  it.each([
+    ['mokv', '{"key":"a","flags":0,"value":"aGk="}\n', 'aGk='],
+    ['consul', '{"key":"a","value":"aGk=","flags":0}\n', 'hi'],
+  ])('suggests and obeys --format %s', async (format, stdin, a) => {
+    expect((await imported(stdin)).stderr).toContain(`--format ${format}`);
+    expect((await imported(stdin, `import - --format ${format}`)).keys).toEqual({ a });
+  });
+});
+
+it('reports that keys before a bad record may have been written', async () => {
+  expect((await imported('{"key":"a","value":"1"}\nx\n')).stderr).toContain(
+    'the 1 key before it may have been written',
+  );
 });
 
 describe('an export of etcd', () => {

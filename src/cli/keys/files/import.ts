@@ -6,13 +6,16 @@ import { readJsonRecords } from '../../arguments/json-records.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
+import { hasCode, reworded } from '../../errors.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
+import { type ExportFormat, exportFormats } from './file-format.ts';
 import { ExportReader } from './read-export.ts';
 
 interface ImportOptions {
   readonly prefix?: string;
+  readonly format?: ExportFormat;
   readonly ifAbsent?: boolean;
   readonly dryRun?: boolean;
 }
@@ -32,6 +35,7 @@ keys of leases, the flags of Consul, and keys that are not UTF-8, for which the 
   arguments: [argument('<file>', 'an export of mokv, Consul or etcd; -: stdin')],
   flags: [
     flag('--prefix <prefix>', 'put this before every key'),
+    flag('--format <format>', 'input format, instead of detecting it').choices(exportFormats),
     flag('--if-absent', 'leave keys that exist as they are'),
     flag('--dry-run', 'check the file and say what would be written'),
     noteFlag,
@@ -51,17 +55,19 @@ keys of leases, the flags of Consul, and keys that are not UTF-8, for which the 
 async function importKeys(run: Run<ImportOptions>, file: string): Promise<void> {
   const { prefix = '', ifAbsent, dryRun = false } = run.options;
   const progress = createProgress(run, { label: 'importing', unit: 'keys' });
-  const reader = new ExportReader();
+  const reader = new ExportReader(run.options.format);
   // When reading the file fails, the call fails as well, with a less useful error.
   let failure: unknown;
+  let sent = 0;
   async function* items(): AsyncGenerator<ImportedItem, void, void> {
     try {
       for await (const item of reader.items(readJsonRecords(run, file))) {
         yield { ...item, key: checkKey(`${prefix}${item.key}`) };
         progress.add(1);
+        sent += 1;
       }
     } catch (error) {
-      failure = error;
+      failure = sent === 0 || dryRun ? error : withPartialWrite(error, sent);
       throw error;
     }
   }
@@ -74,6 +80,14 @@ async function importKeys(run: Run<ImportOptions>, file: string): Promise<void> 
   await print(run, result, reader.leased.count);
   for (const note of reader.notes()) await printWarning(run, note);
   reader.refuseBinaryKeys();
+}
+
+/** An import is streamed, so a bad record is found only after those before it were sent. */
+function withPartialWrite(error: unknown, sent: number): unknown {
+  if (!hasCode(error, 'USAGE')) return error;
+  return reworded(error, {
+    message: `${error.message}; the ${count(sent, 'key')} before it may have been written`,
+  });
 }
 
 async function print(

@@ -4,10 +4,11 @@ import type { ImportedItem } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { parseJsonRecord } from '../../../shared/json.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import type { JsonRecord } from '../../arguments/json-records.ts';
 import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
-import type { InputLine } from '../../arguments/read-input.ts';
 import { malformed } from '../../errors.ts';
 import { KeyTally } from '../key-selection.ts';
+import type { ExportFormat } from './file-format.ts';
 
 const limits = {
   /** So many keys of another store, or so many characters, tell whether its export is still in Base64. */
@@ -26,13 +27,24 @@ export class ExportReader {
   readonly #binary = new KeyTally();
   readonly #flagged = new KeyTally();
   readonly #unknownFields = new Set<string>();
-  #isPartial = false;
+  /** Whether etcd cut the export off at a limit. */
+  isPartial = false;
   /** The store whose Base64 is decoded. */
   #decoded: string | undefined;
+  /** Keys with a `flags` field whose value is stored as written, although it looks like Base64. */
+  readonly #undecoded = new KeyTally();
+  /** Whether lines were decoded that could also be a user's own NDJSON. */
+  #isGuess = false;
+  readonly #format: ExportFormat | undefined;
+
+  /** Without a format, the fields and values decide. */
+  constructor(format: ExportFormat | undefined) {
+    this.#format = format;
+  }
 
   /** Throws USAGE with the number of the line. */
   async *items(
-    records: AsyncIterable<InputLine> | Iterable<InputLine>,
+    records: AsyncIterable<JsonRecord> | Iterable<JsonRecord>,
   ): AsyncGenerator<ImportedItem, void, void> {
     const sample = new Sample();
     for await (const record of records) {
@@ -48,10 +60,12 @@ export class ExportReader {
     const fields = [...this.#unknownFields].map(quoted).join(', ');
     return [
       this.#decoded && `this is an export of ${this.#decoded}, so its Base64 is decoded`,
+      this.#isGuess && '--format mokv stores the values as written instead',
+      this.#undecoded.note('stored as written; --format consul decodes Base64'),
       this.#flagged.note('without the flags of Consul, which mokv does not have'),
       this.leased.note('left out, because a lease cannot be carried over'),
       fields && `fields that mokv does not know are left out: ${fields}`,
-      this.#isPartial && 'etcd has more keys than this export, which was made with --limit',
+      this.isPartial && 'etcd has more keys than this export, which was made with --limit',
     ].flatMap((note) => note || []);
   }
 
@@ -64,7 +78,7 @@ export class ExportReader {
       });
   }
 
-  #entryOf({ number, text }: InputLine): Entry | undefined {
+  #entryOf({ number, text, isInArray }: JsonRecord): Entry | undefined {
     if (text.startsWith('mokv snapshot ')) {
       throw new MokvError('USAGE', 'this is a snapshot, not an export', {
         hint: "'mokv snapshot restore' takes it",
@@ -72,15 +86,17 @@ export class ExportReader {
     }
     const fields = parseJsonRecord(text);
     if (!('key' in fields) && ('header' in fields || 'kvs' in fields)) {
-      this.#isPartial ||= answerOfEtcd.parse(fields).more === true;
+      this.isPartial ||= answerOfEtcd.parse(fields).more === true;
       return undefined;
     }
-    const format = formatOf(fields);
+    const isLine = !isInArray && !text.includes('\n');
+    const format = formatOf(fields, this.#format, isLine);
     for (const name of Object.keys(fields)) {
       if (!Object.hasOwn(format.in.shape, name) && fields[name] !== null)
         this.#noteField(name, fields);
     }
-    return { number, ...format.parse(fields) };
+    const isAmbiguous = isLine && this.#format === undefined && 'flags' in fields;
+    return { number, isAmbiguous, ...format.parse(fields) };
   }
 
   #noteField(name: string, fields: Readonly<Record<string, unknown>>): void {
@@ -92,19 +108,29 @@ export class ExportReader {
     if (this.#unknownFields.size < limits.fieldNamesMax) this.#unknownFields.add(name);
   }
 
+  #noteFlags({ key, value, hasFlags, isAmbiguous, isBase64 }: Entry, decodes: boolean): void {
+    this.#isGuess ||= isAmbiguous && decodes;
+    if (decodes || !isAmbiguous) {
+      if (hasFlags) this.#flagged.add(key);
+      return;
+    }
+    if (hasFlags) this.#unknownFields.add('flags');
+    if (value && !isBase64 && looksEncoded(value)) this.#undecoded.add(key);
+  }
+
   #itemsOf(entries: readonly Entry[], { isDecoded }: Sample): ImportedItem[] {
     const items = entries.map((entry) => atLine(entry, () => this.#itemOf(entry, isDecoded)));
     return items.filter((item) => item !== undefined);
   }
 
   #itemOf(entry: Entry, isDecoded: boolean): ImportedItem | undefined {
-    const store = isDecoded ? undefined : entry.store;
+    const store = isDecoded && this.#format === undefined ? undefined : entry.store;
     this.#decoded ??= store;
     const keyBytes = store === 'etcd' ? decode('key', entry.key) : undefined;
     const key = keyBytes?.toString() ?? entry.key;
     if (entry.isLeased) return void this.leased.add(key);
     if (keyBytes && !isUtf8(keyBytes)) return void this.#binary.add(key);
-    if (entry.hasFlags) this.#flagged.add(key);
+    this.#noteFlags(entry, store !== undefined);
     checkKey(key);
     const text = entry.value ?? '';
     const value = store || entry.isBase64 ? decode('value', text) : Buffer.from(text);
@@ -127,6 +153,8 @@ interface Fields {
 
 interface Entry extends Fields {
   readonly number: number;
+  /** A line of NDJSON with `flags`, which may be Consul's field or the user's own. */
+  readonly isAmbiguous: boolean;
 }
 
 /** A field that describes the old cluster, and not the key. */
@@ -159,13 +187,13 @@ const ofMokv = z
 
 /** A key from `consul kv export`. */
 const ofConsul = z
-  .object({ key: z.string(), flags: z.unknown(), value: z.string().nullable() })
+  .object({ key: z.string(), flags: z.unknown().optional(), value: z.string().nullable() })
   .transform(
     ({ key, flags, value }): Fields => ({
       store: 'Consul',
       key,
       value: value ?? '',
-      hasFlags: Number(flags) !== 0,
+      hasFlags: Number(flags ?? 0) !== 0,
     }),
   );
 
@@ -217,11 +245,25 @@ const answerOfEtcd = z.strictObject({
   count: history,
 });
 
-function formatOf(fields: Readonly<Record<string, unknown>>) {
-  if ('value_b64' in fields || 'ttl_ms' in fields || 'rev' in fields) return ofMokv;
+function formatOf(
+  fields: Readonly<Record<string, unknown>>,
+  format: ExportFormat | undefined,
+  isLine: boolean,
+) {
+  const isConsulApi = !('key' in fields) && 'Key' in fields && 'Flags' in fields;
+  if (format !== undefined)
+    return { mokv: ofMokv, etcd: ofEtcd, consul: isConsulApi ? ofConsulApi : ofConsul }[format];
+  if (['value_b64', 'ttl_ms', 'rev', 'lease_id'].some((name) => name in fields)) return ofMokv;
   if ('create_revision' in fields || 'mod_revision' in fields) return ofEtcd;
-  if (/^(\d[\d.e+]*|null)$/.test(String(fields.flags))) return ofConsul;
-  return 'Key' in fields && 'Flags' in fields ? ofConsulApi : ofMokv;
+  if (isConsulApi) return ofConsulApi;
+  if (!/^(\d[\d.e+]*|null)$/.test(String(fields.flags))) return ofMokv;
+  return !isLine || typeof fields.value !== 'string' || hasConsulLayout(fields) ? ofConsul : ofMokv;
+}
+
+/** Consul writes an array. `jq -c '.[]'` turns it into lines with the same fields, in Consul's order or sorted. */
+function hasConsulLayout(fields: object): boolean {
+  const names = Object.keys(fields).filter((name) => name !== 'namespace' && name !== 'partition');
+  return ['key,flags,value', 'flags,key,value'].includes(names.join());
 }
 
 /**
@@ -257,7 +299,8 @@ class Sample {
         store === 'etcd' ? [key, value] : store ? [value] : [],
       )
       .filter((text) => text !== '');
-    this.isDecoded ||= texts.length > 0 && arePlain(texts);
+    const isOwn = held.some(({ isAmbiguous }) => isAmbiguous) && areMostlyPlain(texts);
+    this.isDecoded ||= texts.length > 0 && (isOwn || arePlain(texts));
     return held;
   }
 }
@@ -267,6 +310,12 @@ function arePlain(texts: readonly string[]): boolean {
   // These could be a few bytes each, but `true`, `8080` and `prod` are far more likely.
   if (encoded === 0 && texts.every((text) => /^[A-Za-z0-9]{1,12}$/.test(text))) return true;
   return texts.filter((text) => !isBase64(text)).length > limits.plainPerEncoded * encoded;
+}
+
+/** NDJSON is mokv's own format, so it takes more evidence to decode it: hex digests are valid Base64, too. */
+function areMostlyPlain(texts: readonly string[]): boolean {
+  const encoded = texts.filter(looksEncoded).length;
+  return encoded === 0 || (!texts.every(isBase64) && 2 * encoded <= texts.length);
 }
 
 function isBase64(text: string): boolean {
@@ -281,7 +330,7 @@ function looksEncoded(text: string): boolean {
 function decode(field: string, text: string): Buffer {
   if (isBase64(text)) return Buffer.from(text, 'base64');
   throw new MokvError('USAGE', `the ${field} is not Base64, as others of this export are`, {
-    hint: "import the export as it was made; of one that is decoded, keep only two fields: jq -c '{key, value}'",
+    hint: 'import the unmodified export, or use --format mokv to store keys and values as written',
   });
 }
 

@@ -10,7 +10,7 @@ import { variableName } from './variable-names.ts';
 import { yamlOf } from './yaml-tree.ts';
 
 async function valuesIn(stdin: string | Buffer): Promise<ReadonlyMap<string, Uint8Array>> {
-  return (await readDesired(commandContext([], { stdin }), '-', 'p/')).values;
+  return (await readDesired(commandContext([], { stdin }), '-', { prefix: 'p/' })).values;
 }
 
 function itemsOf(values: Readonly<Record<string, string | Buffer>>) {
@@ -46,12 +46,11 @@ it.each<[string | Buffer, Record<string, string>]>([
 
 it.each([
   ['a/b: 1\na: {b: 2}', 'the key "a/b" is given twice'],
-  ['a: {b: null}', 'line 1, column 8: null is no value'],
   ['A=1\nB\n', 'line 2: this is not NAME=value'],
   ['A=1\nB="x\nC=2', 'line 2: a quote is not closed'],
   ['A="x\nB="y"', 'line 1: text follows the closing quote'],
   ['A=$HOME', 'no variable of an earlier line'],
-  ['A="$(date)"', 'no variable of an earlier line'],
+  ['A="$(date)"', 'unsupported substitution'],
   ['A=#fff', 'a value or a comment'],
   ['A=“x”', 'are quotes'],
   [`A=x\n${'A=$A$A\n'.repeat(30)}`, 'too large'],
@@ -67,6 +66,8 @@ describe('an export gives the same keys again', () => {
   const words = [
     '010',
     '1.10',
+    '0.25',
+    '# empty key: "x"',
     'no',
     'null',
     '<<',
@@ -82,10 +83,19 @@ describe('an export gives the same keys again', () => {
   const text = fc.string({ unit, maxLength: 6 });
 
   it('as YAML', async () => {
-    const segment = fc.oneof(fc.constantFrom('', '0', '1', 'a', '<<'), text);
+    const segment = fc.oneof(
+      fc.constantFrom('', '0', '1', 'a', '<<', 'labels', 'k8s.io', 'a.com'),
+      text,
+    );
     const name = fc.array(segment, { minLength: 1, maxLength: 3 }).map((all) => all.join('/'));
     const bytes = fc.uint8Array().map((one) => Buffer.from(one));
-    const value = fc.oneof(text, bytes, fc.string({ unit: 'binary' }));
+    const value = fc.oneof(
+      fc.constant(''),
+      fc.double().map(String),
+      text,
+      bytes,
+      fc.string({ unit: 'binary' }),
+    );
     const odd = {
       ['k'.repeat(2000)]: 'a\r\n\uFEFFb',
       ['/'.repeat(3000)]: '\0',
@@ -94,7 +104,8 @@ describe('an export gives the same keys again', () => {
     };
     const property = fc.asyncProperty(fc.dictionary(name, value), async (values) => {
       const items = itemsOf(values).filter(
-        ({ key }, _, all) => !all.some((other) => other.key.startsWith(`${key}/`)),
+        ({ key, value }, _, all) =>
+          value.length === 0 || !all.some((other) => other.key.startsWith(`${key}/`)),
       );
       expect(await valuesIn(yamlOf(items, 'p/'))).toEqual(mapOf(items));
     });
@@ -130,7 +141,7 @@ describe('with a cluster', () => {
   it.each([
     [
       'p/ -o yaml',
-      { 'p/a': '', 'p/a/b': '' },
+      { 'p/a': '1', 'p/a/b': '' },
       '"p/a" cannot be both a value and the folder of "p/a/b"',
     ],
     ['p/ -o env', { 'p/a': '', 'p/b c': '' }, '"p/b c" cannot be a variable'],
@@ -145,10 +156,44 @@ describe('with a cluster', () => {
     });
   });
 
+  it.each([
+    ['yaml', '# empty key: ""\n# empty key: "db"\n# empty key: "db/"\ndb:\n  host: x\n'],
+    ['env', '# empty key: ""\n# empty key: "db/"\n# key: db\nDB=\'\'\n# key: db/host\nDB_HOST=x\n'],
+  ])('folder keys and empty sections survive an export as %s', async (format, stdin) => {
+    cluster.setKeys({ 'p/': '', 'p/db': '', 'p/db/': '', 'p/db/host': 'x' });
+    expect(await cluster.run(`export p/ -o ${format}`)).toEqual({
+      exit: 0,
+      stdout: stdin,
+      stderr: '',
+    });
+    await cluster.run('apply - --prefix q/', { stdin });
+    expect((await cluster.run('diff -r p/ q/')).exit).toBe(0);
+  });
+
+  it('numbers and Kubernetes labels are exported as they were applied', async () => {
+    const stdin =
+      'labels:\n  example.com/tier: web\npod:\n  app.kubernetes.io/name: a\nratio: 0.25\nv: "1.0"\n';
+    expect((await cluster.run('apply - --prefix p/', { stdin })).stderr).toBe('');
+    expect((await cluster.run('export p/ -o yaml')).stdout).toBe(stdin);
+  });
+
+  it('apply summarizes the changed keys that will not round-trip', async () => {
+    const stdin = 'a:\nb: "5432"\nc: 1.10\nd: no\ne: {text/html: x}\nf: {0: x}\ng/h: 1';
+    const { stderr } = await cluster.run('apply -', { stdin });
+    expect(stderr.split('mokv: export -o yaml will print ').slice(1)).toEqual([
+      '1 key ("a") as ""\n',
+      '1 key ("b") unquoted, as number or boolean\n',
+      '2 keys ("c", "d") quoted, as text\n',
+      '1 key ("e/text/html") nested at each /\n',
+      '1 key ("f/0") as list items\n',
+    ]);
+    expect((await cluster.run('apply -', { stdin })).stderr).toBe('');
+  });
+
   it('a variable sets the key that it stands for', async () => {
     cluster.setKeys({ 'p/db/host': 'old', 'p/proxy': '1' });
     const apply = (stdin: string) => cluster.run('apply - --prefix p/ --prune -y', { stdin });
-    expect((await apply('DB_HOST=')).stderr).toContain('"p/db/host" has a value');
+    expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('("p/db/host") will be emptied');
     expect((await apply('DB_HOST=new\nproxy=1\nPROXY=2')).stdout).toContain(
       '+ p/PROXY\n~ p/db/host\n1 created',
     );

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { emptyKeyComments, foldersOf, isFolderKey } from './empty-keys.ts';
 
 const limits = {
   /** Parsers recurse, so what lies deeper keeps its slashes in one name. */
@@ -19,10 +20,35 @@ type Folder = Map<string, Folder | Leaf>;
  */
 export function yamlOf(items: readonly Leaf[], prefix: string): string {
   const root: Folder = new Map();
+  const folders = new Set(items.flatMap(({ key }) => foldersOf(key)));
+  const isPlaceholder = (item: Leaf): boolean =>
+    isFolderKey(item, prefix) || (item.value.length === 0 && folders.has(`${item.key}/`));
   // In this order a value comes before the keys for which it would be a folder.
-  const sorted = [...items].sort((a, b) => (a.key < b.key ? -1 : 1));
-  for (const item of sorted) insert(root, item.key.slice(prefix.length).split('/'), item);
-  return mapText(root, '');
+  const sorted = items
+    .filter((item) => !isPlaceholder(item))
+    .sort((a, b) => (a.key < b.key ? -1 : 1));
+  for (const item of sorted) insert(root, yamlPathOf(item.key.slice(prefix.length)), item);
+  return emptyKeyComments(items.filter(isPlaceholder), prefix) + mapText(root, '');
+}
+
+/** Splits a key at its slashes, except within a Kubernetes label or annotation such as `app.kubernetes.io/name`. */
+export function yamlPathOf(name: string): string[] {
+  const segments = name.split('/');
+  const domain = segments.at(-2) ?? '';
+  const isLabel =
+    /(^|\.)(kubernetes|k8s)\.io$/.test(domain) ||
+    (/^[a-z\d.-]+\.[a-z]+$/.test(domain) &&
+      /(labels|annotations|selector)$/i.test(segments.at(-3) ?? ''));
+  if (!isLabel || !/^[A-Za-z]/.test(segments.at(-1) ?? '')) return segments;
+  return [...segments.slice(0, -2), segments.slice(-2).join('/')];
+}
+
+/** Whether YAML parsers read the text as a boolean or number and print it back identically, unlike 010, 1.10 and no. */
+export function isExportedTyped(text: string): boolean {
+  if (text === 'true' || text === 'false') return true;
+  // Python and Go print 0.00001 with an exponent.
+  if (!/^-?(?!0\.0000)\d+(\.\d+)?$/.test(text)) return false;
+  return String(Number(text)) === text && Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER;
 }
 
 function insert(root: Folder, segments: string[], item: Leaf): void {
@@ -62,8 +88,7 @@ function nodeText(node: Folder | Leaf, indent: string): string {
 function valueText(value: Buffer, indent: string): string {
   if (!isUtf8(value)) return `!!binary ${value.toString('base64')}`;
   const text = value.toString();
-  // Every reader of YAML prints these as they are written, unlike 010, 1.10 and no.
-  if (/^(true|false|0|-?[1-9]\d{0,14})$/.test(text)) return text;
+  if (isExportedTyped(text)) return text;
   const body = text.replace(/\n$/, '');
   const fitsBlock = body.includes('\n') && !/^\s|\s$|[ \t]\n|(?![\n\t ])[\p{C}\p{Z}]/u.test(body);
   if (!fitsBlock) return stringText(text);

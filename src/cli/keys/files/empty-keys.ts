@@ -1,0 +1,30 @@
+import type { Item } from '../../../client/kv-api.ts';
+import { jsonOrNothing } from '../../../shared/json.ts';
+import { jsonText } from '../../../shared/quoted.ts';
+
+// An empty key that only stands for a folder has no place in YAML or .env. An export lists such keys in comments at its
+// top, which other parsers ignore and `apply` reads back.
+
+type Leaf = Pick<Item, 'key' | 'value'>;
+
+/** Consul stores a folder as an empty key that ends in a slash. */
+export function isFolderKey({ key, value }: Leaf, prefix: string): boolean {
+  return value.length === 0 && (key.endsWith('/') || key === prefix);
+}
+
+/** Returns `a/` and `a/b/` for `a/b/c`. */
+export function foldersOf(key: string): string[] {
+  return Array.from(key.matchAll(/\//g), ({ index }) => key.slice(0, index + 1));
+}
+
+export function emptyKeyComments(items: readonly Leaf[], prefix: string): string {
+  return items.map(({ key }) => `# empty key: ${jsonText(key.slice(prefix.length))}\n`).join('');
+}
+
+/** Reads only the comments before the first value, because a later line may be part of a multiline value. */
+export function* emptyKeysIn(text: string): Generator<string, void, void> {
+  for (const [, json] of text.matchAll(/\s*(?:# empty key: (.*)|#.*|---)/gy)) {
+    const name = json === undefined ? undefined : jsonOrNothing(json);
+    if (typeof name === 'string' && name.isWellFormed()) yield name;
+  }
+}

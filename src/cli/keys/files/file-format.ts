@@ -1,0 +1,94 @@
+import { basename } from 'node:path';
+import { InvalidArgumentError } from 'commander';
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { flag, repeatable } from '../../arguments/flags.ts';
+
+export const exportFormats = ['mokv', 'consul', 'etcd'] as const;
+export const documentFormats = ['yaml', 'json', 'toml', 'properties', 'env', 'compose'] as const;
+
+export type ExportFormat = (typeof exportFormats)[number];
+export type FileFormat = ExportFormat | (typeof documentFormats)[number];
+
+export interface FileOptions {
+  readonly prefix?: string;
+  readonly format?: FileFormat;
+  readonly document?: 'all' | readonly number[];
+  readonly var?: readonly string[];
+  readonly interpolate?: boolean;
+}
+
+export const fileFlags = [
+  flag('--format <format>', 'input format, instead of detecting it').choices([
+    ...documentFormats,
+    ...exportFormats,
+  ]),
+  flag(
+    '--document <numbers>',
+    'documents to read, e.g. 2, 1,3 or all; later ones override',
+    parseDocumentNumbers,
+  ),
+  flag('--var <name=value>', 'value of $NAME in a .env file; repeatable', repeatable),
+  flag('--no-interpolate', 'keep $NAME in a .env file as written'),
+];
+
+function parseDocumentNumbers(text: string): FileOptions['document'] {
+  if (text === 'all') return text;
+  if (/^[1-9]\d*(,[1-9]\d*)*$/.test(text)) return text.split(',').map(Number);
+  throw new InvalidArgumentError('It must be a number from 1, a list such as 1,3, or all.');
+}
+
+/** Documents are often alternatives, such as Spring profiles, so several are merged only on request. */
+export function selectDocuments<Document>(
+  all: readonly Document[],
+  { document }: FileOptions,
+): readonly Document[] {
+  if (document === 'all' || (document === undefined && all.length <= 1)) return all;
+  const selected = (document ?? []).flatMap((number) => all.slice(number - 1, number));
+  if (selected.length === document?.length) return selected;
+  throw new MokvError(
+    'USAGE',
+    `the file has ${document ? 'only ' : ''}${count(all.length, 'document')}`,
+    {
+      hint: 'select one with --document 1, or merge them in order with --document 1,2 or --document all',
+    },
+  );
+}
+
+/** The formats that a file name settles before the file is read. `export` is an export of any store. */
+export function formatOfName(path: string): 'export' | 'toml' | 'properties' | undefined {
+  if (/\.(ndjson|jsonl)$/i.test(path)) return 'export';
+  if (/\.toml$/i.test(path)) return 'toml';
+  return /\.properties$/i.test(path) ? 'properties' : undefined;
+}
+
+export const envAssignment = /^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=/;
+
+/** Decides by the first line, and adds a note if that line is just as typical of another format. */
+export function detectFormat(
+  path: string,
+  text: string,
+  notes: string[],
+): 'export' | 'env' | 'yaml' {
+  // An export of one key is a JSON document, too, and would set the keys `key`, `value` and `rev`.
+  if (startOfExport.test(text) || isAnswerOfEtcd(text)) return 'export';
+  if (/\.(ya?ml|json|ini)$/i.test(path)) return 'yaml';
+  const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];
+  if (/\.env(\.|$)/i.test(basename(path))) return /^[^:{"']*=/.test(first) ? 'env' : 'yaml';
+  const [head] = envAssignment.exec(first) ?? [];
+  if (head === undefined) return 'yaml';
+  const format = /^\s*[^\s"']+\s*:(\s|$)/.test(first) ? 'yaml' : 'env';
+  if (/\.|\s=/.test(head) || /^[^"'#]*:(\s|$)/.test(first)) {
+    notes.push(`the format is ambiguous; assuming --format ${format}`);
+  }
+  return format;
+}
+
+/** How an array of keys begins, an answer of etcd, or a key of mokv, Consul or etcd with the fields that it has there. */
+const startOfExport =
+  /^\s*(\[\s*\{|\{\s*("header":\s*\{\s*"(cluster_id|member_id|revision|raft_term)"|"key":\s*"[^\n]*",\s*("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
+
+/** A script may have sorted the fields of the answer, or dropped its header. */
+function isAnswerOfEtcd(text: string): boolean {
+  return /^\s*\{\s*"(count|header|kvs)"/.test(text) && /"kvs":\s*\[/.test(text);
+}

@@ -1,0 +1,145 @@
+import { MokvError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { limits as sizes } from '../../../shared/size-limits.ts';
+import type { FileOptions } from './file-format.ts';
+
+const limits = {
+  /** All that the references of a file stand for. */
+  expandedCharsMax: 32 * 1024 * 1024,
+  /** Defaults within defaults. */
+  depthMax: 100,
+} as const;
+
+const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '\n': '' };
+
+/** Splits a value into escapes, references, braces and runs of other text. */
+const tokenPatterns = {
+  bare: /\\\$|\$(?:\{\w+(?:\}|:?[-+?])|[A-Za-z_]\w*|[{($])|[^\\${}]+|./gs,
+  quoted: /\\[nrt\n"\\$`]|\$(?:\{\w+(?:\}|:?[-+?])|[A-Za-z_]\w*|[{($])|[^\\${}]+|./gs,
+} as const;
+
+type Tokens = Iterator<RegExpExecArray>;
+
+/** Expands the values of a .env file. It never reads the environment, so a file means the same on every machine. */
+export class Interpolator {
+  readonly #options: FileOptions;
+  readonly #given: ReadonlyMap<string, string>;
+  readonly #values = new Map<string, string>();
+  /** Notes on the value that is being expanded. */
+  readonly #pending = new Set<string>();
+  #expandedChars = 0;
+  #isDollarEscaped = false;
+
+  constructor(options: FileOptions) {
+    this.#options = options;
+    this.#given = new Map(options.var?.map(parseVariable));
+  }
+
+  /** `--var` takes the place of Compose's environment, and so wins over the file. */
+  lookUp(name: string): string | undefined {
+    return this.#given.get(name) ?? this.#values.get(name);
+  }
+
+  define(name: string, value: string): void {
+    this.#values.set(name, value);
+  }
+
+  /** Returns the notes on what was expanded since the last call. */
+  takeNotes(): string[] {
+    const notes = [...this.#pending];
+    this.#pending.clear();
+    return notes;
+  }
+
+  expand(text: string, style: keyof typeof tokenPatterns): string {
+    if (!/[\\$]/.test(text)) return text;
+    // Where `$$` prevents no reference, as in the password `pa$$`, only Compose reads it as one dollar sign.
+    this.#isDollarEscaped = this.#options.format === 'compose' || /\$\$[A-Za-z_{(]/.test(text);
+    return this.#expandTokens(text.matchAll(tokenPatterns[style]), 0, true);
+  }
+
+  /** Consumes tokens up to the brace that closes this level. A branch that is not used is parsed but not evaluated. */
+  #expandTokens(tokens: Tokens, depth: number, isUsed: boolean): string {
+    if (depth > limits.depthMax)
+      throw invalid(`variables are nested more than ${limits.depthMax} levels deep`);
+    let result = '';
+    let braces = 0;
+    for (let next = tokens.next(); !next.done; next = tokens.next()) {
+      const [token] = next.value;
+      braces += Number(token === '{') - Number(token === '}');
+      if (depth > 0 && braces < 0) return result;
+      result += this.#expandToken(token, tokens, depth, isUsed);
+      if (result.length > sizes.valueBytesMax) throw tooLarge();
+    }
+    if (depth > 0) throw invalid('a variable has no closing brace');
+    return result;
+  }
+
+  #expandToken(token: string, tokens: Tokens, depth: number, isUsed: boolean): string {
+    if (/^\\./s.test(token)) return escapes[token.charAt(1)] ?? token.charAt(1);
+    if (!/^\$./.test(token) || this.#options.interpolate === false) return token;
+    return this.#expandReference(token, tokens, depth, isUsed);
+  }
+
+  #expandReference(token: string, tokens: Tokens, depth: number, isUsed: boolean): string {
+    const [, name, colon, operator] = /^\$\{?(\w+)(:)?([-+?])?/.exec(token) ?? [];
+    if (name === undefined) return this.#expandDollar(token);
+    if (operator === undefined) return isUsed ? this.#substitute(name) : '';
+    const isSet = colon ? Boolean(this.lookUp(name)) : this.lookUp(name) !== undefined;
+    const usesWord = isSet === (operator === '+');
+    const word = this.#expandTokens(tokens, depth + 1, isUsed && usesWord);
+    if (!isUsed) return '';
+    if (!usesWord) return isSet ? this.#substitute(name) : '';
+    if (operator !== '?') return word;
+    throw new MokvError('USAGE', `the variable ${name} is required${word && `: ${quoted(word)}`}`, {
+      hint: `the environment is never read; use --var ${name}=VALUE`,
+    });
+  }
+
+  /** `$$`, `$(`, or a `${` that starts no reference. */
+  #expandDollar(token: string): string {
+    if (token === '$(' && this.#options.format === 'compose') return token;
+    if (token !== '$$') throw invalid(`unsupported substitution after ${token}`);
+    if (this.#options.format !== 'compose') {
+      this.#pending.add(
+        this.#isDollarEscaped
+          ? 'with $$ read as $; --no-interpolate keeps both'
+          : 'with $$ kept as written; --format compose reads it as $',
+      );
+    }
+    return this.#isDollarEscaped ? '$' : token;
+  }
+
+  #substitute(name: string): string {
+    const value = this.lookUp(name);
+    if (value === undefined && this.#options.format !== 'compose') {
+      // The text after the $ may be a part of a password, and stays out of the message.
+      throw new MokvError('USAGE', 'what follows the $ is no variable of an earlier line', {
+        hint: 'set it with --var NAME=VALUE, keep the text with --no-interpolate, or read it as empty with --format compose',
+      });
+    }
+    if (value === undefined)
+      this.#pending.add('with an unset variable read as empty; --var sets it');
+    this.#expandedChars += value?.length ?? 0;
+    if (this.#expandedChars > limits.expandedCharsMax) throw tooLarge();
+    return value ?? '';
+  }
+}
+
+function parseVariable(text: string): [name: string, value: string] {
+  const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
+  if (name !== undefined) return [name, value];
+  throw new MokvError('USAGE', '--var needs NAME=value', {
+    hint: 'to pass an environment variable: --var HOME="$HOME"',
+  });
+}
+
+function invalid(message: string): MokvError {
+  return new MokvError('USAGE', message, { hint: '--no-interpolate keeps the text as written' });
+}
+
+function tooLarge(): MokvError {
+  return new MokvError('USAGE', 'the expanded value is too large', {
+    hint: `a value has at most ${sizes.valueBytesMax} bytes, and all variables expand to at most ${limits.expandedCharsMax}`,
+  });
+}

@@ -1,0 +1,93 @@
+import type { Values } from './plan.ts';
+
+/** The fields that say which thing a list item is. The first one that a stored item has counts. */
+const identityFields = ['id', 'name', 'key', 'host', 'url'] as const;
+
+/** The values of one item, by the rest of their keys after the index. */
+type Fields = Map<string, Uint8Array>;
+/** The items of one list, by their keys up to and including the index. */
+type Items = Map<string, Fields>;
+
+/** The lists that contain the key, outermost first. A list is what precedes the index: `hosts/` or `hosts[`. */
+export function listsAround(key: string, lists: ReadonlySet<string>): string[] {
+  return Array.from(key.matchAll(/[/[]/g), ({ index }) => key.slice(0, index + 1)).filter((start) =>
+    lists.has(start),
+  );
+}
+
+/**
+ * Returns the stored keys that would become fields of a different list item if `desired` were written and nothing
+ * deleted. Items past the end of a list, and the extra fields of an item that stays in its place, are not among them.
+ */
+export function findInheritedKeys(
+  lists: ReadonlySet<string>,
+  desired: Values,
+  stored: Values,
+): string[] {
+  const storedLists = groupItems(lists, stored);
+  const inherited = [...groupItems(lists, desired)].flatMap(([list, items]) =>
+    inheritedInList(storedLists.get(list) ?? new Map(), items),
+  );
+  return [...new Set(inherited)];
+}
+
+function inheritedInList(stored: Items, desired: Items): string[] {
+  const identities = countBy(stored, identityOf);
+  const contents = countBy(stored, contentOf);
+  const isSameItem = (before: Fields, after: Fields): boolean => {
+    const changed = [...after].filter(([name, value]) => !isEqual(before.get(name), value));
+    if (changed.length === 0) return true;
+    // It has moved here from another position.
+    if (contents.has(contentOf(after))) return false;
+    const identity = identityOf(before);
+    if (identity !== '' && identity === identityOf(after) && identities.get(identity) === 1)
+      return true;
+    // Without an identity, only an item that merely gains fields is recognizably the same.
+    return changed.length < after.size && changed.every(([name]) => !before.has(name));
+  };
+  return [...desired].flatMap(([item, after]) => {
+    const before = stored.get(item);
+    if (before === undefined || isSameItem(before, after)) return [];
+    return [...before.keys()].filter((name) => !after.has(name)).map((name) => item + name);
+  });
+}
+
+function groupItems(lists: ReadonlySet<string>, values: Values): Map<string, Items> {
+  const grouped = new Map<string, Items>();
+  for (const [key, value] of values) {
+    for (const list of listsAround(key, lists)) {
+      const [index] = /^\d+(\]|(?=\/|$))/.exec(key.slice(list.length)) ?? [];
+      if (index === undefined) continue;
+      const item = list + index;
+      const items: Items = grouped.get(list) ?? new Map();
+      const fields: Fields = items.get(item) ?? new Map();
+      grouped.set(list, items.set(item, fields.set(key.slice(item.length), value)));
+    }
+  }
+  return grouped;
+}
+
+function countBy(items: Items, describe: (fields: Fields) => string): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const text of [...items.values()].map(describe))
+    counts.set(text, (counts.get(text) ?? 0) + 1);
+  return counts;
+}
+
+/** Empty if the item has no identifying field. */
+function identityOf(fields: Fields): string {
+  const name = identityFields
+    .flatMap((field) => [`/${field}`, `.${field}`])
+    .find((one) => fields.has(one));
+  return contentOf([...fields].filter(([other]) => other === name));
+}
+
+function contentOf(fields: Iterable<readonly [string, Uint8Array]>): string {
+  return Array.from(fields, ([name, value]) => `${name}=${Buffer.from(value).toString('base64')}`)
+    .sort()
+    .join('\0');
+}
+
+function isEqual(before: Uint8Array | undefined, after: Uint8Array): boolean {
+  return before !== undefined && Buffer.compare(before, after) === 0;
+}

@@ -1,0 +1,65 @@
+import { opendir, realpath, stat } from 'node:fs/promises';
+import { join, sep } from 'node:path';
+import { MokvError } from '../../../shared/errors.ts';
+import { fileErrorOf } from '../../../shared/file-error.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { readSmallFile } from '../../../shared/small-file.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
+import { checkText, checkValueSize } from '../../arguments/key-argument.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { write } from '../../output/output.ts';
+import type { FileContent } from './file-content.ts';
+
+/** Reads each file as a key. Counts and sizes are checked before the first file is read. */
+export async function readDirectory(
+  { stderr }: CommandContext,
+  directory: string,
+  content: FileContent,
+): Promise<void> {
+  let path = directory;
+  try {
+    const names: string[] = [];
+    for await (const { name, isFile } of walk(directory, '')) {
+      path = join(directory, name);
+      checkText(`the name of ${quoted(path)}`, name);
+      if (isFile || (await leadsToFileIn(directory, path))) content.checkCount(names.push(name));
+      else {
+        content.skip(name);
+        await write(
+          stderr,
+          `${escapeLine(`${path} is left out: it is no file in ${directory}`)}\n`,
+        );
+      }
+    }
+    for (const name of names.sort()) {
+      path = join(directory, name);
+      checkValueSize(name, (await stat(path)).size);
+    }
+    for (const name of names) content.set(name, (await readSmallFile(join(directory, name))).bytes);
+  } catch (error) {
+    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
+  }
+}
+
+/** Skips hidden files and directories, which belong to editors and version control. */
+async function* walk(
+  root: string,
+  folder: string,
+): AsyncGenerator<{ readonly name: string; readonly isFile: boolean }, void, void> {
+  const path = join(root, folder);
+  const entries = await opendir(path, { bufferSize: 1024 }).catch((error: unknown) => {
+    throw fileErrorOf(error, 'read', path);
+  });
+  for await (const entry of entries) {
+    if (entry.name.startsWith('.')) continue;
+    if (entry.isDirectory()) yield* walk(root, `${folder}${entry.name}/`);
+    else yield { name: folder + entry.name, isFile: entry.isFile() };
+  }
+}
+
+/** The files of a mounted ConfigMap are such links. One that leads outside could publish any file of the machine. */
+async function leadsToFileIn(directory: string, link: string): Promise<boolean> {
+  const target = await realpath(link).catch(() => undefined);
+  if (!target?.startsWith(`${await realpath(directory)}${sep}`)) return false;
+  return (await stat(target)).isFile();
+}

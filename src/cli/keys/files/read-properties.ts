@@ -1,0 +1,86 @@
+import { isUtf8 } from 'node:buffer';
+import { parseLines } from 'dot-properties';
+import { quoted } from '../../../shared/quoted.ts';
+import { encodingOf, halfCharacterIn, placeIn } from '../../../shared/text.ts';
+import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
+import { malformed } from '../../errors.ts';
+import type { FileContent } from './file-content.ts';
+import { type FileOptions, selectDocuments } from './file-format.ts';
+
+const limits = {
+  /** The parser returns all lines at once. */
+  charsMax: 4 * 1024 * 1024,
+} as const;
+
+type Properties = Map<string, string>;
+
+/** Reads Java properties. Names keep their dots, because `log.level` and `log.level.web` often both have a value. */
+export async function readProperties(
+  context: InputContext,
+  file: string,
+  options: FileOptions,
+  content: FileContent,
+): Promise<void> {
+  const bytes = Buffer.concat(await readChunks(context, file, limits.charsMax));
+  // Java's resource bundles fall back the same way.
+  const isLatin1 = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
+  if (isLatin1) content.notes.push('the file is not valid UTF-8, so it is read as ISO-8859-1');
+  const text = await decodeDocument(
+    [isLatin1 ? Buffer.from(bytes.toString('latin1')) : bytes],
+    file,
+  );
+  const documents = parseDocuments(text.replaceAll('\r\n', '\n'), content);
+  for (const [name, value] of merge(selectDocuments(documents, options))) {
+    const defect = halfCharacterIn(`${name}=${value}`);
+    if (defect !== undefined) throw malformed(quoted(name), defect);
+    if (value === '') content.setBlank(name);
+    else content.set(name, value);
+    for (const { index } of name.matchAll(/\[0\]/g)) content.addList(name.slice(0, index + 1));
+  }
+}
+
+/** Spring separates documents with `#---` or `!---`. */
+function parseDocuments(text: string, content: FileContent): Properties[] {
+  checkEscapes(text);
+  const documents: Properties[] = [];
+  let current: Properties = new Map();
+  let keys = 0;
+  for (const line of parseLines(text)) {
+    if (typeof line === 'string') {
+      if (/^[#!]---\s*$/.test(line)) current = new Map();
+      continue;
+    }
+    const [name = '', value = ''] = line;
+    if (current.size === 0) documents.push(current);
+    if (current.has(name)) content.noteRepeated(name);
+    else keys += 1;
+    content.checkCount(keys);
+    current.set(name, value);
+  }
+  return documents;
+}
+
+/** The parser would drop the backslash of `C:\users`, which Java rejects. */
+function checkEscapes(text: string): void {
+  for (const { 1: invalid, index } of text.matchAll(
+    /^[ \t\f]*[#!].*|(\\u(?![\da-fA-F]{4}))|\\[\\\n]/gm,
+  )) {
+    if (invalid === undefined) continue;
+    throw malformed(
+      `line ${placeIn(text, index).line}`,
+      '\\u needs four hex digits',
+      'write a backslash as \\\\',
+    );
+  }
+}
+
+/** As in Spring, a list comes whole from the last document that has it. */
+function merge(documents: readonly Properties[]): [name: string, value: string][] {
+  const rootOf = (name: string): string => name.replace(/\[\d+\].*/s, '');
+  const owners = new Map<string, Properties>();
+  for (const document of documents)
+    for (const name of document.keys()) owners.set(rootOf(name), document);
+  return documents.flatMap((document) =>
+    [...document].filter(([name]) => owners.get(rootOf(name)) === document),
+  );
+}

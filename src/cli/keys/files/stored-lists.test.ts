@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+
+const cluster = commandsForEachTest();
+const users = 'u: [{name: ann, admin: true, port: 1}, {name: bob}]';
+
+it.each([
+  ['yaml', users, 'u: [{name: bob}]'],
+  ['yaml', users, 'u: [{name: carl, admin: null, port: 1}]'],
+  ['yaml', users, 'u: [{group: ops}]'],
+  ['yaml', 'u: [{name: a, n: 1, admin: true}, {name: a, n: 2}]', 'u: [{name: a, n: 3}]'],
+  ['yaml', `t: [{name: ops, ${users}}]`, 't: [{name: ops, u: [{name: bob}]}]'],
+  ['yaml', 'u: [[a, b], [c]]', 'u: [[c]]'],
+  ['toml', '[[u]]\nname = "ann"\nadmin = true', '[[u]]\nname = "bob"'],
+  ['properties', 'u[0].name=ann\nu[0].admin=true', 'u[0].name=bob'],
+])('%s: after %j, %j needs --replace-lists', async (format, before, stdin) => {
+  const words = `- --prefix p/ --format ${format}`;
+  const stderr = expect.stringMatching(/would inherit.*\nhint: --replace-lists/);
+  await cluster.run(`apply ${words}`, { stdin: before });
+  expect(await cluster.run(`apply ${words}`, { stdin })).toEqual({ exit: 2, stdout: '', stderr });
+  expect(await cluster.run(`diff ${words}`, { stdin })).toMatchObject({ exit: 4, stderr });
+  await cluster.run(`apply ${words} --replace-lists`, { stdin });
+  expect((await cluster.run(`diff ${words} --prune`, { stdin })).exit).toBe(0);
+});
+
+it.each([
+  [users, 'u: [{name: ann}]'],
+  [users, 'u: [{name: ann, port: 2}]'],
+  [users, 'u: [{name: bob, admin: false, port: 1}]'],
+  [users, 'u: []'],
+  ['u: [{a: 1, b: 2}]', 'u: [{a: 1, c: 3}]'],
+])('after %j, %j mixes no items and deletes nothing', async (before, stdin) => {
+  await cluster.run('apply -', { stdin: before });
+  expect(await cluster.run('apply -', { stdin })).toEqual({
+    exit: 0,
+    stdout: expect.stringContaining('0 deleted'),
+    stderr: expect.stringContaining('left over'),
+  });
+});
+
+it('--replace-lists empties a list and keeps every other key', async () => {
+  cluster.setKeys({ 'a/l/0': 'x', 'a/l2/0': 'x', 'a/z': 'x' });
+  await cluster.run('apply - --replace-lists', { stdin: 'a: {l: []}' });
+  expect([...cluster.store.items.keys()]).toEqual(['a/l2/0', 'a/z']);
+});

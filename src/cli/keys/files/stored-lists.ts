@@ -1,0 +1,74 @@
+import type { CallOptions, Item } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { flag } from '../../arguments/flags.ts';
+import type { Run } from '../../command-context.ts';
+import { hasCode } from '../../errors.ts';
+import { printWarning } from '../../output/output.ts';
+import { KeyTally, samplesText } from '../key-selection.ts';
+import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
+import { isFolderKey } from './empty-keys.ts';
+import type { FileContent } from './file-content.ts';
+import { findInheritedKeys, listsAround } from './list-items.ts';
+
+export const replaceListsFlag = flag(
+  '--replace-lists',
+  "replace the file's lists whole, without pruning other keys",
+);
+
+/** Reads the stored keys of the lists. A list that is replaced must be fully readable, or hidden fields would remain. */
+export async function readLists(
+  run: Run<{ readonly replaceLists?: boolean }>,
+  client: KvClient,
+  lists: ReadonlySet<string>,
+  call: CallOptions,
+): Promise<Map<string, Item>> {
+  const { replaceLists } = run.options;
+  const items = new Map<string, Item>();
+  const outermost = [...lists].filter((list) => listsAround(list, lists).length === 1);
+  for (const prefix of outermost) {
+    const restriction = replaceLists
+      ? rejectIfRestricted(
+          { prefix },
+          'the list cannot be replaced',
+          'ask for read access to the whole list',
+        )
+      : warnIfRestricted(run, { prefix }, 'list items may keep fields that you cannot see');
+    try {
+      for await (const entry of client.rangeAll({ prefix }, { ...call, ...restriction })) {
+        if (entry.type === 'item' && !entry.rawKey) items.set(entry.key, entry);
+      }
+    } catch (error) {
+      if (replaceLists || !hasCode(error, 'PERMISSION_DENIED')) throw error;
+    }
+  }
+  return items;
+}
+
+/** For a plan that deletes nothing: returns an error if list items would be mixed, and otherwise warns of what remains. */
+export async function checkLeftovers(
+  run: Run,
+  { lists, values }: FileContent,
+  stored: ReadonlyMap<string, Item>,
+): Promise<MokvError | undefined> {
+  const items = [...stored.values()].filter((item) => item.leaseId === 0 && !isFolderKey(item, ''));
+  const inherited = findInheritedKeys(
+    lists,
+    values,
+    new Map(items.map(({ key, value }) => [key, value])),
+  );
+  const hint = "--replace-lists replaces the file's lists whole and keeps all other keys";
+  if (inherited.length > 0) {
+    const keys = samplesText(inherited, inherited.length);
+    return new MokvError(
+      'USAGE',
+      `a changed list item would inherit fields of the item it replaces: ${keys}`,
+      { hint },
+    );
+  }
+  const left = new KeyTally();
+  for (const { key } of items) if (!values.has(key)) left.add(key);
+  const note = left.note('left over from an earlier list');
+  if (note !== undefined) await printWarning(run, note, hint);
+  return undefined;
+}
