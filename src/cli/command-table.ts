@@ -121,7 +121,7 @@ export const commandTable: readonly CommandEntry[] = [
     name: 'revert',
     summary: 'Put keys back as they were',
     group: 'Keys',
-    load: () => import('./keys/changes/revert.ts'),
+    load: () => import('./keys/revert/revert.ts'),
   },
   {
     name: 'txn',

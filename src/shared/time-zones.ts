@@ -1,3 +1,5 @@
+import { formatTime } from './quantity.ts';
+
 // In this file, `shownMs` is what a clock shows, counted in Unix milliseconds as if the clock were in UTC.
 
 const hourMs = 3_600_000;
@@ -59,6 +61,12 @@ export function isLocalOffset(offsetMs: number, shownMs: number): boolean {
 /** For example "+01:00". */
 export function formatUtcOffset(offsetMs: number): string {
   return `${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
+}
+
+/** Local time with its zone, for example "2026-01-31 14:30:05 +01:00". */
+export function formatZonedTime(unixMs: number): string {
+  const offsetMs = localOffsetAt(unixMs);
+  return `${formatTime(unixMs)} ${offsetMs === 0 ? 'UTC' : formatUtcOffset(offsetMs)}`;
 }
 
 function localOffsetAt(unixMs: number): number {

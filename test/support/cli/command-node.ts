@@ -1,4 +1,4 @@
-import { afterEach, beforeEach } from 'vitest';
+import { afterEach, beforeEach, expect } from 'vitest';
 import type { KvClient } from '../../../src/client/kv-client.ts';
 import { type EmbeddedNode, startNode } from '../../../src/node/embed.ts';
 import { formatHostPort } from '../../../src/shared/host-port.ts';
@@ -23,13 +23,34 @@ export function nodeForEachTest() {
     run(line: string | readonly string[], options?: CommandRun) {
       return runAgainst(node, line, options);
     },
+    /** Runs a command while its user may write every key, but read only these prefixes. */
+    async runReading(
+      prefixes: readonly string[],
+      line: string | readonly string[],
+      options?: CommandRun,
+    ) {
+      await permitReading(node, prefixes);
+      return runAgainst(node, line, options).finally(() => permitReading(node, ['']));
+    },
     /** Empties the history, and leaves the kept versions. */
     async forgetHistory(): Promise<void> {
-      await kv.set('~', '');
+      // A leased key retains no versions, so the purge affects no rule.
+      await kv.set('~', '', { leaseId: (await kv.grantLease(3_600_000)).id });
       await kv.delete('~');
       await kv.retention.purge({ prefix: '~' });
     },
   };
+}
+
+async function permitReading(node: EmbeddedNode, prefixes: readonly string[]): Promise<void> {
+  const rules = [
+    'cluster, admin',
+    'cluster, observe',
+    '*, produce',
+    ...prefixes.map((prefix) => `"${prefix}*", consume`),
+  ];
+  const stdin = rules.map((rule) => `p, root, ${rule}\n`).join('');
+  expect(await runAgainst(node, 'acl policy set -', { stdin })).toMatchObject({ exit: 0 });
 }
 
 /** The words of a line are separated by blanks. */

@@ -41,7 +41,6 @@ interface CutStep extends Step {
 interface Manner extends Pick<Step, 'question' | 'retryHint'> {
   /** Further fields of the JSON output. */
   readonly details?: object;
-  readonly showsValues?: boolean;
   /** What is changed in another context when the plan is done. */
   readonly afterwards?: Step;
 }
@@ -53,10 +52,10 @@ interface Manner extends Pick<Step, 'question' | 'retryHint'> {
 export async function applyPlan(
   run: Run<ApplyOptions>,
   plan: Plan,
-  { question, retryHint, details, showsValues, afterwards }: Manner,
+  { question, retryHint, details, afterwards }: Manner,
 ): Promise<void> {
   const whole = { ...plan, changes: [...plan.changes, ...(afterwards?.changes ?? [])] };
-  await printPlan(run, whole, showsValues);
+  await printPlan(run, whole);
   const steps = [
     { run, changes: plan.changes, question, retryHint },
     ...(afterwards ? [afterwards] : []),

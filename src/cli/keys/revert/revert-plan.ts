@@ -6,32 +6,37 @@ export interface StepBack {
   readonly key: string;
   readonly now: Item | undefined;
   readonly wanted: Item | undefined;
-  /** Only when the keys go back to a revision: that one. */
-  readonly to?: number | undefined;
-  /** Only when one revision is undone: what that had made of the key. */
-  readonly undone?: { readonly item: Item | undefined };
+  /** Whether `wanted` is missing only because retained versions omit leased keys. */
+  readonly wasLeased?: boolean;
+  /** Whether another action changed the value after the undone one did. */
+  readonly hasOtherChanges?: boolean;
+}
+
+export interface LeftOutKey {
+  readonly key: string;
+  readonly reason: string;
 }
 
 export interface RevertPlan {
   readonly plan: Plan;
-  readonly leftOut: readonly { readonly key: string; readonly why: string }[];
+  readonly leftOut: readonly LeftOutKey[];
   /** The keys of the plan that no longer have what the undone revision gave them. */
   readonly changedSince: readonly string[];
 }
 
 export function planReversal(steps: readonly StepBack[]): RevertPlan {
   const changes: PlannedChange[] = [];
-  const leftOut: { key: string; why: string }[] = [];
+  const leftOut: LeftOutKey[] = [];
   const changedSince: string[] = [];
   for (const step of steps) {
-    const { key, now, wanted, undone } = step;
-    const why = whyLeftOut(now, wanted) ?? whyNotKept(step);
+    const { key, now, wanted, hasOtherChanges } = step;
+    const why = whyLeftOut(step);
     if (why === undefined ? haveOneValue(now, wanted) : isUntouched(step)) continue;
     if (why !== undefined) {
-      leftOut.push({ key, why });
+      leftOut.push({ key, reason: why });
       continue;
     }
-    if (undone && !haveOneValue(now, undone.item)) changedSince.push(key);
+    if (hasOtherChanges) changedSince.push(key);
     changes.push(...changeOf(step));
   }
   const unchanged = steps.length - changes.length - leftOut.length;
@@ -39,28 +44,27 @@ export function planReversal(steps: readonly StepBack[]): RevertPlan {
 }
 
 /** A key that expires says that somebody is alive or holds a lock, and only they may say so. */
-export function whyLeftOut(now: Item | undefined, wanted: Item | undefined): string | undefined {
+export function whyLeftOut({ now, wanted, wasLeased }: StepBack): string | undefined {
   for (const [item, has] of [
     [now, 'has'],
     [wanted, 'had'],
   ] as const) {
     if (item?.rawKey) return 'is not UTF-8';
     if (item?.leaseId) return `${has} a lease`;
-    if (item?.expiresAtMs) return `${has} a time to live`;
+    if (item?.expiresAtMs) return `${has} a TTL`;
   }
-  return undefined;
+  return wasLeased ? 'had a lease' : undefined;
 }
 
-/** Kept versions lack a key that existed only if it had a lease. */
-function whyNotKept({ now, wanted, to = 0 }: StepBack): string | undefined {
-  return now && !wanted && now.createRevision <= to ? 'had a lease' : undefined;
+export function isPermanent(item: Item | undefined): boolean {
+  return item !== undefined && !item.leaseId && !item.expiresAtMs;
 }
 
 function isUntouched({ now, wanted }: StepBack): boolean {
   return now?.modRevision === wanted?.modRevision;
 }
 
-function haveOneValue(a: Item | undefined, b: Item | undefined): boolean {
+export function haveOneValue(a: Item | undefined, b: Item | undefined): boolean {
   return a && b ? Buffer.compare(a.value, b.value) === 0 : a === b;
 }
 

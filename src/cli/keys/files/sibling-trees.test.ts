@@ -1,0 +1,45 @@
+import { describe, expect, it } from 'vitest';
+import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
+import { siblingKeys } from './sibling-trees.ts';
+
+it.each([
+  // The prefix, keys that show what is meant, the prefix's own keys, and those of siblings.
+  [
+    'c/shop',
+    'c/shop/',
+    'c/shop c/shop/a c/shop/b:c',
+    'c/shop-eu/a c/shopping c/shop.bak/a c/shop:eu/a',
+  ],
+  [
+    'c/shop',
+    'c/shoppool c/shopdb/host',
+    'c/shopold c/shopdb/port',
+    'c/shop/a c/shop-eu/a c/shop.a',
+  ],
+  ['app', 'app:', 'app:a app:b/c', 'apple:a app2'],
+  ['app', 'app.', 'app.a', 'apple.a'],
+  ['größe', '', '', 'größer/a'],
+  ['flag', '', 'flag_a flagB flag1.json', ''],
+  ['app:', '', 'app:a/b app:c:d', ''],
+  ['flag_', '', 'flag_a/b', ''],
+])('the prefix %s with "%s" owns "%s" but not "%s"', (prefix, ...lists) => {
+  const [intended = [], own = [], siblings = []] = lists.map((list) =>
+    list.split(' ').filter(Boolean),
+  );
+  expect(siblingKeys({ prefix, intended, affected: [...own, ...siblings] })).toEqual(siblings);
+});
+
+describe('apply', () => {
+  const node = nodeForEachTest();
+
+  it('prunes a sibling tree only with --include-siblings', async () => {
+    await node.kv.set('shop-eu/pool', '1');
+    const run = (line: string) => node.run(`${line} - --prefix shop --prune`, { stdin: 'pool: 2' });
+    const stderr = expect.stringContaining('use --prefix shop/, or add --include-siblings');
+    expect(await run('apply -y')).toEqual({ exit: 2, stdout: '', stderr });
+    expect(await run('diff')).toMatchObject({ exit: 4, stderr });
+    expect((await run('apply -y --include-siblings')).stdout).toMatch(
+      /^\+ shoppool\n- shop-eu\/pool\n/,
+    );
+  });
+});

@@ -1,0 +1,184 @@
+import { baseRevisionOf } from '../../../shared/changeset.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { sha256Of } from '../../../shared/sha256.ts';
+import { onlyKey, underPrefix } from '../../arguments/key-argument.ts';
+import { hasCode } from '../../errors.ts';
+import type { KeyChange } from '../changes/change-output.ts';
+import { sharedStart } from '../files/line-differences.ts';
+import type { Plan } from '../files/plan.ts';
+import { readItems } from '../files/read-items.ts';
+import { samplesText } from '../key-selection.ts';
+import { commandFor, includes, type Reversal, type Scope, type Warning } from './reversal.ts';
+import { haveOneValue, isPermanent } from './revert-plan.ts';
+import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
+
+// The remainder of an action is the part that a revert leaves in place: its changes of keys that the user did not name,
+// and its other revisions.
+
+interface Revert {
+  readonly scope: Scope;
+  readonly reversal: Reversal;
+  readonly plan: Plan;
+  readonly force: boolean;
+}
+
+/**
+ * Returns warnings that name the remainder and the command that undoes it. Rejects with CONDITION_FAILED if half a
+ * rename would be undone, which leaves the keys under neither name.
+ */
+export function checkRemainder(cluster: Cluster, revert: Revert): Promise<Warning[]> {
+  const last = revert.reversal.undone.at(-1);
+  return last ? remainderOfUndo(cluster, revert, last) : renamesSince(cluster, revert);
+}
+
+async function remainderOfUndo(
+  cluster: Cluster,
+  { scope, reversal, plan, force }: Revert,
+  last: Revision,
+): Promise<Warning[]> {
+  const { revision, author } = last;
+  const span = author?.changeset
+    ? { from: baseRevisionOf(author.changeset) + 1 }
+    : { from: revision, until: revision };
+  const { changes, isComplete } = await readChanges(
+    cluster,
+    span,
+    (other) => actionOf(other) === actionOf(last),
+  );
+  const undone = new Set(reversal.undone.map((one) => one.revision));
+  const isUndone = (change: KeyChange): boolean =>
+    undone.has(change.revision) && includes(scope, change.key);
+  const rest = await stillInEffect(
+    cluster,
+    changes.filter((change) => !isUndone(change)),
+  );
+  if (rest.length === 0) {
+    const message = `if revision ${revision} was a rename, the old names are not restored: changes of other keys are hidden or forgotten`;
+    return isComplete || deletedKeys(plan).size === 0 ? [] : [{ message }];
+  }
+  const replaced = new Set(
+    plan.changes.filter(({ action }) => action !== 'create').map(({ key }) => key),
+  );
+  const lost = lostNames(changes, rest, replaced);
+  const flags = `--undo ${revision}${author?.changeset ? ' --whole' : ''}`;
+  const command = commandFor(
+    'revert',
+    isComplete ? { range: {} } : scopeOf(lost.length > 0 ? lost : rest),
+    flags,
+  );
+  if (lost.length === 0 || force) {
+    const message = `the same command also changed ${keysText(rest)}, which this does not revert`;
+    return [{ message, hint: `to undo the rest: ${command}` }];
+  }
+  const fix = isComplete ? 'undo the whole rename' : 'first restore the old names';
+  throw new MokvError(
+    'CONDITION_FAILED',
+    `revision ${revision} renamed ${keysText(lost)}, and this would remove the new names without restoring the old ones`,
+    {
+      hint: `add --force to do that, or ${fix}: ${command}`,
+    },
+  );
+}
+
+/** --to names a state, not an action, so only a rename into the scope needs a warning. */
+async function renamesSince(
+  cluster: Cluster,
+  { scope, reversal, plan }: Revert,
+): Promise<Warning[]> {
+  const deleted = deletedKeys(plan);
+  if (deleted.size === 0) return [];
+  const { changes } = await readChanges(
+    cluster,
+    { from: reversal.destination.revision + 1 },
+    (one) => one.author?.changeset !== undefined || one.changes.some(({ key }) => deleted.has(key)),
+  );
+  const warnings: Warning[] = [];
+  for (const action of Map.groupBy(changes, actionOf).values()) {
+    const outside = action.filter(({ key }) => !includes(scope, key));
+    const lost = await stillInEffect(cluster, lostNames(action, outside, deleted));
+    const [first] = lost;
+    if (first === undefined) continue;
+    const flags = `--undo ${first.revision}${first.author?.changeset ? ' --whole' : ''}`;
+    warnings.push({
+      message: `revision ${first.revision} renamed ${keysText(lost)}, and this deletes the new names without restoring the old ones`,
+      hint: `to restore them: ${commandFor('revert', scopeOf(lost), flags)}`,
+    });
+  }
+  return warnings;
+}
+
+/** Reads the changes of all keys in the selected revisions. */
+async function readChanges(
+  cluster: Cluster,
+  { from, until = Number.POSITIVE_INFINITY }: { readonly from: number; readonly until?: number },
+  isSelected: (revision: Revision) => boolean,
+): Promise<{ readonly changes: KeyChange[]; readonly isComplete: boolean }> {
+  const log = new RevisionLog(cluster, {}, from);
+  const selected: Revision[] = [];
+  let isComplete = false;
+  try {
+    for await (const next of log) {
+      if (isSelected(next)) selected.push(next);
+      if (next.revision >= until) break;
+    }
+    isComplete = log.completeFrom <= from && !log.isRestricted;
+  } catch (error) {
+    // A busy store can forget revisions faster than they are read.
+    if (!hasCode(error, 'COMPACTED')) throw error;
+  }
+  return { changes: selected.flatMap(({ changes }) => changes), isComplete };
+}
+
+/** The first change of each permanent key that does not have its earlier value again. */
+async function stillInEffect(
+  { client, call }: Cluster,
+  changes: readonly KeyChange[],
+): Promise<KeyChange[]> {
+  const firsts = [...Map.groupBy(changes, ({ key }) => key).values()]
+    .flatMap((ofKey) => ofKey.slice(0, 1))
+    .filter(({ item, previous }) => isPermanent(item) || isPermanent(previous));
+  const present = await readItems(
+    client,
+    firsts.map(({ key }) => key),
+    call,
+  );
+  return firsts.filter(({ key, previous }) => !haveOneValue(present.get(key), previous));
+}
+
+/**
+ * The deletions in `rest` whose values the action moved to a key that is now `removed`. An action counts as a rename if
+ * it wrote exactly the values that it deleted.
+ */
+function lostNames(
+  action: readonly KeyChange[],
+  rest: readonly KeyChange[],
+  removed: ReadonlySet<string>,
+): KeyChange[] {
+  const digestOf = ({ item, previous }: KeyChange): string =>
+    sha256Of((item ?? previous)?.value ?? '');
+  const digestsOf = (changes: readonly KeyChange[]): string => changes.map(digestOf).sort().join();
+  const sets = action.filter(({ type }) => type === 'set');
+  const deletions = action.filter(({ type }) => type === 'delete');
+  if (sets.length !== deletions.length || digestsOf(sets) !== digestsOf(deletions)) return [];
+  const values = new Set(sets.filter(({ key }) => removed.has(key)).map(digestOf));
+  return rest.filter((change) => change.type === 'delete' && values.has(digestOf(change)));
+}
+
+function deletedKeys({ changes }: Plan): Set<string> {
+  return new Set(changes.filter(({ action }) => action === 'delete').map(({ key }) => key));
+}
+
+/** The narrowest tree that contains the keys, because the user may not be able to revert a wider one. */
+function scopeOf(changes: readonly KeyChange[]): Scope {
+  const keys = changes.map(({ key }) => key).sort();
+  const [first = '', last = ''] = [keys[0], keys.at(-1)];
+  if (first === last) return { key: first, range: onlyKey(first) };
+  const tree = /^.*[/:._-]/s.exec(first.slice(0, sharedStart(first, last)))?.[0];
+  return { range: underPrefix(tree ?? 'PREFIX') };
+}
+
+function keysText(changes: readonly KeyChange[]): string {
+  const keys = changes.map(({ key }) => key);
+  return `${count(keys.length, 'key')} (${samplesText(keys, keys.length)})`;
+}

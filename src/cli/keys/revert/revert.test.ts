@@ -1,0 +1,329 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
+import { until } from '../../../../test/support/poll.ts';
+
+const node = nodeForEachTest();
+
+/** Makes one revision. null deletes a key. */
+async function change(values: Readonly<Record<string, string | null>>): Promise<number> {
+  const success = Object.entries(values).map(([key, value]) =>
+    value === null ? ({ type: 'delete', key } as const) : ({ type: 'set', key, value } as const),
+  );
+  return (await node.kv.txn({ success })).revision;
+}
+
+async function values(): Promise<Record<string, string>> {
+  const all: Record<string, string> = {};
+  for await (const [key, value] of node.kv.text().entries()) all[key] = value;
+  return all;
+}
+
+async function expectRefusal(line: string, reason: string): Promise<string> {
+  const before = await node.kv.count({});
+  const { exit, stderr } = await node.run(line);
+  expect(stderr, line).toContain(reason);
+  expect(exit, line).not.toBe(0);
+  expect(await node.kv.count({})).toEqual(before);
+  return stderr;
+}
+
+async function followHint(stderr: string) {
+  const result = await node.run(`${/^hint: .*: mokv (revert .*)$/m.exec(stderr)?.[1]} -y`);
+  expect(result, stderr).toMatchObject({ exit: 0 });
+  return result;
+}
+
+describe.each(['history', 'kept versions'])('from the %s', (source) => {
+  async function badChange(): Promise<number> {
+    if (source !== 'history') await node.kv.retention.set('c/', { versions: 50 });
+    await change({ 'c/a': '1', 'c/b': '1' });
+    return change({ 'c/a': '2', 'c/b': null, 'c/c': '2' });
+  }
+
+  async function revert(words: string) {
+    if (source !== 'history') await node.forgetHistory();
+    return node.run(`revert -y ${words}`);
+  }
+
+  it('undoes an update, a deletion and a creation of one key', async () => {
+    const bad = await badChange();
+    for (const key of ['c/a', 'c/b', 'c/c']) await revert(key);
+    expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1' });
+    expect((await node.kv.get('c/a')).author?.note).toBe(`undo revision ${bad}`);
+  });
+
+  it('puts a prefix back at one revision, which can be undone', async () => {
+    const bad = await badChange();
+    await change({ other: 'x' });
+    await revert(`--prefix c/ --to ${bad - 1} -m sorry`);
+    expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1', other: 'x' });
+    expect((await node.kv.get('c/b')).author?.note).toBe('sorry');
+    await revert('--prefix c/');
+    expect(await values()).toEqual({ 'c/a': '2', 'c/c': '2', other: 'x' });
+  });
+
+  it('discards later changes only by force', async () => {
+    const bad = await badChange();
+    await change({ 'c/a': '3', 'c/d': '3' });
+    expect(await revert(`--prefix c/ --undo ${bad}`)).toMatchObject({
+      exit: 4,
+      stdout: '',
+      stderr: expect.stringContaining('would discard later changes of "c/a"'),
+    });
+    await revert(`--prefix c/ --undo ${bad} --force`);
+    expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1', 'c/d': '3' });
+  });
+
+  it('neither revives, overwrites nor deletes a key that expires', async () => {
+    await badChange();
+    const { id: leaseId } = await node.kv.grantLease(60_000);
+    await node.kv.set('c/lock', '', { leaseId });
+    const { revision } = await node.kv.set('c/ttl', '', { ttlMs: 60_000 });
+    await change({ 'c/lock': null, 'c/ttl': null, 'c/c': '3' });
+    await node.kv.set('c/a', 'alive', { ttlMs: 60_000 });
+    await node.kv.set('c/new', 'alive', { leaseId });
+    const { stderr } = await revert(`--prefix c/ --to ${revision} -q`);
+    expect(await values()).toEqual({ 'c/a': 'alive', 'c/c': '2', 'c/new': 'alive' });
+    expect(stderr).toMatch(/"c\/a" has a TTL.*"c\/new" has a lease.*"c\/ttl" had a TTL/s);
+    await expectRefusal('revert -y c/a', 'has a TTL');
+  });
+});
+
+it('asks, and undoes a revision that wrote a key twice', async () => {
+  await change({ a: '1' });
+  const sets = ['a', 'a', 'b'].map((key, at) => ({ type: 'set', key, value: `x${at}` }) as const);
+  const { revision } = await node.kv.txn({ success: sets });
+  const line = `revert --undo ${revision}`;
+  expect(await node.run(line, { typed: 'n\n' })).toMatchObject({ exit: 9, stdout: '~ a\n- b\n' });
+  await node.run(line, { typed: 'y\n' });
+  expect(await values()).toEqual({ a: '1' });
+});
+
+it('refuses to undo what it knows only a part of', async () => {
+  await node.kv.retention.set('c/', { versions: 2 });
+  await change({ 'c/a': '1', 'c/b': '1', x: '1' });
+  const bad = await change({ 'c/a': '2', 'c/b': '2', x: '2' });
+  for (const value of '345') await change({ 'c/b': value });
+  await node.forgetHistory();
+  await expectRefusal(`revert -y --undo ${bad}`, 'no longer known which keys');
+  await expectRefusal(`revert -y --undo ${bad} --prefix c/ --force`, '"c/b"');
+  await expectRefusal(`revert -y --to ${bad} --prefix c/`, '"c/b"');
+  await expectRefusal('revert -y x', 'no change of "x" is known');
+});
+
+it('refuses a range with keys that the user may not read', async () => {
+  const bad = await change({ 'c,d/a': '1', secret: '1' });
+  const stdin =
+    'p, root, cluster, admin\np, root, cluster, observe\np, root, *, produce\np, root, "c,d/*", consume\n';
+  expect(await node.run('acl policy set -', { stdin })).toMatchObject({ exit: 0 });
+  await expectRefusal(`revert -y --undo ${bad}`, 'read only part of the keys');
+  await expectRefusal('revert -y --prefix c', 'read only part of the keys');
+  await node.run(`revert -y --undo ${bad} --prefix c,d/`);
+  expect(await values()).toEqual({});
+});
+
+describe('a key that retained versions lack because it had a lease', () => {
+  it.each([
+    ['was overwritten', [], ['new']],
+    ['was overwritten, deleted and created again', [], ['x', null, 'new']],
+    ['was permanent before, and was created again', ['old'], [null, 'new']],
+  ])('is not deleted if it %s', async (_, before, after) => {
+    await node.kv.retention.set('c/', { versions: 5 });
+    await change({ 'c/other': '1' });
+    for (const value of before) await change({ 'c/a': value });
+    const { id: leaseId } = await node.kv.grantLease(60_000);
+    const { revision } = await node.kv.set('c/a', 'leased', { leaseId });
+    const time = new Date();
+    await until('the next millisecond', () => Date.now() > time.getTime() || undefined);
+    for (const value of after) await change({ 'c/a': value });
+    await node.forgetHistory();
+    for (const to of [revision, time.toISOString()]) {
+      expect((await node.run(`revert -y --prefix c/ --to ${to}`)).stderr).toContain(
+        '"c/a" had a lease',
+      );
+      expect(await values()).toEqual({ 'c/a': 'new', 'c/other': '1' });
+    }
+  });
+});
+
+describe('a command that took several revisions', () => {
+  const tree = (size: number, value: string) =>
+    Object.fromEntries(Array.from({ length: size }, (_, at) => [`c/${at}`, value]));
+  const itemsOf = (size: number, value: string) =>
+    Object.keys(tree(size, value)).map((key) => ({ key, value }));
+
+  it.each([
+    ['delete c/1 c/2 c/3', ''],
+    ['delete --match c/?* -y -m cleanup', ''],
+    ['import -', JSON.stringify(itemsOf(400, 'new'))],
+    ['batch', 'set c/1 2\nincr c/1\ndelete c/2\nset c/new 1\n'],
+  ])('is undone as a whole: %s', async (line, stdin) => {
+    await change(tree(300, 'old'));
+    expect(await node.run(line, { stdin })).toMatchObject({ exit: 0 });
+    expect((await node.run('revert -y --prefix c/')).stderr).toMatch(/this undoes rev 2 to \d+/);
+    expect(await values()).toEqual(tree(300, 'old'));
+  });
+
+  it('is undone from retained versions, and so is that revert', async () => {
+    await node.kv.retention.set('c/', { versions: 5 });
+    await node.kv.import(itemsOf(10_001, 'old'));
+    expect((await node.run('delete --prefix c/ -y')).stderr).toContain('several revisions');
+    await node.forgetHistory();
+    for (const count of [10_001, 0]) {
+      expect(await node.run('revert -yq --prefix c/')).toMatchObject({ exit: 0 });
+      expect(await node.kv.count({})).toMatchObject({ count });
+    }
+  });
+
+  it('loses only one revision to --undo, which says how to undo the rest', async () => {
+    await change(tree(3, 'old'));
+    await node.run('delete c/0 c/1 c/2');
+    const { stderr } = await node.run('revert -yq --undo 4');
+    expect(stderr).toContain('also changed 2 keys ("c/0", "c/1")');
+    expect(await values()).toEqual({ 'c/2': 'old' });
+    await followHint(stderr);
+    expect(await values()).toEqual(tree(3, 'old'));
+  });
+
+  it('keeps what others wrote in between', async () => {
+    await change({ 'c/a': '1' });
+    const changeset = await node.kv.newChangeset();
+    await node.kv.set('c/a', '2', { changeset });
+    await change({ 'c/a': '3', 'c/other': '3' });
+    await node.kv.set('c/a', '4', { changeset });
+    await expectRefusal('revert -y --prefix c/', 'would discard later changes of "c/a"');
+    await node.run('revert -y --prefix c/ --force');
+    expect(await values()).toEqual({ 'c/a': '1', 'c/other': '3' });
+  });
+
+  it('is not undone once its start is forgotten', async () => {
+    await change(tree(3, 'old'));
+    const changeset = await node.kv.newChangeset();
+    await node.kv.delete('c/0', { changeset });
+    await node.forgetHistory();
+    await node.kv.delete('c/1', { changeset });
+    await followHint(await expectRefusal('revert -y --prefix c/', 'began at revision 2'));
+    expect(await values()).toEqual({ 'c/1': 'old', 'c/2': 'old' });
+  });
+
+  it('is recognized by its full transactions if an older client sent it', async () => {
+    await change(tree(129, 'old'));
+    await change(tree(128, 'new'));
+    await change({ 'c/128': 'new' });
+    await followHint((await node.run('revert -yq --prefix c/')).stderr);
+    expect(await values()).toEqual(tree(129, 'old'));
+  });
+});
+
+describe('a rename', () => {
+  const shop = { 'shop/a': '1', 'shop/b': '2' };
+  beforeEach(async () => {
+    for (const prefix of ['shop/', 'store/']) await node.kv.retention.set(prefix, { versions: 5 });
+    await change(shop);
+    await node.run('rename -r shop/ store/ -y');
+  });
+
+  it.each(['--prefix store/', 'store/a', '--prefix store/ --undo 2'])(
+    'is not half undone by revert %s',
+    async (words) => {
+      await followHint(await expectRefusal(`revert -y ${words}`, 'without restoring the old ones'));
+      expect(await values()).toEqual(shop);
+    },
+  );
+
+  it('is undone in two steps from retained versions', async () => {
+    await node.forgetHistory();
+    const first = await followHint(
+      await expectRefusal('revert -y --prefix store/', 'first restore the old names'),
+    );
+    expect(Object.keys(await values())).toHaveLength(4);
+    await followHint(first.stderr);
+    expect(await values()).toEqual(shop);
+  });
+
+  it.each(['--to 1', '--force'])(
+    'is half undone by %s, which says how to restore the rest',
+    async (flag) => {
+      const { stderr } = await node.run(`revert -yq --prefix store/ ${flag}`);
+      expect(await values()).toEqual({});
+      await followHint(stderr);
+      expect(await values()).toEqual(shop);
+    },
+  );
+
+  it('is mentioned as a possibility, without hidden names', async () => {
+    const { stderr } = await node.runReading(['store/'], 'revert --dry-run --prefix store/');
+    expect(stderr).toContain('if revision 2 was a rename');
+    expect(stderr).not.toContain('shop');
+  });
+});
+
+it('reverts a sibling tree only with --include-siblings', async () => {
+  await change({ 'shop/a': '1', 'shop-eu/a': '1' });
+  await change({ 'shop/a': '2' });
+  await node.run('revert -y --prefix shop');
+  await change({ 'shop-eu/a': '2' });
+  for (const to of ['', ' --to 1'])
+    await expectRefusal(`revert -y --prefix shop${to}`, '--include-siblings');
+  await node.run('revert -y --prefix shop --include-siblings');
+  expect(await values()).toEqual({ 'shop/a': '1', 'shop-eu/a': '1' });
+});
+
+it.each([
+  ['c/a', 2],
+  ['c/a --to 1', 1],
+  ['--prefix c/ --to 2', 2],
+  ['--prefix c/ --to 1ms', 3],
+  ['--undo 1 --force', 0],
+])('shows where revert %s returns to', async (words, revision) => {
+  for (const step of [{ 'c/a': '1' }, { other: '1' }, { 'c/a': '2' }]) await change(step);
+  const { stderr } = await node.run(`revert --dry-run ${words}`);
+  const [, shown, time = ''] =
+    /returning to revision (\d+), the state \w+ (.* (UTC|[+-]..:..))\n/.exec(stderr) ?? [];
+  const { to_rev, to_time_ms } = JSON.parse(
+    (await node.run(`revert --dry-run -j ${words}`)).stdout,
+  );
+  expect([Number(shown), to_rev]).toEqual([revision, revision]);
+  expect(Date.parse(time)).toBe(to_time_ms - (to_time_ms % 1000));
+});
+
+it('says why it changes nothing', async () => {
+  const why = async (words: string) =>
+    /nothing to revert: (.*)/.exec((await node.run(`revert -y ${words}`)).stderr)?.[1];
+  for (const value of '1211') await change({ 'c/a': value });
+  expect(await why('c/a')).toBe('that change left every value as it was');
+  expect(await why('c/a --to 4')).toBe('nothing has changed since revision 4');
+  expect(await why('--undo 2')).toBe('the values are already those of revision 1');
+  await change({ 'c/earlier': '1' });
+  await node.run('ttl c/a --set 1h');
+  expect(await why('--prefix c/')).toBe('the only keys that differ are left out');
+  expect(await values()).toEqual({ 'c/a': '1', 'c/earlier': '1' });
+});
+
+it('goes back to the versions of a backup, and does not take its restore for a creation', async () => {
+  const directory = mkdtempSync(`${tmpdir()}/mokv-`);
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  await node.kv.retention.set('c/', { versions: 5 });
+  await change({ 'c/a': '1', 'c/b': '1' });
+  await change({ 'c/a': '2' });
+  await node.run(`snapshot save ${directory}/backup`);
+  expect((await node.run(`snapshot inspect ${directory}/backup`)).stdout).toContain('kept:');
+  await node.run(`snapshot restore ${directory}/backup -y`);
+  await expectRefusal('revert -y c/b', 'it is not known');
+  await node.run('revert -y c/a');
+  expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1' });
+});
+
+it('refuses bad input', async () => {
+  await change({ a: '1' });
+  await change({ a: '2' });
+  await expectRefusal('revert a', 'needs a yes');
+  await expectRefusal('revert -y', 'there is no key');
+  await expectRefusal('revert -y --prefix= --to 1', 'the prefix is empty');
+  await expectRefusal('revert -y a --to 2024-02-30', 'a revision, or a time');
+  await expectRefusal('revert -y a --to 2999-01-01', 'future');
+  await expectRefusal('revert -y a --to 99', '99');
+  await expectRefusal('revert -y a --to 1 --if-rev 1', 'was not at revision 1');
+});

@@ -1,0 +1,181 @@
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { requireAnswer } from '../../arguments/confirm.ts';
+import { withTransferClient } from '../../arguments/connection-options.ts';
+import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
+import { checkKey, onlyKey } from '../../arguments/key-argument.ts';
+import { type Past, parsePast } from '../../arguments/past-options.ts';
+import { ifRevFlag } from '../../arguments/write-options.ts';
+import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { type ApplyOptions, applyFlags, applyPlan } from '../files/apply-plan.ts';
+import {
+  type SiblingOptions,
+  siblingError,
+  siblingsFlag,
+  treesOfPrefix,
+} from '../files/sibling-trees.ts';
+import { samplesText, selectionOf } from '../key-selection.ts';
+import { hasKey, peek } from '../read-keys.ts';
+import { rejectIfRestricted } from '../restricted-reads.ts';
+import { checkRemainder } from './remainder.ts';
+import { commandFor, type Reversal, type Scope, subjectOf } from './reversal.ts';
+import {
+  detailsOf,
+  leftOutHint,
+  leftOutText,
+  type PreparedRevert,
+  printExplanation,
+  revertSchema,
+} from './revert-output.ts';
+import { planReversal } from './revert-plan.ts';
+import { type Cluster, RevisionLog } from './revision-log.ts';
+import { rewind } from './rewind.ts';
+import { type UndoOptions, undo } from './undo.ts';
+
+interface RevertOptions extends ApplyOptions, SiblingOptions, UndoOptions {
+  readonly prefix?: string | true;
+  readonly to?: Past;
+  readonly force?: boolean;
+  readonly ifRev?: number;
+}
+
+export const command: Declaration = {
+  sentence: 'Put keys back as they were, unless somebody changes them meanwhile.',
+  examples: [
+    'mokv revert cfg/a',
+    'mokv revert cfg/a --to 48213',
+    'mokv revert --prefix cfg/ --to 10m --dry-run',
+    'mokv revert --undo 48214',
+  ],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
+  notes: `By default it undoes the last change of the key, or the last command under the prefix.
+It changes only the keys that you name, and skips locks and keys with a lease or TTL.
+Stderr reports what it leaves out.`,
+  arguments: [argument('[key]', 'key to put back')],
+  flags: [
+    flag('--prefix [prefix]', 'all keys that start with this'),
+    flag('--to <when>', "a revision, or a time: 10m, 14:30 or '2026-01-31 14:30'", parsePast),
+    flag('--undo <n>', 'undo what revision n has changed', parseWholeNumber).conflicts('to'),
+    flag('--whole', 'also undo the other revisions of the same command').conflicts('to'),
+    flag('--force', 'discard later changes of these keys, or undo half a rename'),
+    siblingsFlag,
+    ifRevFlag,
+    ...applyFlags,
+  ],
+  connection: 'transfer',
+  schema: revertSchema,
+  action: revert,
+};
+
+async function revert(run: Run<RevertOptions>, argument: string | undefined): Promise<void> {
+  const { options } = run;
+  const scope = scopeOf(argument, options);
+  if (!options.dryRun) requireAnswer(run, 'revert');
+  const prepared = await withTransferClient(run, (client, call) =>
+    prepare({ client, call }, scope, options),
+  );
+  const { plan, reversal } = prepared;
+  await printExplanation(run, prepared);
+  await applyPlan(withOptions(run, { ...options, note: options.note ?? reversal.what }), plan, {
+    question: `Revert ${count(plan.changes.length, 'key')}?`,
+    // The same command line would undo whatever was changed last, such as the completed part of this revert.
+    retryHint: `retry with: ${commandFor('revert', scope, reversal.flags)}`,
+    details: detailsOf(prepared),
+  });
+}
+
+/** Plans the revert, and rejects if it could change more or less than the user expects. */
+async function prepare(
+  cluster: Cluster,
+  scope: Scope,
+  options: RevertOptions,
+): Promise<PreparedRevert> {
+  const { to, ifRev, force = false } = options;
+  if (scope.key === undefined) await checkReadable(cluster, scope);
+  const reversal = await (to === undefined
+    ? undo(cluster, scope, options)
+    : rewind(cluster, scope, to));
+  if (ifRev !== undefined) await checkLastRevision(cluster, scope, reversal, ifRev);
+  const planned = planReversal(reversal.steps);
+  const {
+    plan,
+    leftOut: [leftOut],
+    changedSince,
+  } = planned;
+  if (leftOut && scope.key !== undefined)
+    throw new MokvError('CONDITION_FAILED', leftOutText(leftOut), { hint: leftOutHint });
+  const prefix = scope.range.prefix ?? '';
+  const siblings = siblingError(options, 'revert', {
+    prefix,
+    affected: plan.changes.map(({ key }) => key),
+    intended: await existingTrees(cluster, prefix, reversal),
+  });
+  if (siblings) throw siblings;
+  if (changedSince.length > 0 && !force) {
+    const keys = samplesText(changedSince, changedSince.length);
+    throw new MokvError(
+      'CONDITION_FAILED',
+      `to ${reversal.what} would discard later changes of ${keys}`,
+      {
+        hint: "'mokv history KEY' shows them; undo those first, or discard them with --force",
+      },
+    );
+  }
+  const remainder = await checkRemainder(cluster, { scope, reversal, plan, force });
+  return { ...planned, scope, reversal, remainder };
+}
+
+async function checkReadable({ client, call }: Cluster, { range }: Scope): Promise<void> {
+  const hint = 'name a key, or a --prefix that you can read in full';
+  await peek(client, range, {
+    ...call,
+    ...rejectIfRestricted(range, 'the revert could be incomplete', hint),
+  });
+}
+
+async function checkLastRevision(
+  cluster: Cluster,
+  scope: Scope,
+  { steps }: Reversal,
+  expected: number,
+): Promise<void> {
+  const last =
+    steps[0]?.now?.modRevision ?? (await new RevisionLog(cluster, scope.range).last())?.revision;
+  if (last === expected) return;
+  const message = `the last change of ${subjectOf(scope)} was not at revision ${expected}`;
+  throw new MokvError('CONDITION_FAILED', message, { hint: "'mokv history KEY' shows it" });
+}
+
+/** The tree that a prefix without a separator names, if it exists now or the revert restores it. */
+async function existingTrees(
+  { client, call }: Cluster,
+  prefix: string,
+  { steps }: Reversal,
+): Promise<string[]> {
+  for (const tree of treesOfPrefix(prefix)) {
+    if (
+      steps.some(({ key }) => key.startsWith(tree)) ||
+      (await hasKey(client, { prefix: tree }, call))
+    )
+      return [tree];
+  }
+  return [];
+}
+
+function scopeOf(key: string | undefined, options: RevertOptions): Scope {
+  const { prefix, to, force, ifRev } = options;
+  if (force && to !== undefined) {
+    throw new MokvError('USAGE', '--force cannot be used with --to', {
+      hint: '-y answers the question',
+    });
+  }
+  if (prefix === undefined && key !== undefined) return { key, range: onlyKey(checkKey(key)) };
+  if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev is for one key');
+  // An empty variable in a script must not put the whole store back.
+  if ((prefix === true ? key : prefix) === '') {
+    throw new MokvError('USAGE', 'the prefix is empty', { hint: 'as in --prefix cfg/' });
+  }
+  if (prefix !== undefined || options.undo !== undefined)
+    return { range: selectionOf(key, options).range };
+  throw new MokvError('USAGE', 'there is no key', { hint: 'give one, or --prefix or --undo' });
+}

@@ -1,0 +1,62 @@
+import type { Author, CallOptions, HistoryOptions, KeyRange } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { changesOf, type KeyChange } from '../changes/change-output.ts';
+
+export interface Cluster {
+  readonly client: KvClient;
+  readonly call: CallOptions;
+}
+
+/** What one revision changed in a range. */
+export interface Revision {
+  readonly revision: number;
+  readonly author: Author | undefined;
+  readonly changes: readonly KeyChange[];
+}
+
+/** The known changes of a range from a revision on, oldest first, with the items that they replaced. */
+export class RevisionLog implements AsyncIterable<Revision> {
+  /** Changes before this revision may be missing. Both fields are set once the iteration has begun. */
+  completeFrom = 1;
+  /** Whether the user's permissions may hide changes. */
+  isRestricted = false;
+  readonly #client: KvClient;
+  readonly #range: KeyRange;
+  readonly #options: HistoryOptions;
+
+  constructor({ client, call }: Cluster, range: KeyRange, fromRevision = 1) {
+    const onRestricted = (): void => {
+      this.isRestricted = true;
+    };
+    this.#client = client;
+    this.#range = range;
+    this.#options = { ...call, fromRevision, previous: true, onRestricted };
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Revision, void, void> {
+    for await (const message of this.#client.history(this.#range, this.#options)) {
+      if (message.type === 'start') {
+        this.completeFrom = message.completeFrom;
+        continue;
+      }
+      const changes = changesOf(message);
+      yield { revision: message.revision, author: changes[0]?.author, changes };
+    }
+  }
+
+  async first(): Promise<Revision | undefined> {
+    for await (const revision of this) return revision;
+    return undefined;
+  }
+
+  async last(): Promise<Revision | undefined> {
+    let last: Revision | undefined;
+    for await (const revision of this) last = revision;
+    return last;
+  }
+}
+
+/** Identifies the command that made a change. It includes the user, so that nobody can join another's changeset. */
+export function actionOf({ revision, author }: Pick<KeyChange, 'revision' | 'author'>): string {
+  return author?.changeset ? `${author.changeset} ${author.user}` : `${revision}`;
+}

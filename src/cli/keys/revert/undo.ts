@@ -1,0 +1,224 @@
+import type { Item } from '../../../client/kv-api.ts';
+import { baseRevisionOf } from '../../../shared/changeset.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { limits as sizes } from '../../../shared/size-limits.ts';
+import { hasCode, reworded } from '../../errors.ts';
+import type { KeyChange } from '../changes/change-output.ts';
+import { readItems } from '../files/read-items.ts';
+import { commandFor, type Reversal, type Scope, subjectOf, type Warning } from './reversal.ts';
+import { haveOneValue, isPermanent, type StepBack } from './revert-plan.ts';
+import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
+
+const limits = {
+  /** The default --timeout of a transfer: no two parts of one command are further apart. */
+  partGapMs: 30_000,
+} as const;
+
+export interface UndoOptions {
+  readonly undo?: number;
+  readonly whole?: boolean;
+}
+
+/** A revision of the action that is undone. */
+interface Anchor {
+  readonly anchor: Revision | undefined;
+  readonly warnings: readonly Warning[];
+}
+
+/** The reversal of the revision that --undo names, or else of the last change. Rejects if part of it is forgotten. */
+export async function undo(
+  cluster: Cluster,
+  scope: Scope,
+  options: UndoOptions,
+): Promise<Reversal> {
+  const { anchor, warnings } = await findAnchor(cluster, scope, options);
+  const isWhole = options.whole ?? (options.undo ?? scope.key) === undefined;
+  const undone = anchor ? await revisionsOf(cluster, scope, anchor, isWhole) : [];
+  const [first] = undone;
+  if (first === undefined) throw await noChange(cluster, scope, options.undo);
+  const last = undone.at(-1) ?? first;
+  // A key that a restore has brought looks like one that was created then.
+  if (!(scope.key && first.changes[0]?.previous))
+    await checkKnown(cluster, scope, first.revision, last.revision);
+  const isOne = first === last;
+  return {
+    steps: await stepsOf(cluster, undone),
+    destination: { revision: first.revision - 1, timeMs: first.author?.timeMs, relation: 'before' },
+    what: isOne
+      ? `undo revision ${last.revision}`
+      : `undo revisions ${first.revision} to ${last.revision}`,
+    flags: `--undo ${last.revision}${isOne ? '' : ' --whole'}`,
+    undone,
+    warnings,
+  };
+}
+
+async function findAnchor(
+  cluster: Cluster,
+  scope: Scope,
+  { undo: revision, whole }: UndoOptions,
+): Promise<Anchor> {
+  if (revision === undefined) {
+    const log = new RevisionLog(cluster, scope.range);
+    return scope.key ? { anchor: await log.last(), warnings: [] } : lastPermanentChange(log, scope);
+  }
+  const own = await new RevisionLog(cluster, scope.range, revision).first();
+  if (own?.revision === revision) return { anchor: own, warnings: [] };
+  // The revision that a command printed may have changed only keys outside the scope.
+  const other = whole ? await new RevisionLog(cluster, {}, revision).first() : undefined;
+  const isPart = other?.revision === revision && other.author?.changeset !== undefined;
+  return { anchor: isPart ? other : undefined, warnings: [] };
+}
+
+/** Locks and heartbeats under a prefix change constantly, and are not what the user wants to undo. */
+async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anchor> {
+  let anchor: Revision | undefined;
+  let seriesStart = 0;
+  let skipped = 0;
+  for await (const next of log) {
+    skipped += 1;
+    if (!next.changes.some(({ item, previous }) => isPermanent(item) || isPermanent(previous)))
+      continue;
+    if (!(anchor && seemsToContinue(anchor, next))) seriesStart = next.revision;
+    [anchor, skipped] = [next, 0];
+  }
+  const warnings: Warning[] = [];
+  if (skipped > 0) {
+    warnings.push({
+      message: `skipping ${count(skipped, 'later revision')} that changed only keys with a lease or TTL`,
+    });
+  }
+  if (anchor && seriesStart < anchor.revision)
+    warnings.push(seriesWarning(scope, seriesStart, anchor.revision));
+  return { anchor, warnings };
+}
+
+/** Older versions and etcd clients write no changesets. They send a large action in full transactions, or in one batch. */
+function seemsToContinue(
+  { author: earlier, changes }: Revision,
+  { author: later }: Revision,
+): boolean {
+  if (!earlier || !later || earlier.changeset || later.changeset) return false;
+  if (earlier.user !== later.user || earlier.note !== later.note) return false;
+  const isFull = changes.length === sizes.shortTxnListMax || changes.length === sizes.txnListMax;
+  return Math.abs(later.timeMs - earlier.timeMs) <= (isFull ? limits.partGapMs : 0);
+}
+
+function seriesWarning(scope: Scope, start: number, last: number): Warning {
+  return {
+    message: `revision ${last} may be only the last part of a command that began at revision ${start} or earlier`,
+    hint:
+      start > 1
+        ? `to undo those too: ${commandFor('revert', scope, `--to ${start - 1}`)}`
+        : undefined,
+  };
+}
+
+async function revisionsOf(
+  cluster: Cluster,
+  scope: Scope,
+  anchor: Revision,
+  isWhole: boolean,
+): Promise<Revision[]> {
+  const changeset = anchor.author?.changeset;
+  if (!isWhole || changeset === undefined) return [anchor];
+  const from = Math.min(baseRevisionOf(changeset) + 1, anchor.revision);
+  const log = new RevisionLog(cluster, scope.range, from);
+  const parts: Revision[] = [];
+  for await (const revision of log)
+    if (actionOf(revision) === actionOf(anchor)) parts.push(revision);
+  if (log.completeFrom <= from) {
+    // Retained versions may have lost a whole part.
+    await checkKnown(cluster, scope, from, from - 1);
+    return parts;
+  }
+  const rest = commandFor('revert', scope, `--to ${log.completeFrom - 1}`);
+  throw new MokvError(
+    'COMPACTED',
+    `the command of revision ${anchor.revision} began at revision ${from}, but changes before revision ${log.completeFrom} are forgotten`,
+    {
+      hint: isNamed(scope)
+        ? `to undo the part that is known, and all later changes: ${rest}`
+        : nameKeysHint,
+    },
+  );
+}
+
+const nameKeysHint =
+  "name a key or a --prefix that retains its versions: 'mokv retention list' shows them";
+
+function isNamed({ key, range }: Scope): boolean {
+  return Boolean(key ?? range.prefix);
+}
+
+async function noChange(
+  cluster: Cluster,
+  scope: Scope,
+  revision: number | undefined,
+): Promise<MokvError> {
+  if (revision) await checkKnown(cluster, scope, revision, revision);
+  const except = scope.key ? '' : ', apart from keys with a lease or TTL';
+  const message = `no change of ${subjectOf(scope)} is known${revision ? ` at revision ${revision}` : except}`;
+  return new MokvError('NOT_FOUND', message, { hint: "'mokv history' shows what is known" });
+}
+
+/** Retained versions may have only part of a revision. It is complete if the range can be read before and after it. */
+async function checkKnown(
+  { client, call }: Cluster,
+  scope: Scope,
+  first: number,
+  last: number,
+): Promise<void> {
+  try {
+    // Revision 0 stands for the present.
+    for (const revision of new Set([last, first - 1]))
+      await client.count(scope.range, { ...call, revision, kept: true });
+  } catch (error) {
+    if (!hasCode(error, 'COMPACTED') || isNamed(scope)) throw error;
+    throw reworded(error, {
+      message: `it is no longer known which keys revision ${first} has changed`,
+      hint: nameKeysHint,
+    });
+  }
+}
+
+async function stepsOf(
+  { client, call }: Cluster,
+  undone: readonly Revision[],
+): Promise<StepBack[]> {
+  // An action may write a key more than once.
+  const byKey = Map.groupBy(
+    undone.flatMap(({ changes }) => changes),
+    ({ key, rawKey }) => rawKey ?? key,
+  );
+  const present = await readItems(
+    client,
+    [...byKey.keys()].filter((key) => typeof key === 'string'),
+    call,
+  );
+  return [...byKey.values()].flatMap((changes) => {
+    const [first, ...later] = changes;
+    if (first === undefined) return [];
+    const { key, rawKey, item } = later.at(-1) ?? first;
+    const now = rawKey ? item : present.get(key);
+    const wasInterleaved = later.some(
+      ({ previous }, at) => !haveOneValue(previous, changes[at]?.item),
+    );
+    return {
+      key,
+      now,
+      wanted: previousOf(first),
+      hasOtherChanges: wasInterleaved || !haveOneValue(now, item),
+    };
+  });
+}
+
+function previousOf({ key, revision, item, previous }: KeyChange): Item | undefined {
+  if (previous !== undefined || item?.version === 1) return previous;
+  const message = `what ${quoted(key)} was before revision ${revision} is forgotten`;
+  throw new MokvError('COMPACTED', message, {
+    hint: "'mokv history KEY' shows what is known, and how to keep more",
+  });
+}
