@@ -4,7 +4,7 @@ const kv = 'src/node/kv';
 
 export const pastMutants: readonly Mutant[] = [
   one('the past: a change gets the author of the one before it', `${kv}/stamp.ts`, {
-    ' && last.user === user': '',
+    'last.user === user &&': '',
   }),
   one('the past: changes have authors before all nodes know them', `${kv}/store.ts`, {
     'this.clusterVersion >= clusterVersions.authors': 'true',

@@ -194,6 +194,16 @@ function eventsIn(blocks: readonly HistoryBlock[], revision: number): Events {
   return (blocks[low] as HistoryBlock).eventsAt(revision);
 }
 
+/** The revisions that the store had while its clock was never set back, so that their timestamps are sorted. */
+export interface RevisionSpan {
+  /** This revision was written before the span began. */
+  readonly first: number;
+  /** Infinite for the latest span. */
+  readonly last: number;
+}
+
+export const allRevisions: RevisionSpan = { first: 0, last: Number.POSITIVE_INFINITY };
+
 /**
  * The revision that the store had at a time, given that it was from `first` to `last` and that the clock was not set
  * back in between. Undefined unless the history reaches back to that time.

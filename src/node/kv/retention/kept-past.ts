@@ -1,8 +1,8 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
+import { allRevisions, type RevisionSpan } from '../history/history.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../key-range.ts';
 import { type Stamp, timeOf } from '../stamp.ts';
 import { readsOf, type StoreView } from '../store-state.ts';
-import { allRevisions, type RevisionSpan } from '../time/timeline.ts';
 import type { Items } from '../tree/items.ts';
 import { type Item, pack } from '../tree/packed-item.ts';
 import { isGap, type KeptVersion } from './kept-record.ts';

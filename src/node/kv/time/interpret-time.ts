@@ -1,10 +1,5 @@
-import {
-  allRevisions,
-  type Epoch,
-  type RevisionSpan,
-  type Timeline,
-  timelineLimits,
-} from './timeline.ts';
+import { allRevisions, type RevisionSpan } from '../history/history.ts';
+import { type Epoch, type Timeline, timelineLimits } from './timeline.ts';
 
 // docs/internals/decisions.md, "A time resolves to one state, or is rejected", explains these rules. Only reads use
 // them, so they can change without a cluster version.

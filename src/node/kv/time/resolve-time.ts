@@ -1,9 +1,8 @@
-import { type History, revisionAt } from '../history/history.ts';
+import { allRevisions, type History, type RevisionSpan, revisionAt } from '../history/history.ts';
 import type { KeyRange } from '../key-range.ts';
 import { isKeptUnchanged, keptRevisionAt } from '../retention/kept-past.ts';
 import type { StoreView } from '../store-state.ts';
 import type { Interpretation } from './interpret-time.ts';
-import { allRevisions, type RevisionSpan } from './timeline.ts';
 
 interface Source {
   readonly view: StoreView;

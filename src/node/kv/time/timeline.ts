@@ -29,16 +29,6 @@ export interface Timeline {
   readonly epochs: readonly Epoch[];
 }
 
-/** The revisions that the store had while its clock was never set back, so that their timestamps are sorted. */
-export interface RevisionSpan {
-  /** This revision was written before the span began. */
-  readonly first: number;
-  /** Infinite for the latest span. */
-  readonly last: number;
-}
-
-export const allRevisions: RevisionSpan = { first: 0, last: Number.POSITIVE_INFINITY };
-
 /** These are rules of the state machine: other numbers need another cluster version. */
 export const timelineLimits = {
   /** A smaller difference is ordinary skew between leaders. */
