@@ -1,6 +1,5 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
-import { commitWithMarkers, omittedValue } from './marker-keys.ts';
 
 const node = nodeForEachTest();
 const stored = async () => (await node.run('list --values')).stdout;
@@ -57,14 +56,20 @@ it('rejects a value that YAML syntax swallows', async () => {
   expect(await stored()).toBe('');
 });
 
-it('runs neither branch if the key gets a value after it was read', async () => {
-  vi.spyOn(node.kv, 'find').mockImplementationOnce(() =>
-    node.kv.set('m', 'raced').then(() => undefined),
-  );
-  const success = [{ type: 'set', key: 'm', value: omittedValue }] as const;
-  const failure = [{ type: 'delete', key: 'm' }] as const;
-  await expect(
-    commitWithMarkers(node.kv, { compares: [], success, failure }, {}),
-  ).rejects.toMatchObject({ code: 'USAGE' });
-  expect(await stored()).toBe('m\traced\n');
+it('reports the else branch of a marker as the outcome, and to a retry', async () => {
+  const stdin = `${fails}\nelse: [${marker}]`;
+  for (const line of ['txn --request-id job', 'outcome job', 'txn --request-id job']) {
+    expect((await node.run(line, { stdin })).exit, line).toBe(4);
+    await node.kv.set('m', 'full');
+  }
+});
+
+it.each([
+  ['batch', marker],
+  ['txn', `then: [${marker}]`],
+])('%s creates a marker without read permission, but erases no value', async (command, stdin) => {
+  expect(await node.runReading([], command, { stdin })).toMatchObject({ exit: 0 });
+  await node.kv.set('m', 'full');
+  expect((await node.runReading([], command, { stdin })).exit).not.toBe(0);
+  expect(await stored()).toBe('m\tfull\n');
 });

@@ -1,23 +1,17 @@
 import type {
   AnyOperation,
   AnyTransaction,
-  Compare,
+  CallOptions,
   Condition,
   RequestOptions,
   SetOptions,
   SetResult,
-  TxnResult,
 } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { isAtRevision } from '../../arguments/write-options.ts';
-import { hasCode, orFailure, reworded } from '../../errors.ts';
-
-const limits = {
-  /** Attempts of a transaction whose keys change between the read and the write. */
-  attemptsMax: 10,
-} as const;
+import { onlyKey } from '../../arguments/key-argument.ts';
+import { orFailure } from '../../errors.ts';
 
 /** The value of a `set` that has none, compared by identity. It writes an empty marker key, but never erases a value. */
 export const omittedValue: Uint8Array = new Uint8Array(0);
@@ -63,77 +57,28 @@ export async function setMarker(
 }
 
 /**
- * Runs a transaction. Rejects with USAGE, and writes nothing, if a marker in the chosen branch has a value.
- *
- * No comparison means "absent or empty", and an added one that failed would run `else`. So the branch is chosen first,
- * and sent alone with comparisons that repeat what was read.
+ * Rejects with USAGE if a marker would erase a value in the branch that the transaction takes now. This check precedes
+ * the transaction, because added comparisons would change its branch and the outcome of its request ID.
  */
-export async function commitWithMarkers(
-  client: KvClient,
-  transaction: AnyTransaction,
-  call: RequestOptions,
-): Promise<TxnResult> {
-  if (![...transaction.success, ...transaction.failure].some(isMarker))
-    return client.txn(transaction, call);
-  const replayed = await replay(client, transaction, call);
-  if (replayed !== undefined) return replayed;
-  for (let left = call.requestId ? 1 : limits.attemptsMax; left > 0; left -= 1) {
-    const result = await attempt(client, transaction, call);
-    if (result !== undefined) return result;
-  }
-  throw conflictError();
-}
-
-/** Resolves with undefined if a concurrent change kept it from writing. */
-async function attempt(
+export async function checkMarkers(
   client: KvClient,
   { compares, success, failure }: AnyTransaction,
-  call: RequestOptions,
-): Promise<TxnResult | undefined> {
-  const { requestId: _, ...read } = call;
-  const pinnedKeys = failure.some(isMarker) ? compares.map(({ key }) => key) : [];
-  const pins = (await readKeys(client, pinnedKeys, call)).map(({ key, item }) =>
-    isAtRevision(key, item?.modRevision ?? 0),
-  );
-  const holds = compares.length === 0 || (await client.txn({ compares }, read)).succeeded;
-  const branch = holds ? success : failure;
-  if (!holds && !branch.some(isMarker)) {
-    const result = await client.txn({ compares, failure }, call);
-    return result.succeeded ? undefined : result;
+  { requestId, ...call }: RequestOptions,
+): Promise<void> {
+  if (![...success, ...failure].some(isMarker)) return;
+  // A retry writes nothing, and must get the original result.
+  if (requestId && (await client.outcome(requestId, call)).known) return;
+  const holds = compares.length === 0 || (await client.txn({ compares }, call)).succeeded;
+  for (const key of markerKeys(holds ? success : failure)) {
+    if (await mayHaveValue(client, key, call)) throw missingValueError(key);
   }
-  const guards = (await readKeys(client, markerKeys(branch), call)).map(({ key, item }) => {
-    if (item?.value.length) throw missingValueError(key);
-    return guardOf(key, item !== undefined);
-  });
-  const result = await client.txn(
-    { compares: [...(holds ? compares : pins), ...guards], success: branch },
-    call,
-  );
-  return result.succeeded ? { ...result, succeeded: holds } : undefined;
 }
 
-/** The cluster answers a known request ID only for the identical request, so this rebuilds the earlier attempt. */
-async function replay(
-  client: KvClient,
-  { compares, success, failure }: AnyTransaction,
-  call: RequestOptions,
-): Promise<TxnResult | undefined> {
-  const { requestId, ...read } = call;
-  const outcome = requestId && (await client.outcome(requestId, read));
-  if (!outcome?.known || outcome.txn === undefined) return undefined;
-  const { succeeded, revision } = outcome.txn;
-  if (!succeeded && failure.some(isMarker)) throw conflictError();
-  const guards = (await readKeys(client, markerKeys(success), call)).map(({ key, item }) =>
-    guardOf(key, item !== undefined && item.createRevision < revision),
-  );
-  return client.txn(
-    succeeded ? { compares: [...compares, ...guards], success } : { compares, failure },
-    call,
-  );
-}
-
-function guardOf(key: string, exists: boolean): Compare {
-  return exists ? { key, relation: 'equal', target: isEmpty } : isAtRevision(key, 0);
+/** A user who may only write can still learn whether the key exists. */
+async function mayHaveValue(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
+  const item = await orFailure(client.find(key, call), ['PERMISSION_DENIED']);
+  if (!(item instanceof MokvError)) return Boolean(item?.value.length);
+  return (await client.deleteRange(onlyKey(key), { ...call, dryRun: true })).deleted > 0;
 }
 
 /** Omits keys that an earlier operation deletes, because the `set` then creates them. */
@@ -152,29 +97,4 @@ function deletes(operation: AnyOperation, key: string): boolean {
   const { prefix = '', start = '', end } = operation.range;
   const isBefore = (bound: string): boolean => Buffer.from(key).compare(Buffer.from(bound)) < 0;
   return key.startsWith(prefix) && !isBefore(start) && (!end || isBefore(end));
-}
-
-async function readKeys(
-  client: KvClient,
-  keys: readonly string[],
-  { signal, deadline }: RequestOptions,
-) {
-  try {
-    return await Promise.all(
-      keys.map(async (key) => ({ key, item: await client.find(key, { signal, deadline }) })),
-    );
-  } catch (error) {
-    const hint = 'a set without a value must read its key; value: "" only writes';
-    throw hasCode(error, 'PERMISSION_DENIED') ? reworded(error, { hint }) : error;
-  }
-}
-
-function conflictError(): MokvError {
-  return new MokvError(
-    'CONDITION_FAILED',
-    'keys of the transaction changed concurrently; nothing was written',
-    {
-      hint: 'retry, with a new --request-id if you gave one',
-    },
-  );
 }
