@@ -330,6 +330,17 @@ export interface HistoryOptions extends CallOptions, ContactListeners, Restricti
   readonly previous?: boolean | undefined;
 }
 
+/** The most recently deleted keys that retained no versions because they had a lease. */
+export interface LeasedSpans {
+  readonly spans: readonly {
+    readonly key: string;
+    readonly createRevision: number;
+    readonly deleteRevision: number;
+  }[];
+  /** No key that existed at this revision or a later one is missing. */
+  readonly completeFrom: number;
+}
+
 /** `start` comes first, and says where the history is cut short. */
 export type HistoryMessage =
   | {
@@ -340,6 +351,8 @@ export type HistoryMessage =
       readonly completeFrom: number;
       /** The keys that had more versions than are kept. */
       readonly cutKeys: readonly string[];
+      /** Present if the changes begin with retained versions, from cluster version 10 on. */
+      readonly leased?: LeasedSpans;
     }
   | Extract<WatchMessage, { type: 'changes' }>;
 

@@ -3644,6 +3644,9 @@ export namespace mokv {
 
             /** VersionsResponse revision */
             revision?: (number|null);
+
+            /** VersionsResponse leased */
+            leased?: (mokv.v1.ILeasedSpans|null);
         }
 
         /** Represents a VersionsResponse. */
@@ -3663,6 +3666,9 @@ export namespace mokv {
 
             /** VersionsResponse revision. */
             public revision: number;
+
+            /** VersionsResponse leased. */
+            public leased?: (mokv.v1.ILeasedSpans|null);
 
             /**
              * Creates a new VersionsResponse instance using the specified properties.
@@ -3688,6 +3694,114 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionsResponse;
+        }
+
+        /** Properties of a LeasedSpans. */
+        interface ILeasedSpans {
+
+            /** LeasedSpans spans */
+            spans?: (mokv.v1.ILeasedSpan[]|null);
+
+            /** LeasedSpans completeFrom */
+            completeFrom?: (number|null);
+        }
+
+        /** Represents a LeasedSpans. */
+        class LeasedSpans implements ILeasedSpans {
+
+            /**
+             * Constructs a new LeasedSpans.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ILeasedSpans);
+
+            /** LeasedSpans spans. */
+            public spans: mokv.v1.ILeasedSpan[];
+
+            /** LeasedSpans completeFrom. */
+            public completeFrom: number;
+
+            /**
+             * Creates a new LeasedSpans instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeasedSpans instance
+             */
+            public static create(properties?: mokv.v1.ILeasedSpans): mokv.v1.LeasedSpans;
+
+            /**
+             * Encodes the specified LeasedSpans message. Does not implicitly {@link mokv.v1.LeasedSpans.verify|verify} messages.
+             * @param message LeasedSpans message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ILeasedSpans, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeasedSpans message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns LeasedSpans
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasedSpans;
+        }
+
+        /** Properties of a LeasedSpan. */
+        interface ILeasedSpan {
+
+            /** LeasedSpan key */
+            key?: (Uint8Array|null);
+
+            /** LeasedSpan createRevision */
+            createRevision?: (number|null);
+
+            /** LeasedSpan deleteRevision */
+            deleteRevision?: (number|null);
+        }
+
+        /** Represents a LeasedSpan. */
+        class LeasedSpan implements ILeasedSpan {
+
+            /**
+             * Constructs a new LeasedSpan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ILeasedSpan);
+
+            /** LeasedSpan key. */
+            public key: Uint8Array;
+
+            /** LeasedSpan createRevision. */
+            public createRevision: number;
+
+            /** LeasedSpan deleteRevision. */
+            public deleteRevision: number;
+
+            /**
+             * Creates a new LeasedSpan instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeasedSpan instance
+             */
+            public static create(properties?: mokv.v1.ILeasedSpan): mokv.v1.LeasedSpan;
+
+            /**
+             * Encodes the specified LeasedSpan message. Does not implicitly {@link mokv.v1.LeasedSpan.verify|verify} messages.
+             * @param message LeasedSpan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ILeasedSpan, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeasedSpan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns LeasedSpan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasedSpan;
         }
 
         /** Properties of a RevisionAtRequest. */
@@ -11531,6 +11645,9 @@ export namespace mokv {
 
             /** SnapshotHeader isContinuous */
             isContinuous?: (boolean|null);
+
+            /** SnapshotHeader leased */
+            leased?: (mokv.v1.ILeasedSpans|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -11610,6 +11727,9 @@ export namespace mokv {
 
             /** SnapshotHeader isContinuous. */
             public isContinuous: boolean;
+
+            /** SnapshotHeader leased. */
+            public leased?: (mokv.v1.ILeasedSpans|null);
 
             /**
              * Creates a new SnapshotHeader instance using the specified properties.

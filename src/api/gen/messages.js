@@ -9661,6 +9661,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.IWatchEvent>|null} [events] VersionsResponse events
              * @property {Array.<string>|null} [cutKeys] VersionsResponse cutKeys
              * @property {number|null} [revision] VersionsResponse revision
+             * @property {mokv.v1.ILeasedSpans|null} [leased] VersionsResponse leased
              */
 
             /**
@@ -9705,6 +9706,14 @@ export const mokv = $root.mokv = (() => {
             VersionsResponse.prototype.revision = 0;
 
             /**
+             * VersionsResponse leased.
+             * @member {mokv.v1.ILeasedSpans|null|undefined} leased
+             * @memberof mokv.v1.VersionsResponse
+             * @instance
+             */
+            VersionsResponse.prototype.leased = null;
+
+            /**
              * Creates a new VersionsResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.VersionsResponse
@@ -9740,6 +9749,8 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.cutKeys[i]);
                 if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revision);
+                if (message.leased != null && Object.hasOwnProperty.call(message, "leased"))
+                    $root.mokv.v1.LeasedSpans.encode(message.leased, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -9793,6 +9804,10 @@ export const mokv = $root.mokv = (() => {
                             message.revision = reader.uint64();
                             break;
                         }
+                    case 4: {
+                            message.leased = $root.mokv.v1.LeasedSpans.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -9807,6 +9822,293 @@ export const mokv = $root.mokv = (() => {
             };
 
             return VersionsResponse;
+        })();
+
+        v1.LeasedSpans = (function() {
+
+            /**
+             * Properties of a LeasedSpans.
+             * @memberof mokv.v1
+             * @interface ILeasedSpans
+             * @property {Array.<mokv.v1.ILeasedSpan>|null} [spans] LeasedSpans spans
+             * @property {number|null} [completeFrom] LeasedSpans completeFrom
+             */
+
+            /**
+             * Constructs a new LeasedSpans.
+             * @memberof mokv.v1
+             * @classdesc Represents a LeasedSpans.
+             * @implements ILeasedSpans
+             * @constructor
+             * @param {mokv.v1.ILeasedSpans=} [properties] Properties to set
+             */
+            function LeasedSpans(properties) {
+                this.spans = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * LeasedSpans spans.
+             * @member {Array.<mokv.v1.ILeasedSpan>} spans
+             * @memberof mokv.v1.LeasedSpans
+             * @instance
+             */
+            LeasedSpans.prototype.spans = $util.emptyArray;
+
+            /**
+             * LeasedSpans completeFrom.
+             * @member {number} completeFrom
+             * @memberof mokv.v1.LeasedSpans
+             * @instance
+             */
+            LeasedSpans.prototype.completeFrom = 0;
+
+            /**
+             * Creates a new LeasedSpans instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.LeasedSpans
+             * @static
+             * @param {mokv.v1.ILeasedSpans=} [properties] Properties to set
+             * @returns {mokv.v1.LeasedSpans} LeasedSpans instance
+             */
+            LeasedSpans.create = function create(properties) {
+                return new LeasedSpans(properties);
+            };
+
+            /**
+             * Encodes the specified LeasedSpans message. Does not implicitly {@link mokv.v1.LeasedSpans.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.LeasedSpans
+             * @static
+             * @param {mokv.v1.ILeasedSpans} message LeasedSpans message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            LeasedSpans.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.spans != null && message.spans.length)
+                    for (let i = 0; i < message.spans.length; ++i)
+                        $root.mokv.v1.LeasedSpan.encode(message.spans[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.completeFrom != null && Object.hasOwnProperty.call(message, "completeFrom"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.completeFrom);
+                return writer;
+            };
+
+            /**
+             * Decodes a LeasedSpans message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.LeasedSpans
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.LeasedSpans} LeasedSpans
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            LeasedSpans.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.LeasedSpans();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.spans && message.spans.length))
+                                message.spans = [];
+                            message.spans.push($root.mokv.v1.LeasedSpan.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            message.completeFrom = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return LeasedSpans;
+        })();
+
+        v1.LeasedSpan = (function() {
+
+            /**
+             * Properties of a LeasedSpan.
+             * @memberof mokv.v1
+             * @interface ILeasedSpan
+             * @property {Uint8Array|null} [key] LeasedSpan key
+             * @property {number|null} [createRevision] LeasedSpan createRevision
+             * @property {number|null} [deleteRevision] LeasedSpan deleteRevision
+             */
+
+            /**
+             * Constructs a new LeasedSpan.
+             * @memberof mokv.v1
+             * @classdesc Represents a LeasedSpan.
+             * @implements ILeasedSpan
+             * @constructor
+             * @param {mokv.v1.ILeasedSpan=} [properties] Properties to set
+             */
+            function LeasedSpan(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * LeasedSpan key.
+             * @member {Uint8Array} key
+             * @memberof mokv.v1.LeasedSpan
+             * @instance
+             */
+            LeasedSpan.prototype.key = $util.newBuffer([]);
+
+            /**
+             * LeasedSpan createRevision.
+             * @member {number} createRevision
+             * @memberof mokv.v1.LeasedSpan
+             * @instance
+             */
+            LeasedSpan.prototype.createRevision = 0;
+
+            /**
+             * LeasedSpan deleteRevision.
+             * @member {number} deleteRevision
+             * @memberof mokv.v1.LeasedSpan
+             * @instance
+             */
+            LeasedSpan.prototype.deleteRevision = 0;
+
+            /**
+             * Creates a new LeasedSpan instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.LeasedSpan
+             * @static
+             * @param {mokv.v1.ILeasedSpan=} [properties] Properties to set
+             * @returns {mokv.v1.LeasedSpan} LeasedSpan instance
+             */
+            LeasedSpan.create = function create(properties) {
+                return new LeasedSpan(properties);
+            };
+
+            /**
+             * Encodes the specified LeasedSpan message. Does not implicitly {@link mokv.v1.LeasedSpan.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.LeasedSpan
+             * @static
+             * @param {mokv.v1.ILeasedSpan} message LeasedSpan message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            LeasedSpan.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                if (message.createRevision != null && Object.hasOwnProperty.call(message, "createRevision"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.createRevision);
+                if (message.deleteRevision != null && Object.hasOwnProperty.call(message, "deleteRevision"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.deleteRevision);
+                return writer;
+            };
+
+            /**
+             * Decodes a LeasedSpan message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.LeasedSpan
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.LeasedSpan} LeasedSpan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            LeasedSpan.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.LeasedSpan();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.key = reader.bytes();
+                            break;
+                        }
+                    case 2: {
+                            message.createRevision = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.deleteRevision = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return LeasedSpan;
         })();
 
         v1.RevisionAtRequest = (function() {
@@ -30538,6 +30840,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [wallMs] SnapshotHeader wallMs
              * @property {Array.<mokv.v1.IClockEpoch>|null} [epochs] SnapshotHeader epochs
              * @property {boolean|null} [isContinuous] SnapshotHeader isContinuous
+             * @property {mokv.v1.ILeasedSpans|null} [leased] SnapshotHeader leased
              */
 
             /**
@@ -30741,6 +31044,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.isContinuous = false;
 
             /**
+             * SnapshotHeader leased.
+             * @member {mokv.v1.ILeasedSpans|null|undefined} leased
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.leased = null;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -30815,6 +31126,8 @@ export const mokv = $root.mokv = (() => {
                         $root.mokv.v1.ClockEpoch.encode(message.epochs[i], writer.uint32(/* id 25, wireType 2 =*/202).fork(), q + 1).ldelim();
                 if (message.isContinuous != null && Object.hasOwnProperty.call(message, "isContinuous"))
                     writer.uint32(/* id 26, wireType 0 =*/208).bool(message.isContinuous);
+                if (message.leased != null && Object.hasOwnProperty.call(message, "leased"))
+                    $root.mokv.v1.LeasedSpans.encode(message.leased, writer.uint32(/* id 27, wireType 2 =*/218).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -30944,6 +31257,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 26: {
                             message.isContinuous = reader.bool();
+                            break;
+                        }
+                    case 27: {
+                            message.leased = $root.mokv.v1.LeasedSpans.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:

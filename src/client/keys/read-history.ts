@@ -1,6 +1,14 @@
+import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { HistoryMessage, HistoryOptions, Item, KeyRange, WatchEvent } from '../kv-api.ts';
+import type {
+  HistoryMessage,
+  HistoryOptions,
+  Item,
+  KeyRange,
+  LeasedSpans,
+  WatchEvent,
+} from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { eventOf, rangeField } from './kv-messages.ts';
@@ -39,7 +47,7 @@ export async function* readHistory(
       }
       const kept = oldest > from ? await readKept(calls, range, options) : undefined;
       const completeFrom = Math.max(Math.min(oldest, kept?.completeFrom ?? oldest), from);
-      yield { type: 'start', revision, completeFrom, cutKeys: kept?.cutKeys ?? [] };
+      yield { type: 'start', revision, completeFrom, cutKeys: [], ...kept?.omissions };
       yield* byRevision(kept?.events ?? [], from, Math.min(oldest - 1, revision));
       if (!first.done) yield first.value;
       return yield* recent;
@@ -74,6 +82,7 @@ function oldestRevisionOf(error: unknown): number {
 async function readKept(calls: RoutedCalls, range: KeyRange, options: Options) {
   const events: WatchEvent[] = [];
   const cut = new Set<string>();
+  let leased: mokv.v1.ILeasedSpans | null | undefined;
   const request = { range: rangeField(range), fromRevision: options.fromRevision ?? null };
   try {
     for await (const message of calls.stream(
@@ -84,6 +93,7 @@ async function readKept(calls: RoutedCalls, range: KeyRange, options: Options) {
     )) {
       for (const event of message.events) events.push(eventOf(event));
       for (const key of message.cutKeys) cut.add(key);
+      leased = message.leased;
     }
   } catch (error) {
     if (error instanceof MokvError && error.code === 'UNIMPLEMENTED') return undefined;
@@ -91,8 +101,19 @@ async function readKept(calls: RoutedCalls, range: KeyRange, options: Options) {
   }
   return {
     events: options.previous ? withPrevious(events) : events,
-    cutKeys: [...cut],
+    omissions: { cutKeys: [...cut], ...(leased && { leased: spansOf(leased) }) },
     completeFrom: keptFrom(await new RetentionClient(calls).list(options), range),
+  };
+}
+
+function spansOf({ spans, completeFrom }: mokv.v1.ILeasedSpans): LeasedSpans {
+  return {
+    completeFrom: completeFrom ?? 0,
+    spans: (spans ?? []).map(({ key, createRevision, deleteRevision }) => ({
+      key: Buffer.from(key ?? []).toString(),
+      createRevision: createRevision ?? 0,
+      deleteRevision: deleteRevision ?? 0,
+    })),
   };
 }
 

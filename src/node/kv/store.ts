@@ -481,7 +481,7 @@ export class Store {
   #record(change: RevisionChange | undefined): void {
     if (change === undefined) return;
     this.#history.add(change);
-    this.#retention.add(change, this.timeMs);
+    this.#retention.add(change, this.timeMs, this.clusterVersion >= clusterVersions.wallClock);
     this.#changes.push(change);
   }
 }

@@ -30,7 +30,9 @@ export function nodeForEachTest() {
       options?: CommandRun,
     ) {
       await permitReading(node, prefixes);
-      return runAgainst(node, line, options).finally(() => permitReading(node, ['']));
+      const result = await runAgainst(node, line, options);
+      await permitReading(node, ['']);
+      return result;
     },
     /** Empties the history, and leaves the kept versions. */
     async forgetHistory(): Promise<void> {

@@ -83,9 +83,11 @@ export class PastModel {
   }
 
   #changed(command: Asked, { revision, events }: RevisionChange, at: Moment) {
-    const { user = '', note } = command;
+    const { user = '', note, changeset } = command;
     const hasAuthors = at.clusterVersion >= clusterVersions.authors && events.length > 0;
-    const author = hasAuthors ? { user, timeMs: at.wallMs, ...(note && { note }) } : undefined;
+    const author = hasAuthors
+      ? { user, timeMs: at.wallMs, ...(note && { note }), ...(changeset && { changeset }) }
+      : undefined;
     assert.deepEqual(events.stamp && authorOf(events.stamp), author);
     for (const event of events) {
       const { key, item } = event;

@@ -64,6 +64,17 @@ describe.each(['history', 'kept versions'])('from the %s', (source) => {
     expect(await values()).toEqual({ 'c/a': '2', 'c/c': '2', other: 'x' });
   });
 
+  it('undoes a transaction that deleted and recreated keys, and overwrote a leased one', async () => {
+    await badChange();
+    await node.kv.set('c/leased', '', { leaseId: (await node.kv.grantLease(60_000)).id });
+    const sets = ['c/a', 'c/c', 'c/c', 'c/leased'].map(
+      (key) => ({ type: 'set', key, value: 'x' }) as const,
+    );
+    await node.kv.txn({ success: [{ type: 'delete', key: 'c/a' }, ...sets] });
+    expect((await revert('--prefix c/')).stderr).toContain('"c/leased" had a lease');
+    expect(await values()).toEqual({ 'c/a': '2', 'c/c': '2', 'c/leased': 'x' });
+  });
+
   it('discards later changes only by force', async () => {
     const bad = await badChange();
     await change({ 'c/a': '3', 'c/d': '3' });
@@ -126,6 +137,7 @@ it('refuses a range with keys that the user may not read', async () => {
 
 describe('a key that retained versions lack because it had a lease', () => {
   it.each([
+    ['was deleted and created again', [], [null, 'new']],
     ['was overwritten', [], ['new']],
     ['was overwritten, deleted and created again', [], ['x', null, 'new']],
     ['was permanent before, and was created again', ['old'], [null, 'new']],
@@ -145,6 +157,19 @@ describe('a key that retained versions lack because it had a lease', () => {
       );
       expect(await values()).toEqual({ 'c/a': 'new', 'c/other': '1' });
     }
+  });
+
+  it('is named in a warning once too many other leased keys were deleted', async () => {
+    await node.kv.retention.set('c/', { versions: 5 });
+    const { id: leaseId } = await node.kv.grantLease(60_000);
+    await node.kv.set('c/a', '', { leaseId });
+    for (let at = 0; at < 20; at += 1) await node.kv.set(`c/z${at}`.padEnd(4000), '', { leaseId });
+    await node.kv.revokeLease(leaseId);
+    const created = await change({ 'c/a': 'new' });
+    await node.forgetHistory();
+    const preview = (to: number) => node.run(`revert --dry-run --prefix c/ --to ${to}`);
+    expect((await preview(1)).stderr).toContain('deletes "c/a" even if');
+    expect((await preview(created - 1)).stderr).not.toContain('lease');
   });
 });
 

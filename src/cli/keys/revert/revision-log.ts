@@ -1,4 +1,10 @@
-import type { Author, CallOptions, HistoryOptions, KeyRange } from '../../../client/kv-api.ts';
+import type {
+  Author,
+  CallOptions,
+  HistoryOptions,
+  KeyRange,
+  LeasedSpans,
+} from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { changesOf, type KeyChange } from '../changes/change-output.ts';
 
@@ -16,10 +22,11 @@ export interface Revision {
 
 /** The known changes of a range from a revision on, oldest first, with the items that they replaced. */
 export class RevisionLog implements AsyncIterable<Revision> {
-  /** Changes before this revision may be missing. Both fields are set once the iteration has begun. */
+  /** Changes before this revision may be missing. The public fields are set once the iteration has begun. */
   completeFrom = 1;
   /** Whether the user's permissions may hide changes. */
   isRestricted = false;
+  leased: LeasedSpans | undefined;
   readonly #client: KvClient;
   readonly #range: KeyRange;
   readonly #options: HistoryOptions;
@@ -37,6 +44,7 @@ export class RevisionLog implements AsyncIterable<Revision> {
     for await (const message of this.#client.history(this.#range, this.#options)) {
       if (message.type === 'start') {
         this.completeFrom = message.completeFrom;
+        this.leased = message.leased;
         continue;
       }
       const changes = changesOf(message);

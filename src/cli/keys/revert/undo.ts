@@ -1,12 +1,12 @@
 import type { Item } from '../../../client/kv-api.ts';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { baseRevisionOf } from '../../../shared/changeset.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
 import { limits as sizes } from '../../../shared/size-limits.ts';
 import { hasCode, reworded } from '../../errors.ts';
-import type { KeyChange } from '../changes/change-output.ts';
 import { readItems } from '../files/read-items.ts';
+import { isInHistory, itemsOf } from './past-items.ts';
 import { commandFor, type Reversal, type Scope, subjectOf, type Warning } from './reversal.ts';
 import { haveOneValue, isPermanent, type StepBack } from './revert-plan.ts';
 import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
@@ -44,7 +44,7 @@ export async function undo(
     await checkKnown(cluster, scope, first.revision, last.revision);
   const isOne = first === last;
   return {
-    steps: await stepsOf(cluster, undone),
+    steps: await stepsOf(cluster, scope, undone, first.revision - 1),
     destination: { revision: first.revision - 1, timeMs: first.author?.timeMs, relation: 'before' },
     what: isOne
       ? `undo revision ${last.revision}`
@@ -160,7 +160,7 @@ async function noChange(
 ): Promise<MokvError> {
   if (revision) await checkKnown(cluster, scope, revision, revision);
   const except = scope.key ? '' : ', apart from keys with a lease or TTL';
-  const message = `no change of ${subjectOf(scope)} is known${revision ? ` at revision ${revision}` : except}`;
+  const message = `no change of ${subjectOf(scope)} is known${revision ? ` at revision ${revision}` : ''}${except}`;
   return new MokvError('NOT_FOUND', message, { hint: "'mokv history' shows what is known" });
 }
 
@@ -185,40 +185,45 @@ async function checkKnown(
 }
 
 async function stepsOf(
-  { client, call }: Cluster,
+  cluster: Cluster,
+  scope: Scope,
   undone: readonly Revision[],
+  before: number,
 ): Promise<StepBack[]> {
+  const all = undone.flatMap(({ changes }) => changes);
   // An action may write a key more than once.
-  const byKey = Map.groupBy(
-    undone.flatMap(({ changes }) => changes),
-    ({ key, rawKey }) => rawKey ?? key,
-  );
-  const present = await readItems(
-    client,
-    [...byKey.keys()].filter((key) => typeof key === 'string'),
-    call,
-  );
+  const byKey = Map.groupBy(all, ({ key, rawKey }) => rawKey ?? key);
+  const keys = [...byKey.keys()].filter((key) => typeof key === 'string');
+  const present = await readItems(cluster.client, keys, cluster.call);
+  const retained = all.every(({ previous }) => previous)
+    ? undefined
+    : await retainedItems(cluster, scope, before);
   return [...byKey.values()].flatMap((changes) => {
     const [first, ...later] = changes;
     if (first === undefined) return [];
     const { key, rawKey, item } = later.at(-1) ?? first;
     const now = rawKey ? item : present.get(key);
+    const wanted = first.previous ?? retained?.get(byteStringOfText(key));
+    const wasLeased = !wanted && first.item?.createRevision !== first.revision;
     const wasInterleaved = later.some(
       ({ previous }, at) => !haveOneValue(previous, changes[at]?.item),
     );
     return {
       key,
       now,
-      wanted: previousOf(first),
+      wanted,
+      wasLeased,
       hasOtherChanges: wasInterleaved || !haveOneValue(now, item),
     };
   });
 }
 
-function previousOf({ key, revision, item, previous }: KeyChange): Item | undefined {
-  if (previous !== undefined || item?.version === 1) return previous;
-  const message = `what ${quoted(key)} was before revision ${revision} is forgotten`;
-  throw new MokvError('COMPACTED', message, {
-    hint: "'mokv history KEY' shows what is known, and how to keep more",
-  });
+/** A retained change lacks its previous item if a transaction wrote the key twice, such as by a delete and a set. */
+async function retainedItems(
+  cluster: Cluster,
+  { range }: Scope,
+  revision: number,
+): Promise<Map<string, Item> | undefined> {
+  if (await isInHistory(cluster, range, revision)) return undefined;
+  return itemsOf(cluster.client, range, { ...cluster.call, revision, kept: true });
 }

@@ -61,7 +61,10 @@ const change = fc.oneof<fc.MaybeWeightedArbitrary<Command>[]>(
   fc.constant({ type: 'grantLease', leaseId: 1, ttlMs: 70, owner: text('ann') }),
   range.map((ends) => ({ type: 'purge', ...ends })),
 );
-const signature = fc.constantFrom({ user: text('ann') }, { user: text('bob'), note: text('why') });
+const signature = fc.constantFrom(
+  { user: text('ann') },
+  { user: text('bob'), note: text('why'), changeset: text('1-a') },
+);
 const signed = fc.tuple(change, signature).map(([one, by]) => ({ ...one, ...by }));
 const log = fc.array(fc.array(signed, { maxLength: 3 }), { minLength: 15, maxLength: 40 });
 
@@ -169,6 +172,25 @@ it('a snapshot remembers the answers to increments, and the authors in answers',
     { overflows: false },
   ]);
   expect(apply(reopened(store), ...commands).outcomes).toEqual(outcomes);
+});
+
+it.each([
+  [clusterVersions.records, false],
+  [clusterVersions.wallClock, true],
+])('cluster version %i records changesets and deleted leased keys: %s', (version, records) => {
+  const store = newStore(version);
+  apply(
+    store,
+    rule('a', 3),
+    { type: 'grantLease', leaseId: 1, ttlMs: 70, owner: text('ann') },
+    { ...set('a', ''), leaseId: 1 },
+    remove('a'),
+    { ...set('b', ''), user: text('ann'), changeset: text('2-x') },
+  );
+  const view = reopened(store).view();
+  expect(view.get(text('b'))?.stamp?.endsWith('2-x')).toBe(records);
+  const spans = [{ key: 'a', createRevision: 1, deleteRevision: 2 }];
+  expect(view.retention.leased).toEqual(records ? { spans, completeFrom: 0 } : undefined);
 });
 
 describe('retention', () => {

@@ -6,6 +6,7 @@ import { byteOrder } from '../ordered-map.ts';
 import { onlyTimeOf, timeOf } from '../stamp.ts';
 import { decodeKept, encodeRule, type Rule, type RuleSetting, type Since } from './kept-record.ts';
 import { KeptVersions } from './kept-versions.ts';
+import { type LeasedSpan, type LeasedSpans, withSpans } from './leased-spans.ts';
 
 /** These are rules of the state machine. */
 const limits = {
@@ -23,8 +24,15 @@ export class Retention {
   #rules: readonly Rule[];
   /** The keys that have a rule; undefined after the rules have changed. */
   #ranges: readonly KeyRange[] | undefined;
+  #leased: LeasedSpans | undefined;
 
-  constructor(rules: readonly Rule[] = [], kept = new KeptVersions(), restoredMs = 0) {
+  constructor(
+    rules: readonly Rule[] = [],
+    kept = new KeptVersions(),
+    restoredMs = 0,
+    leased?: LeasedSpans,
+  ) {
+    this.#leased = leased;
     this.restoredMs = restoredMs;
     this.#rules = rules;
     this.kept = kept;
@@ -32,6 +40,11 @@ export class Retention {
 
   get rules(): readonly Rule[] {
     return this.#rules;
+  }
+
+  /** Undefined until the first change in cluster version 10. */
+  get leased(): LeasedSpans | undefined {
+    return this.#leased;
   }
 
   /** The number of `records`. */
@@ -61,11 +74,19 @@ export class Retention {
   }
 
   /** Keeps what a revision has replaced. */
-  add({ revision, events }: RevisionChange, timeMs: number): void {
+  add({ revision, events }: RevisionChange, timeMs: number, recordsLeased: boolean): void {
     this.#ranges ??= this.partsOf(allKeys);
+    if (recordsLeased) this.#leased ??= { spans: [], completeFrom: revision - 1 };
     for (const { start, end } of this.#ranges) {
       if (events.count(start, end) === 0) continue;
-      for (const event of events.between(start, end)) this.#keep(event, revision, timeMs);
+      const spans: LeasedSpan[] = [];
+      for (const event of events.between(start, end)) {
+        this.#keep(event, revision, timeMs);
+        const { key, item, previous } = event;
+        if (!item && previous?.leaseId)
+          spans.push({ key, createRevision: previous.createRevision, deleteRevision: revision });
+      }
+      this.#leased &&= withSpans(this.#leased, spans);
     }
   }
 
@@ -126,7 +147,7 @@ export class Retention {
 
   /** O(1). */
   clone(): Retention {
-    return new Retention(this.#rules, this.kept.clone(), this.restoredMs);
+    return new Retention(this.#rules, this.kept.clone(), this.restoredMs, this.#leased);
   }
 
   #keep(event: KeyEvent, revision: number, timeMs: number): void {

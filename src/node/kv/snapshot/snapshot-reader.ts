@@ -10,6 +10,7 @@ import { unknownItem } from '../commands/command-versions.ts';
 import { leastHeapBytes } from '../footprint.ts';
 import { revisionsMaxOf } from '../history/history.ts';
 import { noLeases } from '../leases.ts';
+import { readSpans } from '../retention/leased-spans.ts';
 import { Retention } from '../retention/retention.ts';
 import { StagedRestore } from '../staged-restore.ts';
 import { readStamp } from '../stamp.ts';
@@ -126,7 +127,7 @@ export class SnapshotReader {
       if (this.#records > 0)
         throw corrupt(`record ${this.#records} is a header, only the first may be one`);
       this.#header = decodedHeader(record.header);
-      this.#retention = new Retention([], undefined, record.header.restoredMs ?? 0);
+      this.#retention = emptyRetentionOf(record.header);
       this.#staged = new StagedRestore(byteStringOf(record.header.restoreId ?? noBytes));
     } else if (this.#header) {
       this.#acceptOwn(record, this.#header);
@@ -319,6 +320,10 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
     history: { compactedRevision: revision - historyRevisions, compaction: header.compaction },
     counts: header,
   };
+}
+
+function emptyRetentionOf({ restoredMs, leased }: mokv.v1.ISnapshotHeader): Retention {
+  return new Retention([], undefined, restoredMs ?? 0, leased ? readSpans(leased) : undefined);
 }
 
 function readTimeline({ timeMs, wallMs, isContinuous, epochs }: mokv.v1.SnapshotHeader): Timeline {

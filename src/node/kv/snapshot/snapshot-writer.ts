@@ -6,6 +6,7 @@ import { varintBytes, writeBytes, writeVarint } from '../../../shared/protobuf-f
 import type { AnsweredRequest, ClientSession } from '../client-sessions.ts';
 import { keyOfEvent } from '../history/events.ts';
 import { type Undo, undoLogOf } from '../history/history.ts';
+import { messageOfSpans } from '../retention/leased-spans.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import type { StateView, StoreView } from '../store-state.ts';
 import { messageOfSubjects } from '../subjects.ts';
@@ -277,6 +278,7 @@ function formatOf(state: StateView): mokv.v1.ISnapshotHeader {
     compaction: history.compaction,
     limits: areSameLimits(limits, defaultStateLimits) ? null : limits,
     restoredMs: retention.restoredMs || null,
+    leased: retention.leased ? messageOfSpans(retention.leased) : null,
     subjects: subjects.version === 0 ? null : messageOfSubjects(subjects),
     ...(cluster.version >= clusterVersions.wallClock && timelineFields(state)),
   };

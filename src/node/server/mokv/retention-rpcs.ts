@@ -3,7 +3,9 @@ import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { formatChangesetId } from '../../../shared/changeset.ts';
+import { covers, rangeOfKey } from '../../kv/key-range.ts';
 import { isGap, type KeptVersion } from '../../kv/retention/kept-record.ts';
+import { messageOfSpans } from '../../kv/retention/leased-spans.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
@@ -110,7 +112,17 @@ async function sendVersions(
     if (!stream.write(message, bytes)) await stream.drained();
     [message, bytes] = [empty(), 0];
   }
+  message.leased = readableSpans(listing);
   stream.write(message, bytes);
+}
+
+function readableSpans({ view, right }: Listing): mokv.v1.ILeasedSpans | null {
+  const { leased } = view.retention;
+  if (leased === undefined) return null;
+  const spans = leased.spans.filter(
+    ({ key }) => covers(right.range, rangeOfKey(key)) && right.allows(key),
+  );
+  return messageOfSpans({ ...leased, spans });
 }
 
 function isBefore(version: Version, revision: number): boolean {

@@ -1,0 +1,30 @@
+import type { Item, KeyRange, ReadOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../errors.ts';
+import { peek } from '../read-keys.ts';
+import type { Cluster } from './revision-log.ts';
+
+/** By the bytes of their keys. */
+export async function itemsOf(
+  client: KvClient,
+  range: KeyRange,
+  read: ReadOptions,
+): Promise<Map<string, Item>> {
+  const items = new Map<string, Item>();
+  for await (const entry of client.rangeAll(range, read)) {
+    if (entry.type === 'item')
+      items.set(Buffer.from(entry.rawKey ?? entry.key).toString('latin1'), entry);
+  }
+  return items;
+}
+
+/** False if only retained versions reach back to the revision. */
+export async function isInHistory(
+  { client, call }: Cluster,
+  range: KeyRange,
+  revision: number,
+): Promise<boolean> {
+  const read = await orFailure(peek(client, range, { ...call, revision }), ['COMPACTED']);
+  return !(read instanceof MokvError);
+}

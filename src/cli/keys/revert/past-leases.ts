@@ -1,0 +1,54 @@
+import type { KeyRange } from '../../../client/kv-api.ts';
+import { samplesText } from '../key-selection.ts';
+import { isInHistory } from './past-items.ts';
+import type { Warning } from './reversal.ts';
+import { type StepBack, whyLeftOut } from './revert-plan.ts';
+import { type Cluster, RevisionLog } from './revision-log.ts';
+
+interface Target {
+  readonly revision: number;
+  /** Whether the revision is only the last known one before a time. */
+  readonly isTime: boolean;
+}
+
+/** Retained versions omit leased keys, so a key that they lack at the target may still have existed. */
+export async function accountForLeases(
+  cluster: Cluster,
+  range: KeyRange,
+  target: Target,
+  steps: readonly StepBack[],
+): Promise<{ readonly steps: readonly StepBack[]; readonly warnings: readonly Warning[] }> {
+  const isDeleted = (step: StepBack): boolean => !step.wanted && whyLeftOut(step) === undefined;
+  if (!steps.some(isDeleted) || (await isInHistory(cluster, range, target.revision)))
+    return { steps, warnings: [] };
+  const log = new RevisionLog(cluster, range, target.revision + 1);
+  const existing = await keysExistingAt(log, target);
+  const marked = steps.map((step) => ({
+    ...step,
+    wasLeased: !step.wanted && existing.has(step.key),
+  }));
+  if (log.leased && log.leased.completeFrom <= target.revision)
+    return { steps: marked, warnings: [] };
+  const keys = marked.filter(isDeleted).map(({ key }) => key);
+  const message = `the leases of revision ${target.revision} are forgotten, so this deletes ${samplesText(keys, keys.length)} even if they had one then`;
+  return { steps: marked, warnings: keys.length > 0 ? [{ message }] : [] };
+}
+
+/** The keys that were created before the target, and changed or deleted after it. */
+async function keysExistingAt(log: RevisionLog, target: Target): Promise<Set<string>> {
+  const created: { readonly key: string; readonly createRevision: number }[] = [];
+  // The time lies somewhere before the next known change, and leased keys have no timestamps.
+  let createdBy = target.isTime ? Number.POSITIVE_INFINITY : target.revision;
+  for await (const { revision, changes } of log) {
+    createdBy = Math.min(createdBy, revision - 1);
+    for (const { key, item, previous } of changes) {
+      const known = previous ?? item;
+      if (known) created.push({ key, createRevision: known.createRevision });
+    }
+  }
+  const spans = log.leased?.spans.filter(({ deleteRevision }) => deleteRevision > target.revision);
+  const existing = created
+    .concat(spans ?? [])
+    .filter(({ createRevision }) => createRevision <= createdBy);
+  return new Set(existing.map(({ key }) => key));
+}

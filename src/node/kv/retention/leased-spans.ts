@@ -1,0 +1,49 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+
+/** These are rules of the state machine. They keep the record small, however many locks come and go. */
+const limits = { bytesMax: 64 * 1024, spanBytes: 32 } as const;
+
+/** The lifetime of a key that had a lease when it was deleted. */
+export interface LeasedSpan {
+  readonly key: ByteString;
+  readonly createRevision: number;
+  readonly deleteRevision: number;
+}
+
+/** Leased keys retain no versions. This record lets a revert distinguish them from keys that did not exist. */
+export interface LeasedSpans {
+  /** In the order of their deletion. */
+  readonly spans: readonly LeasedSpan[];
+  /** No span that includes this revision or a later one is missing. */
+  readonly completeFrom: number;
+}
+
+/** Drops the oldest spans to make room. */
+export function withSpans(record: LeasedSpans, added: readonly LeasedSpan[]): LeasedSpans {
+  if (added.length === 0) return record;
+  const all = record.spans.concat(added);
+  let bytes = 0;
+  const lastDropped = all.findLastIndex(({ key }) => {
+    bytes += key.length + limits.spanBytes;
+    return bytes > limits.bytesMax;
+  });
+  return {
+    spans: all.slice(lastDropped + 1),
+    completeFrom: all[lastDropped]?.deleteRevision ?? record.completeFrom,
+  };
+}
+
+export function messageOfSpans({ spans, completeFrom }: LeasedSpans): mokv.v1.ILeasedSpans {
+  return { completeFrom, spans: spans.map((span) => ({ ...span, key: bytesOf(span.key) })) };
+}
+
+export function readSpans({ spans, completeFrom }: mokv.v1.ILeasedSpans): LeasedSpans {
+  return {
+    completeFrom: completeFrom ?? 0,
+    spans: (spans ?? []).map((fields) => {
+      const { key, createRevision, deleteRevision } = new mokv.v1.LeasedSpan(fields);
+      return { key: byteStringOf(Buffer.from(key)), createRevision, deleteRevision };
+    }),
+  };
+}
