@@ -126,7 +126,7 @@ export function decodeCommands(data: Uint8Array): LoggedBatch {
 }
 
 function encodedUnlessPlain(command: Command): PlainSet | Uint8Array {
-  return isPlainSet(command) && !command.note && !command.changeset
+  return isPlainSet(command) && !command.note
     ? command
     : CommandMessage.encode(wholeMessage(command)).finish();
 }

@@ -13,10 +13,15 @@ import { isPlainSet, PlainSetReader, plainSetBytes, writePlainSet } from './plai
 
 const { Command: CommandMessage, Round } = mokv.v1;
 
+const name = fc.constantFrom('1-a', '1-b', '12-a').map(byteStringOfText);
+const signedCommand = fc
+  .tuple(arbitraryAnyCommand, fc.record({ user: name, changeset: name }, { requiredKeys: [] }))
+  .map(([command, signature]): Command => ({ ...command, ...signature }));
+
 describe('a batch with plain sets', () => {
   it('has the bytes that generated code writes', () => {
     fc.assert(
-      fc.property(fc.array(arbitraryAnyCommand), fc.maxSafeNat(), (commands, timeMs) => {
+      fc.property(fc.array(signedCommand), fc.maxSafeNat(), (commands, timeMs) => {
         const expected = Round.encode({
           timeMs,
           commands: commands.map(messageOf),
@@ -43,7 +48,7 @@ describe('a batch with plain sets', () => {
   it('is read as generated code reads it, also when bytes are damaged', () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { maxLength: 3 });
     fc.assert(
-      fc.property(fc.array(arbitraryAnyCommand, { maxLength: 5 }), damage, (commands, changes) => {
+      fc.property(fc.array(signedCommand, { maxLength: 5 }), damage, (commands, changes) => {
         const data = Buffer.from(encodeBatch(1, commands));
         for (const [place, byte] of changes) {
           if (data.length > 1) data[1 + (place % (data.length - 1))] = byte;
@@ -72,7 +77,7 @@ describe('a batch with plain sets', () => {
 describe('PlainSetReader', () => {
   it('reads every plain set that is sound, and leaves everything else to the reader of all commands', () => {
     fc.assert(
-      fc.property(arbitraryAnyCommand, (command) => {
+      fc.property(signedCommand, (command) => {
         const bytes = Buffer.from(CommandMessage.encode(messageOf(command)).finish());
         const read = new PlainSetReader(bytes).read(0, bytes.length);
         const expected = isPlainSet(command)
@@ -97,10 +102,15 @@ describe('PlainSetReader', () => {
 
 function messageOf(command: Command): mokv.v1.ICommand {
   const message = messageOfCommand(command);
-  const { request } = command;
-  if (request === undefined) return message;
+  const { request, user, changeset } = command;
+  const signed = {
+    ...message,
+    user: user ? bytesOf(user) : null,
+    changeset: changeset ? bytesOf(changeset) : null,
+  };
+  if (request === undefined) return signed;
   const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(message).finish());
-  return { ...message, request: { ...request, client: bytesOf(request.client), commandHash } };
+  return { ...signed, request: { ...request, client: bytesOf(request.client), commandHash } };
 }
 
 function readByGeneratedCode(body: Buffer | Uint8Array): LoggedBatch {

@@ -22,9 +22,10 @@ const tags = {
   set: 0x0a,
   key: 0x0a,
   value: 0x12,
-  /** Tags of two bytes, which both end with the same one. */
+  /** Tags of two bytes, which all end with the same one. */
   request: 0x82,
   user: 0x8a,
+  changeset: 0xaa,
   end: 0x01,
   client: 0x0a,
   sequence: 0x10,
@@ -49,15 +50,16 @@ export function isPlainSet(command: Command): command is PlainSet {
 
 /** The length of the command as a mokv.v1.Command. */
 export function plainSetBytes(command: PlainSet): number {
-  const { request, user } = command;
+  const { request, user, changeset } = command;
   let bytes = lengthDelimitedBytes(bodyBytes(command));
   if (request !== undefined) bytes += 1 + lengthDelimitedBytes(requestBytes(request));
+  if (changeset) bytes += 1 + lengthDelimitedBytes(changeset.length);
   return user ? bytes + 1 + lengthDelimitedBytes(user.length) : bytes;
 }
 
 /** Writes the command where the buffer has room for it, and returns where it ends. */
 export function writePlainSet(buffer: Buffer, start: number, command: PlainSet): number {
-  const { key, value, request, user } = command;
+  const { key, value, request, user, changeset } = command;
   let at = start;
   buffer[at] = tags.set;
   at = writeVarint(buffer, at + 1, bodyBytes(command));
@@ -73,9 +75,13 @@ export function writePlainSet(buffer: Buffer, start: number, command: PlainSet):
     const hash = extendHash(emptyHash, 0, buffer.subarray(start, at));
     at = writeRequest(buffer, at, request, hash);
   }
-  if (!user) return at;
-  buffer[at] = tags.user;
-  return writeByteString(buffer, at + 1, tags.end, user);
+  if (user) at = writeAuthorField(buffer, at, tags.user, user);
+  return changeset ? writeAuthorField(buffer, at, tags.changeset, changeset) : at;
+}
+
+function writeAuthorField(buffer: Buffer, at: number, tag: number, text: ByteString): number {
+  buffer[at] = tag;
+  return writeByteString(buffer, at + 1, tags.end, text);
 }
 
 function writeRequest(buffer: Buffer, start: number, request: RequestKey, hash: number): number {
@@ -109,6 +115,7 @@ export class PlainSetReader {
   /** Many commands of an entry have the client and the user of the one before, and share their strings. */
   #client: ByteString | undefined;
   #user: ByteString | undefined;
+  #changeset: ByteString | undefined;
 
   constructor(buffer: Buffer) {
     this.#fields = new FieldReader(buffer);
@@ -131,19 +138,41 @@ export class PlainSetReader {
     const hasRequest = fields.takesBoth(tags.request, tags.end, end);
     const request = hasRequest ? this.#request(end) : undefined;
     if (hasRequest && request === undefined) return undefined;
-    if (!this.#takeUser(end)) return undefined;
+    return this.#takeAuthor(end) ? this.#commandOf(key, value, request) : undefined;
+  }
+
+  #commandOf(
+    key: ByteString,
+    value: StoredBytes,
+    request: LoggedRequest | undefined,
+  ): LoggedCommand {
     const user = this.#user;
+    const changeset = this.#changeset;
+    if (changeset) return { type: 'set', key, value, user, changeset, ...(request && { request }) };
     return request ? { type: 'set', key, value, user, request } : { type: 'set', key, value, user };
   }
 
-  /** Returns whether the command ends with a user, or here. */
-  #takeUser(end: number): boolean {
+  /** Returns whether the command ends after an optional user and an optional changeset. */
+  #takeAuthor(end: number): boolean {
+    this.#user = this.#authorField(tags.user, this.#user, end);
+    this.#changeset = this.#authorField(tags.changeset, this.#changeset, end);
+    return this.#fields.at === end;
+  }
+
+  /** Consumes nothing if the field is absent, empty or malformed. */
+  #authorField(
+    tag: number,
+    earlier: ByteString | undefined,
+    commandEnd: number,
+  ): ByteString | undefined {
     const fields = this.#fields;
-    const isRest =
-      fields.at === end ||
-      (fields.takesBoth(tags.user, tags.end, end) && fields.fieldEnd(end) === end);
-    this.#user = isRest && fields.at < end ? this.#takeAgain(this.#user, end) : undefined;
-    return isRest;
+    const start = fields.at;
+    const end = fields.takesBoth(tag, tags.end, commandEnd)
+      ? fields.fieldEnd(commandEnd)
+      : undefined;
+    if (end !== undefined && end > fields.at) return this.#takeAgain(earlier, end);
+    fields.at = start;
+    return undefined;
   }
 
   #value(bodyEnd: number): StoredBytes | undefined {
