@@ -1,0 +1,153 @@
+import type { Random } from '../../../src/shared/random.ts';
+
+// Random commands, each with what its user expects of it. Nothing here uses the planners of the command line.
+
+export interface Entry {
+  readonly value: string;
+  readonly expiry?: 'lease' | 'ttl';
+}
+
+export type Keys = Readonly<Record<string, Entry>>;
+
+export interface Moment {
+  readonly keys: Keys;
+  readonly revision: number;
+  /** By a clock that never jumps. */
+  readonly timeMs: number;
+}
+
+export interface Action {
+  readonly line: string;
+  readonly stdin?: string;
+  /** The trees and keys that it may change. */
+  readonly named: readonly string[];
+  /** The keys after it succeeds with full permissions. Undefined if only its plan says so. */
+  readonly expected?: Keys;
+  /** The refusals that the model allows, apart from missing permissions. */
+  readonly refusals?: RegExp;
+}
+
+export const trees = ['c/shop/', 'c/shop-eu/', 'c/shopping/', 'app:', 'apple:', 'flag_'];
+const names = ['a', 'b', 'db/host', 'db/port'];
+
+export function select(keys: Keys, test: (key: string, entry: Entry) => boolean): Keys {
+  return Object.fromEntries(Object.entries(keys).filter(([key, entry]) => test(key, entry)));
+}
+
+export class Actions {
+  readonly #random: Random;
+
+  constructor(random: Random) {
+    this.#random = random;
+  }
+
+  chance(probability: number): boolean {
+    return this.#random() < probability;
+  }
+
+  pick<Item>(items: readonly Item[]): Item {
+    return items[Math.floor(this.#random() * items.length)] as Item;
+  }
+
+  key(tree = this.pick(trees)): string {
+    return tree + this.pick(names);
+  }
+
+  value(): string {
+    return this.pick([...'uvwxyz']);
+  }
+
+  next(keys: Keys, past: readonly Moment[]): Action {
+    const tree = this.pick(trees);
+    return this.pick([
+      () => this.#set(keys),
+      () => this.#delete(keys, tree),
+      () => this.#apply(keys, tree),
+      () => this.#apply(keys, tree),
+      () => this.#move(keys, tree, 'copy'),
+      () => this.#move(keys, tree, 'rename'),
+      () => this.#rewind(keys, tree, this.pick(past)),
+      () => this.#rewind(keys, tree, this.pick(past)),
+      () => this.#undo(tree),
+    ])();
+  }
+
+  /** Users forget the separator. */
+  #typed(tree: string): string {
+    return this.chance(0.3) ? tree.replace(/[/:]$/, '') : tree;
+  }
+
+  #set(keys: Keys): Action {
+    const [key, value] = [this.key(), this.value()];
+    return { line: `set ${key} ${value}`, named: [key], expected: { ...keys, [key]: { value } } };
+  }
+
+  #delete(keys: Keys, tree: string): Action {
+    const isTree = this.chance(0.3);
+    const named = isTree ? [tree] : [this.key(tree), this.key(tree), this.key()];
+    const expected = select(keys, (key) => !named.some((name) => key.startsWith(name)));
+    return { line: `delete -y ${isTree ? '--prefix ' : ''}${named.join(' ')}`, named, expected };
+  }
+
+  #apply(keys: Keys, tree: string): Action {
+    const [prefix, prunes] = [this.#typed(tree), this.chance(0.5)];
+    const file = [this.key(tree), this.key(tree), this.key(tree)].map(
+      (key) => [key, this.value()] as const,
+    );
+    const expected = { ...(prunes ? withoutTree(keys, tree) : keys) };
+    for (const [key, value] of file)
+      expected[key] = keys[key]?.value === value ? keys[key] : { value };
+    return {
+      line: `apply - -y --prefix ${prefix}${prunes ? ' --prune' : ''}`,
+      stdin: JSON.stringify(
+        Object.fromEntries(file.map(([key, value]) => [key.slice(prefix.length), value])),
+      ),
+      named: [tree],
+      expected,
+      ...(prunes && prefix !== tree && { refusals: /--include-siblings/ }),
+    };
+  }
+
+  #move(keys: Keys, from: string, command: 'copy' | 'rename'): Action {
+    const to = this.pick(trees.filter((tree) => tree !== from));
+    const isCopy = command === 'copy';
+    const prunes = isCopy && this.chance(0.5);
+    const expected = { ...(isCopy && !prunes ? keys : withoutTree(keys, isCopy ? to : from)) };
+    for (const [key, entry] of Object.entries(keys)) {
+      if (key.startsWith(from) && entry.expiry !== 'lease')
+        expected[to + key.slice(from.length)] = isCopy ? { value: entry.value } : entry;
+    }
+    const typed = [from, to].map((tree) => (tree.endsWith('/') ? this.#typed(tree) : tree));
+    return {
+      line: `${command} -r -y --overwrite ${typed.join(' ')}${prunes ? ' --prune' : ''}`,
+      named: isCopy ? [to] : [from, to],
+      expected,
+      refusals: /there is no (other )?key under|belongs to a lease/,
+    };
+  }
+
+  #rewind(keys: Keys, tree: string, then: Moment): Action {
+    const isReverted = (key: string) =>
+      key.startsWith(tree) && !keys[key]?.expiry && !then.keys[key]?.expiry;
+    const to = this.chance(0.5) ? then.revision : new Date(then.timeMs).toISOString();
+    return {
+      line: `revert -y --prefix ${this.#typed(tree)} --to ${to}`,
+      named: [tree],
+      expected: { ...select(keys, (key) => !isReverted(key)), ...select(then.keys, isReverted) },
+      refusals: /--include-siblings|ambiguous|exists neither/,
+    };
+  }
+
+  #undo(tree: string): Action {
+    const key = this.chance(0.3) ? this.key(tree) : undefined;
+    return {
+      line: `revert -y ${key ?? `--prefix ${this.#typed(tree)}`}`,
+      named: [key ?? tree],
+      refusals: /--include-siblings|--force|is not reverted|no change of|forgotten|not known/,
+    };
+  }
+}
+
+function withoutTree(keys: Keys, tree: string): Keys {
+  return select(keys, (key, { expiry }) => !key.startsWith(tree) || expiry === 'lease');
+}

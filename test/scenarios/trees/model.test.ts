@@ -1,0 +1,162 @@
+// Random commands against a real node. For more seeds:
+//   SEED=100 SEEDS=50 npx vitest run --project scenarios trees
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it, vi } from 'vitest';
+import { seededRandom } from '../../../src/shared/random.ts';
+import { nodeForEachTest } from '../../support/cli/command-node.ts';
+import {
+  type Action,
+  Actions,
+  type Entry,
+  type Keys,
+  type Moment,
+  select,
+  trees,
+} from './actions.ts';
+
+const node = nodeForEachTest();
+const steps = 40;
+const dayMs = 86_400_000;
+const seeds = Array.from(
+  { length: Number(process.env.SEEDS ?? 2) },
+  (_, at) => Number(process.env.SEED ?? 1) + at,
+);
+
+it.each(seeds)(
+  'commands change exactly what was asked for, seed %i',
+  { timeout: 180_000 },
+  async (seed) => {
+    const actions = new Actions(seededRandom(seed));
+    // Every other seed loses its history now and then, and continues from retained versions.
+    const forgets = seed % 2 === 0;
+    if (forgets) await node.kv.retention.set('', { versions: 1000 });
+    for (const tree of [...trees, ...trees]) await node.kv.set(actions.key(tree), actions.value());
+    const past: Moment[] = [];
+    let effective = 0;
+    for (let step = 0; step < steps; step += 1) {
+      await disturb(actions);
+      const before = await observe();
+      past.push(before);
+      const action = actions.next(before.keys, past);
+      const readable = actions.chance(0.25)
+        ? trees.map((tree) => tree + actions.pick(['', 'db/']))
+        : undefined;
+      const after = await checkAction(action, before, readable);
+      if (forgets && actions.chance(0.3)) await node.forgetHistory();
+      if (after.revision === before.revision) continue;
+      effective += 1;
+      if (actions.chance(0.5)) await checkUndo(action, before, after, actions.chance(0.5));
+    }
+    expect(effective).toBeGreaterThan(steps / 4);
+  },
+);
+
+/** What other programs and the machine do between two commands. */
+async function disturb(actions: Actions): Promise<void> {
+  if (actions.chance(0.1)) await node.kv.set(actions.key(), actions.value(), { ttlMs: 30 * dayMs });
+  if (actions.chance(0.1)) {
+    const { id: leaseId } = await node.kv.grantLease(30 * dayMs);
+    await node.kv.set(actions.key(), actions.value(), { leaseId });
+  }
+  if (actions.chance(0.1)) {
+    const [now, offsetMs] = [Date.now, actions.pick([-2, 2]) * 3_600_000];
+    using _clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + offsetMs);
+    await node.kv.set(actions.key(), actions.value());
+  }
+}
+
+async function observe(): Promise<Moment> {
+  const { entries, revision } = await node.kv.range({});
+  const keys: Record<string, Entry> = {};
+  for (const { key, value, leaseId, expiresAtMs } of entries.filter((one) => one.type === 'item')) {
+    const expiry = leaseId ? 'lease' : expiresAtMs && 'ttl';
+    keys[key] = { value: Buffer.from(value).toString(), ...(expiry && { expiry }) };
+  }
+  const timeMs = Date.now();
+  // No later change may have the same timestamp.
+  while (Date.now() === timeMs) await nextTurn();
+  return { keys, revision, timeMs };
+}
+
+async function checkAction(
+  action: Action,
+  before: Moment,
+  readable?: readonly string[],
+): Promise<Moment> {
+  const { line, stdin = '', named, expected, refusals } = action;
+  const run = (flags: string) =>
+    readable
+      ? node.runReading(readable, `${line} ${flags}`, { stdin })
+      : node.run(`${line} ${flags}`, { stdin });
+  const preview = line.startsWith('set') ? undefined : await run('-j --dry-run');
+  expect((await observe()).revision, `${line} --dry-run`).toBe(before.revision);
+  const { exit, stderr } = await run('-j');
+  const after = await observe();
+  const context = `${line} ${stdin} at revision ${before.revision}, reading ${readable ?? 'all'}\n${stderr}`;
+  if (exit !== 0) {
+    expect(after.revision, context).toBe(before.revision);
+    if (!(readable && exit === 5)) expect(refusals?.test(stderr), context).toBe(true);
+    return after;
+  }
+  const effect = differences(before.keys, after.keys);
+  expect(
+    effect.filter((key) => !named.some((name) => key.startsWith(name))),
+    context,
+  ).toEqual([]);
+  if (expected && !(readable && stderr.includes('read only part')))
+    expect(after.keys, context).toEqual(expected);
+  if (preview === undefined) return after;
+  expect(preview.exit, context).toBe(0);
+  const plan = JSON.parse(preview.stdout);
+  if (plan.changes) expect(new Set(plan.changes), context).toEqual(await writesSince(before));
+  else expect(plan.deleted, context).toBe(effect.length);
+  return after;
+}
+
+/** Undoes the action by its revision, or as the last change of its tree. */
+async function checkUndo(
+  { line, named }: Action,
+  before: Moment,
+  after: Moment,
+  byTree: boolean,
+): Promise<void> {
+  const isPermanent = (key: string) => !before.keys[key]?.expiry && !after.keys[key]?.expiry;
+  if (!differences(before.keys, after.keys).some(isPermanent)) return;
+  const tree = byTree && trees.find((one) => named.every((name) => name.startsWith(one)));
+  const undo = `revert -y ${tree ? `--prefix ${tree}` : `--undo ${await lastKnownRevision(before)} --whole`}`;
+  const { exit, stderr } = await node.run(undo);
+  const context = `${line} at revision ${before.revision}, then ${undo}\n${stderr}`;
+  expect(exit, context).toBe(0);
+  const restored = {
+    ...select(after.keys, (key) => !isPermanent(key)),
+    ...select(before.keys, isPermanent),
+  };
+  expect((await observe()).keys, context).toEqual(restored);
+}
+
+/** Retained versions have no trace of a revision that only deleted a leased key. */
+async function lastKnownRevision({ revision }: Moment): Promise<number> {
+  let last = 0;
+  for await (const message of node.kv.history({}, { fromRevision: revision + 1 }))
+    last = message.revision;
+  return last;
+}
+
+function differences(before: Keys, after: Keys) {
+  return Object.keys({ ...before, ...after }).filter(
+    (key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]),
+  );
+}
+
+/** From the history, so that a write of an equal value counts too. */
+async function writesSince({ revision }: Moment): Promise<Set<object>> {
+  const writes = new Set<object>();
+  for await (const message of node.kv.history({}, { fromRevision: revision + 1 })) {
+    for (const event of message.type === 'changes' ? message.events : []) {
+      if (event.type === 'delete') writes.add({ action: 'delete', key: event.key });
+      else
+        writes.add({ action: event.item.version === 1 ? 'create' : 'update', key: event.item.key });
+    }
+  }
+  return writes;
+}
