@@ -103,7 +103,14 @@ function refuseRepeatedFlags(command: Command): void {
 }
 
 /** These flags of writes accept any text, and the name of another flag is never a plausible one. */
-const textFlags: readonly string[] = ['-m', '--note', '--request-id', '--read', '--write'];
+const textFlags: readonly string[] = [
+  '-m',
+  '--note',
+  '--prefix',
+  '--request-id',
+  '--read',
+  '--write',
+];
 
 /** With an empty variable in `-m $NOTE --dry-run`, commander would take `--dry-run` for the note. */
 function rejectSwallowedFlag({ options }: Command, argv: readonly string[]): void {

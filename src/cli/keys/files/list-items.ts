@@ -15,6 +15,20 @@ export function listsAround(key: string, lists: ReadonlySet<string>): string[] {
   );
 }
 
+/** The folders at or below the prefix whose names are 0, 1, 2 and so on. Stored keys do not record what was a list. */
+export function inferLists(keys: Iterable<string>, prefix: string): Set<string> {
+  const folders = new Map<string, Set<string>>();
+  for (const key of keys) {
+    for (const { index, 1: name = '' } of key.matchAll(/(?<=[/[])([^/[\]]+)/g)) {
+      const folder = key.slice(0, index);
+      if (index >= prefix.length)
+        folders.set(folder, (folders.get(folder) ?? new Set<string>()).add(name));
+    }
+  }
+  const lists = [...folders].filter(([, names]) => [...names].every((_, at) => names.has(`${at}`)));
+  return new Set(lists.map(([folder]) => folder));
+}
+
 /**
  * Returns the stored keys that would become fields of a different list item if `desired` were written and nothing
  * deleted. Items past the end of a list, and the extra fields of an item that stays in its place, are not among them.

@@ -43,3 +43,11 @@ it('--replace-lists empties a list and keeps every other key', async () => {
   await cluster.run('apply - --replace-lists', { stdin: 'a: {l: []}' });
   expect([...cluster.store.items.keys()]).toEqual(['a/l2/0', 'a/z']);
 });
+
+it.each(['copy', 'rename'])('%s -r warns of mixed items, or replaces lists', async (command) => {
+  await cluster.run('apply -', { stdin: `{qa: {u: [{name: bob}]}, prod: {${users}, z: 1}}` });
+  const line = `${command} -r qa prod --overwrite -yq`;
+  expect((await cluster.run(`${line} --dry-run`)).stderr).toContain('"prod/u/0/admin"');
+  expect(await cluster.run(`${line} --replace-lists`)).toMatchObject({ exit: 0, stderr: '' });
+  expect((await cluster.run('export prod/ -o yaml')).stdout).toBe('u:\n  - name: bob\nz: 1\n');
+});

@@ -10,10 +10,11 @@ import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
 import { isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { findInheritedKeys, listsAround } from './list-items.ts';
+import type { Values } from './plan.ts';
 
 export const replaceListsFlag = flag(
   '--replace-lists',
-  "replace the file's lists whole, without pruning other keys",
+  'replace lists whole, without pruning other keys',
 );
 
 /** Reads the stored keys of the lists. A list that is replaced must be fully readable, or hidden fields would remain. */
@@ -45,29 +46,38 @@ export async function readLists(
   return items;
 }
 
+const hint = '--replace-lists replaces lists whole and keeps all other keys';
+
+export function mixedItemsError(
+  lists: ReadonlySet<string>,
+  desired: Values,
+  stored: ReadonlyMap<string, Item>,
+): MokvError | undefined {
+  const values = new Map(listedItems(stored).map(({ key, value }) => [key, value]));
+  const inherited = findInheritedKeys(lists, desired, values);
+  if (inherited.length === 0) return undefined;
+  const keys = samplesText(inherited, inherited.length);
+  return new MokvError(
+    'USAGE',
+    `a changed list item would inherit fields of the item it replaces: ${keys}`,
+    { hint },
+  );
+}
+
+function listedItems(stored: ReadonlyMap<string, Item>): Item[] {
+  return [...stored.values()].filter((item) => item.leaseId === 0 && !isFolderKey(item, ''));
+}
+
 /** For a plan that deletes nothing: returns an error if list items would be mixed, and otherwise warns of what remains. */
 export async function checkLeftovers(
   run: Run,
   { lists, values }: FileContent,
   stored: ReadonlyMap<string, Item>,
 ): Promise<MokvError | undefined> {
-  const items = [...stored.values()].filter((item) => item.leaseId === 0 && !isFolderKey(item, ''));
-  const inherited = findInheritedKeys(
-    lists,
-    values,
-    new Map(items.map(({ key, value }) => [key, value])),
-  );
-  const hint = "--replace-lists replaces the file's lists whole and keeps all other keys";
-  if (inherited.length > 0) {
-    const keys = samplesText(inherited, inherited.length);
-    return new MokvError(
-      'USAGE',
-      `a changed list item would inherit fields of the item it replaces: ${keys}`,
-      { hint },
-    );
-  }
+  const mixed = mixedItemsError(lists, values, stored);
+  if (mixed) return mixed;
   const left = new KeyTally();
-  for (const { key } of items) if (!values.has(key)) left.add(key);
+  for (const { key } of listedItems(stored)) if (!values.has(key)) left.add(key);
   const note = left.note('left over from an earlier list');
   if (note !== undefined) await printWarning(run, note, hint);
   return undefined;

@@ -10,6 +10,7 @@ import { printNote, printResult } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { applyFlags } from '../files/apply-plan.ts';
 import { outcomeSchema } from '../files/plan-output.ts';
+import { replaceListsFlag } from '../files/stored-lists.ts';
 import { refuseTreeFlags, treeFlags, treeOf } from '../files/two-trees.ts';
 import { hasKey } from '../read-keys.ts';
 import { type Move, moveKey } from './move-key.ts';
@@ -23,6 +24,7 @@ const moveFlags = [
   flag('--overwrite', 'replace a key that has the new name'),
   ifRevFlag,
   ...treeFlags,
+  replaceListsFlag,
   ...applyFlags,
 ];
 
@@ -77,13 +79,17 @@ function movedSchema({ z, keySchema, revisionSchema }: SchemaParts) {
 }
 
 async function move(run: Run<MoveOptions>, what: Omit<Move, 'overwrite'>): Promise<void> {
-  const { recursive, prune, dryRun, overwrite = false, ifRev, keepTtl } = run.options;
+  const { recursive, prune, replaceLists, dryRun, overwrite = false, ifRev, keepTtl } = run.options;
   if (recursive) {
     if (ifRev !== undefined)
       throw new MokvError('USAGE', '--if-rev is for one key, and goes without -r');
     return (what.keepsSource ? copyTree : renameTree)(run, what.from, what.to);
   }
-  refuseTreeFlags(run.options, { '--prune': prune, '--dry-run': dryRun });
+  refuseTreeFlags(run.options, {
+    '--prune': prune,
+    '--replace-lists': replaceLists,
+    '--dry-run': dryRun,
+  });
   const from = checkKey(what.from);
   const to = checkKey(what.to);
   const { revision, created, droppedTtl } = await withClient(run, (client, call) =>

@@ -9,6 +9,7 @@ it('rejects a line whose condition would be dropped', async () => {
     'set a 2 -m --if-absent',
     'set a 2 --request-id --if-rev=9',
     'delete a --note --dry-run',
+    'import /dev/null --prefix --dry-run',
     'kv put -modify-index=9 a 2',
     'user add ann --read --observe',
   ])

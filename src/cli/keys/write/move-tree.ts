@@ -8,11 +8,14 @@ import { withTransferClient } from '../../arguments/connection-options.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
+import { messageLines, write } from '../../output/output.ts';
 import { type ApplyOptions, applyPlan } from '../files/apply-plan.ts';
-import { type Plan, type PlannedChange, planPruning } from '../files/plan.ts';
+import { inferLists, listsAround } from '../files/list-items.ts';
+import { type Plan, type PlannedChange, planPruning, type Values } from '../files/plan.ts';
 import { countsOf } from '../files/plan-output.ts';
 import { readAllItems } from '../files/read-items.ts';
 import { expiring, warnOfKeys, withoutLeased } from '../files/read-tree.ts';
+import { mixedItemsError } from '../files/stored-lists.ts';
 import { keyIn, readTree, type Tree, type TreeOptions, treeOf } from '../files/two-trees.ts';
 import { samplesText } from '../key-selection.ts';
 import { noTimeLeft } from './move-key.ts';
@@ -21,15 +24,18 @@ export interface MoveTreeOptions extends TreeOptions, ApplyOptions {
   readonly overwrite?: boolean;
   readonly keepTtl?: boolean;
   readonly prune?: boolean;
+  readonly replaceLists?: boolean;
 }
 
 type Side = Tree<MoveTreeOptions>;
 
 /** Copies the keys as they were when the plan was made. */
 export async function copyTree(run: Run<MoveTreeOptions>, from: string, to: string): Promise<void> {
-  const { overwrite, prune, keepTtl, dryRun } = run.options;
+  const { overwrite, prune, replaceLists, keepTtl, dryRun } = run.options;
   const { source, target } = await sidesOf(run, from, to);
-  if ((overwrite || prune) && !dryRun) requireAnswer(run, prune ? '--prune' : '--overwrite');
+  const asksFor =
+    (prune && '--prune') || (overwrite && '--overwrite') || (replaceLists && '--replace-lists');
+  if (asksFor && !dryRun) requireAnswer(run, asksFor);
   const { items, plan } = await planTarget(source, target, { isRename: false });
   if (!keepTtl)
     await warnOfKeys(
@@ -37,7 +43,7 @@ export async function copyTree(run: Run<MoveTreeOptions>, from: string, to: stri
       expiring(items),
       'copied without the time to live, which --keep-ttl keeps',
     );
-  const question = overwrite || prune ? questionOf(plan, target) : undefined;
+  const question = asksFor ? questionOf(plan, target) : undefined;
   await applyPlan(target.run, plan, { question });
 }
 
@@ -104,8 +110,13 @@ async function planTarget(
   target: Side,
   { isRename }: { readonly isRename: boolean },
 ): Promise<{ readonly items: readonly Item[]; readonly plan: Plan }> {
-  const { overwrite = false, prune = false, keepTtl = isRename } = source.run.options;
-  const all = await readTree(source, { mustBeWhole: isRename || prune });
+  const {
+    overwrite = false,
+    prune = false,
+    replaceLists = false,
+    keepTtl = isRename,
+  } = source.run.options;
+  const all = await readTree(source, { mustBeWhole: isRename || prune || replaceLists });
   const readAtMs = Date.now();
   const items = await withoutLeased(source.run, [...all.values()]);
   if (items.length === 0) {
@@ -128,11 +139,28 @@ async function planTarget(
   refuseReplacing(writes, overwrite);
   // A rename also writes what is equal already: only then is the new key certain to be there when the old one goes.
   const changes = isRename ? writes : writes.filter(hasEffect);
-  const pruned = prune ? planPruning(new Set(writes.map(({ key }) => key)), present) : [];
+  const desired = new Map(items.map(({ key, value }) => [keyIn(target, source, key), value]));
+  const pruned = await planDeletions(target, desired, present);
   return {
     items,
     plan: { changes: [...changes, ...pruned], unchanged: items.length - changes.length },
   };
+}
+
+/** Numbered folders need not be lists, so mixed items cause only a warning here, unlike in `apply`. */
+async function planDeletions(
+  { run, prefix }: Side,
+  desired: Values,
+  present: ReadonlyMap<string, Item>,
+): Promise<PlannedChange[]> {
+  const extra = planPruning(desired, present);
+  if (run.options.prune || extra.length === 0) return extra;
+  const lists = inferLists(desired.keys(), prefix);
+  if (run.options.replaceLists)
+    return extra.filter(({ key }) => listsAround(key, lists).length > 0);
+  const mixed = mixedItemsError(lists, desired, present);
+  if (mixed) await write(run.stderr, messageLines(mixed.message, mixed.hint));
+  return [];
 }
 
 function endOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {
