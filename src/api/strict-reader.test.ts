@@ -6,9 +6,10 @@ describe('the strict reader', () => {
   it('reads 64-bit integers as the numbers that the types promise', () => {
     const header = { format: 1, revision: 2 ** 53 - 1, keys: 2 ** 32, appliedHash: 2 ** 52 + 1 };
     const bytes = mokv.v1.SnapshotHeader.encode(header).finish();
-    expect({ ...mokv.v1.SnapshotHeader.decode(StrictReader.over(Buffer.from(bytes))) }).toEqual(
-      header,
-    );
+    expect({ ...mokv.v1.SnapshotHeader.decode(StrictReader.over(Buffer.from(bytes))) }).toEqual({
+      ...header,
+      epochs: [],
+    });
   });
 
   it('refuses an integer that a number cannot hold', () => {

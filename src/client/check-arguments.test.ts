@@ -71,7 +71,7 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       'one of a read',
       (kv) => kv.deleteRange?.({ prefix: 'k' }, { limit: 1 }),
       'this call has no option "limit"',
-      'it has requestId, note, dryRun, timeoutMs, deadline, patienceMs, signal',
+      'it has requestId, note, changeset, dryRun, timeoutMs, deadline, patienceMs, signal',
     ],
     [
       'an option that holds an operation back',

@@ -118,6 +118,8 @@ describe('mokv.v1.Cluster', () => {
     expect(rest).toEqual({
       nodeId: 'n1',
       auditFailure: '',
+      storeClockMs: 1_800_000_000_000,
+      wallClockMs: expect.any(Number),
       behind: false,
       electionTimeoutMs: 1000,
       ownElectionTimeoutMs: 1000,
