@@ -1,5 +1,6 @@
 import { isPlainObject } from './check-fields.ts';
 import { quoted } from './quoted.ts';
+import { limits } from './size-limits.ts';
 import { halfCharacterIn } from './text.ts';
 
 /** Parses JSON that a user gives. @throws SyntaxError, also for half of a character, which JSON.parse lets pass. */
@@ -19,11 +20,24 @@ function refuseHalfCharacter(name: string, value: unknown): unknown {
 
 /** Parses an object about one key. It also refuses a field that is given twice, of which JSON.parse drops the first. */
 export function parseJsonRecord(text: string): Readonly<Record<string, unknown>> {
+  if (text.length > limits.recordPartsMax) checkTokenCount(text);
   const record = parseJson(text);
   if (!isPlainObject(record)) throw new SyntaxError('this is no JSON object');
   // Each name ends with a quote and a colon, so most records need no closer look.
   if ((text.match(/"\s*:/g)?.length ?? 0) > Object.keys(record).length) refuseRepeatedField(text);
   return record;
+}
+
+/** JSON.parse would take gigabytes for a line of millions of brackets. */
+function checkTokenCount(text: string): void {
+  const next = /["[{,]/g;
+  let tokens = 0;
+  for (let found = next.exec(text); found !== null; found = next.exec(text)) {
+    if (found[0] === '"') next.lastIndex = endOfString(text, found.index) || text.length;
+    tokens += 1;
+    if (tokens > limits.recordPartsMax)
+      throw new SyntaxError(`the object has more than ${limits.recordPartsMax} tokens`);
+  }
 }
 
 function refuseRepeatedField(text: string): void {

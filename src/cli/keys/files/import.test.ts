@@ -232,3 +232,11 @@ describe('an export of etcd', () => {
     },
   );
 });
+
+it('limits the tokens of a record, but not the commas in its value', async () => {
+  const list = `[${'1,'.repeat(1_000_000)}1]`;
+  expect((await imported(`{"key":"a","value":"","x":${list}}`)).stderr).toContain(
+    'more than 1000000 tokens',
+  );
+  expect((await imported(lines([{ key: 'a', value: ','.repeat(1_000_001) }]))).exit).toBe(0);
+});
