@@ -89,9 +89,9 @@ export class FileContent {
     }
     if (name !== '') checkKey(name);
     this.checkCount(this.#leaves.add(name).size);
-    // A flat file spells out its keys, as in `db/host: x`, and means the slashes as levels.
-    const isFlat = path.length === 1 && !/^[^/.]*\./.test(name);
-    if (!isFlat && yamlPathOf(name).length > path.length) this.noteLoss(name, 'nested');
+    // A top-level name such as `db/host` means its slashes as levels, unlike `example.com/tier`.
+    const topLevels = /^[^/.]*\./.test(name) ? 1 : String(path[0]).split('/').length;
+    if (yamlPathOf(name).length > topLevels + path.length - 1) this.noteLoss(name, 'nested');
     return name;
   }
 

@@ -138,6 +138,7 @@ describe('NDJSON with fields of its own', () => {
 
   it.each([
     ['mokv', '{"key":"a","flags":0,"value":"aGk="}\n', 'aGk='],
+    ['consul', '[{"key":"a","value":"aGk="}]', 'hi'],
     ['consul', '{"key":"a","value":"aGk=","flags":0}\n', 'hi'],
   ])('suggests and obeys --format %s', async (format, stdin, a) => {
     expect((await imported(stdin)).stderr).toContain(`--format ${format}`);

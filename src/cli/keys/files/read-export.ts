@@ -31,7 +31,7 @@ export class ExportReader {
   isPartial = false;
   /** The store whose Base64 is decoded. */
   #decoded: string | undefined;
-  /** Keys with a `flags` field whose value is stored as written, although it looks like Base64. */
+  /** Ambiguous keys whose value is stored as written, although it looks like Base64. */
   readonly #undecoded = new KeyTally();
   /** Whether lines were decoded that could also be a user's own NDJSON. */
   #isGuess = false;
@@ -95,7 +95,10 @@ export class ExportReader {
       if (!Object.hasOwn(format.in.shape, name) && fields[name] !== null)
         this.#noteField(name, fields);
     }
-    const isAmbiguous = isLine && this.#format === undefined && 'flags' in fields;
+    const mayBeConsul = isLine
+      ? 'flags' in fields
+      : isInArray && Object.keys(fields).join() === 'key,value';
+    const isAmbiguous = this.#format === undefined && mayBeConsul;
     return { number, isAmbiguous, ...format.parse(fields) };
   }
 
@@ -153,7 +156,7 @@ interface Fields {
 
 interface Entry extends Fields {
   readonly number: number;
-  /** A line of NDJSON with `flags`, which may be Consul's field or the user's own. */
+  /** Either Consul's or the user's own: a line of NDJSON with `flags`, or an array item without. */
   readonly isAmbiguous: boolean;
 }
 
