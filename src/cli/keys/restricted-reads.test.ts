@@ -22,7 +22,7 @@ it.each([
   ['revert --prefix app/ -y', 5],
 ])('%s reports partial permissions, even if no key is hidden', async (line, exit) => {
   await node.kv.set('app/web/port', '80');
-  const options = { stdin: 'web/port: 80', isTerminal: /^(list|get|history)/.test(line) };
+  const options = { stdin: 'web/port: 80', isTerminal: /^(list|history)/.test(line) };
   const partial = await node.runReading(['app/web/', 'qa/'], line, options);
   expect(partial).toMatchObject({ exit, stderr: expect.stringContaining(warning) });
   expect((await node.runReading(['app/', 'qa/'], line, options)).stderr).not.toContain(warning);

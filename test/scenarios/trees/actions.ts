@@ -143,7 +143,8 @@ export class Actions {
     return {
       line: `revert -y ${key ?? `--prefix ${this.#typed(tree)}`}`,
       named: [key ?? tree],
-      refusals: /--include-siblings|--force|is not reverted|no change of|forgotten|not known/,
+      refusals:
+        /--include-siblings|--force|is not reverted|no revertible change|forgotten|not known/,
     };
   }
 }

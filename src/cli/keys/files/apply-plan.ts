@@ -39,6 +39,8 @@ interface CutStep extends Step {
 }
 
 interface Manner extends Pick<Step, 'question' | 'retryHint'> {
+  /** Prints after the plan, where a long one cannot push it off the screen before the question. */
+  readonly explain?: () => Promise<void>;
   /** Further fields of the JSON output. */
   readonly details?: object;
   /** What is changed in another context when the plan is done. */
@@ -52,10 +54,11 @@ interface Manner extends Pick<Step, 'question' | 'retryHint'> {
 export async function applyPlan(
   run: Run<ApplyOptions>,
   plan: Plan,
-  { question, retryHint, details, afterwards }: Manner,
+  { question, retryHint, explain, details, afterwards }: Manner,
 ): Promise<void> {
   const whole = { ...plan, changes: [...plan.changes, ...(afterwards?.changes ?? [])] };
   await printPlan(run, whole);
+  await explain?.();
   const steps = [
     { run, changes: plan.changes, question, retryHint },
     ...(afterwards ? [afterwards] : []),
@@ -132,7 +135,8 @@ async function writeParts(
     let last = 0;
     for (const part of parts) {
       const result = await orFailure(client.txn(transactionOf(part), write));
-      if (result instanceof MokvError) throw interrupted(result, done, total, retryHint);
+      if (result instanceof MokvError)
+        throw part.length === total ? result : interrupted(result, done, total, retryHint);
       if (!result.succeeded) {
         const which = await changedKeys(client, part, call);
         throw new MokvError(
@@ -149,13 +153,13 @@ async function writeParts(
   }).finally(() => progress.end());
 }
 
+/** For a plan of several parts, where the outcome of one request says nothing about the whole. */
 function interrupted(error: MokvError, done: number, total: number, retryHint: string): MokvError {
-  if (done === 0) return error;
-  const hint =
-    error.code === 'OUTCOME_UNKNOWN' || !error.hint
-      ? retryHint
-      : `${error.hint}; then ${retryHint}`;
-  return reworded(error, { message: `${error.message}; ${progressText(done, total)}`, hint });
+  const isUncertain = ['OUTCOME_UNKNOWN', 'CANCELLED'].includes(error.code);
+  if (done === 0 && !isUncertain) return error;
+  const progress = `${done} of ${total} changes are ${isUncertain ? 'confirmed' : 'done'}`;
+  const hint = isUncertain || !error.hint ? retryHint : `${error.hint}; then ${retryHint}`;
+  return reworded(error, { message: `${error.message}; ${progress}`, hint });
 }
 
 function progressText(done: number, total: number): string {

@@ -1,7 +1,7 @@
 import type { Values } from './plan.ts';
 
 /** The fields that say which thing a list item is. The first one that a stored item has counts. */
-const identityFields = ['id', 'name', 'key', 'host', 'url'] as const;
+const identityFields = ['id', 'name', 'key', 'user', 'username', 'email', 'host', 'url'] as const;
 
 /** The values of one item, by the rest of their keys after the index. */
 type Fields = Map<string, Uint8Array>;

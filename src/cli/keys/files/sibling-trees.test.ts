@@ -14,7 +14,7 @@ it.each([
     'c/shop',
     'c/shoppool c/shopdb/host',
     'c/shopold c/shopdb/port',
-    'c/shop/a c/shop-eu/a c/shop.a',
+    'c/shop/a c/shop-eu/a c/shop.a c/shop-eu.a c/shop_eu_db',
   ],
   ['app', 'app:', 'app:a app:b/c', 'apple:a app2'],
   ['app', 'app.', 'app.a', 'apple.a'],
@@ -35,7 +35,9 @@ describe('apply', () => {
   it('prunes a sibling tree only with --include-siblings', async () => {
     await node.kv.set('shop-eu/pool', '1');
     const run = (line: string) => node.run(`${line} - --prefix shop --prune`, { stdin: 'pool: 2' });
-    const stderr = expect.stringContaining('use --prefix shop/, or add --include-siblings');
+    const stderr = expect.stringContaining(
+      'use --prefix shop/; to delete these keys, add --include-siblings',
+    );
     expect(await run('apply -y')).toEqual({ exit: 2, stdout: '', stderr });
     expect(await run('diff')).toMatchObject({ exit: 4, stderr });
     expect((await run('apply -y --include-siblings')).stdout).toMatch(

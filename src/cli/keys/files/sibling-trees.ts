@@ -31,8 +31,9 @@ interface Reach {
 /** The affected keys that belong to another tree, as `shop-eu/pool` does for the prefix `shop`. */
 export function siblingKeys({ prefix, affected, intended }: Reach): string[] {
   if (!endsInName(prefix)) return [];
-  const folderOf = (key: string): string | undefined =>
-    /^(\.(?!.*[/:])|.*?[/:])/s.exec(key.slice(prefix.length))?.[0];
+  // Unless something shows otherwise, `flag` means `flag_a` and `flag-b`.
+  const folder = intended.length > 0 ? /^(.*?[/:]|[._-])/s : /^.*?[/:]/s;
+  const folderOf = (key: string): string | undefined => folder.exec(key.slice(prefix.length))?.[0];
   // A file with the prefix `shop` writes keys such as `shoppool` and `shopdb/host`. They are its own.
   const ownFolders = new Set(intended.map(folderOf));
   const tree = treesOfPrefix(prefix).find((one) => intended.some((key) => key.startsWith(one)));
@@ -53,12 +54,12 @@ export function siblingError(
   const { prefix, affected, intended } = reach;
   const known = [...intended, ...affected];
   const tree = treesOfPrefix(prefix).find((one) => known.some((key) => key.startsWith(one)));
-  const which = `${count(keys.length, 'key')} of other trees (${samplesText(keys, keys.length)})`;
+  const which = `${count(keys.length, 'key')} (${samplesText(keys, keys.length)})`;
   return new MokvError(
     'USAGE',
-    `the prefix ${quoted(prefix)} has no trailing separator, so this would ${verb} ${which}`,
+    `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${which}`,
     {
-      hint: `use --prefix ${wordToPaste(tree ?? `${prefix}/`, 'PREFIX/')}, or add --include-siblings to ${verb} them`,
+      hint: `if you mean a tree, use --prefix ${wordToPaste(tree ?? `${prefix}/`, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`,
     },
   );
 }

@@ -10,6 +10,7 @@ it.each([
   ['yaml', users, 'u: [{group: ops}]'],
   ['yaml', 'u: [{name: a, n: 1, admin: true}, {name: a, n: 2}]', 'u: [{name: a, n: 3}]'],
   ['yaml', `t: [{name: ops, ${users}}]`, 't: [{name: ops, u: [{name: bob}]}]'],
+  ['yaml', 'u: [{host: db, user: ann, admin: true}]', 'u: [{host: db, user: bob}]'],
   ['yaml', 'u: [[a, b], [c]]', 'u: [[c]]'],
   ['toml', '[[u]]\nname = "ann"\nadmin = true', '[[u]]\nname = "bob"'],
   ['properties', 'u[0].name=ann\nu[0].admin=true', 'u[0].name=bob'],

@@ -99,6 +99,15 @@ async function transactionOf(run: Run, file: string | undefined): Promise<AnyTra
 
 /** A server would refuse a far too large request by the limit of all its messages, which misleads. */
 function checkSize({ success, failure }: AnyTransaction): void {
+  if (Math.max(success.length, failure.length) > limits.txnListMax) {
+    throw new MokvError(
+      'INVALID_ARGUMENT',
+      `a branch of a transaction has at most ${limits.txnListMax} operations`,
+      {
+        hint: "'mokv batch' runs any number, but not atomically",
+      },
+    );
+  }
   const sizes = [...success, ...failure].map((one) => (one.type === 'set' ? one.value.length : 0));
   const sizeBytes = sizes.reduce((sum, size) => sum + size, 0);
   if (sizeBytes <= limits.txnBytesMax) return;

@@ -27,7 +27,7 @@ import {
 } from '../key-selection.ts';
 import { readKeys } from '../read-keys.ts';
 import { isForPerson, recordFlags, recordFormats } from '../record-printer.ts';
-import { noteIfRestricted } from '../restricted-reads.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 import { type Entries, type EntryOutputOptions, printEntries } from './entry-output.ts';
 import { listEntries } from './list-entries.ts';
 
@@ -80,7 +80,7 @@ async function getSelected(run: Run<GetOptions>, selection: Selection): Promise<
     const read = await readAsOf(client, range, past, present);
     const request = {
       ...read,
-      ...noteIfRestricted(run, range),
+      ...warnIfRestricted(run, range, 'some may be missing'),
       keysOnly,
       meta: options.meta ?? false,
     };

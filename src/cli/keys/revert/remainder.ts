@@ -25,7 +25,7 @@ interface Revert {
 
 /**
  * Returns warnings that name the remainder and the command that undoes it. Rejects with CONDITION_FAILED if half a
- * rename would be undone, which leaves the keys under neither name.
+ * tree rename would be undone, which leaves the keys under neither name.
  */
 export function checkRemainder(cluster: Cluster, revert: Revert): Promise<Warning[]> {
   const last = revert.reversal.undone.at(-1);
@@ -67,7 +67,7 @@ async function remainderOfUndo(
     isComplete ? { range: {} } : scopeOf(lost.length > 0 ? lost : rest),
     flags,
   );
-  if (lost.length === 0 || force) {
+  if (force || !isTreeMove(lost, replaced)) {
     const message = `the same command also changed ${keysText(rest)}, which this does not revert`;
     return [{ message, hint: `to undo the rest: ${command}` }];
   }
@@ -163,6 +163,13 @@ function lostNames(
   if (sets.length !== deletions.length || digestsOf(sets) !== digestsOf(deletions)) return [];
   const values = new Set(sets.filter(({ key }) => removed.has(key)).map(digestOf));
   return rest.filter((change) => change.type === 'delete' && values.has(digestOf(change)));
+}
+
+/** Equal values alone can be a coincidence, as when one feature flag replaces another. */
+function isTreeMove(lost: readonly KeyChange[], newKeys: ReadonlySet<string>): boolean {
+  const lastNameOf = (key: string): string => key.replace(/^.*[/:]/s, '');
+  const names = new Set([...newKeys].map(lastNameOf));
+  return lost.some(({ key }) => names.has(lastNameOf(key)));
 }
 
 function deletedKeys({ changes }: Plan): Set<string> {

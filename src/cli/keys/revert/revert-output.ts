@@ -40,7 +40,7 @@ export async function printExplanation(
   await printNote(run, destinationText(reversal.destination, run.options.to));
   const omissions = leftOut.map((one) => ({
     message: leftOutText(one),
-    hint: one === leftOut.at(-1) ? leftOutHint : undefined,
+    hint: one === leftOut.at(-1) ? leftOutHint(leftOut) : undefined,
   }));
   // Also under --quiet, so that a partial revert is never mistaken for a complete one.
   for (const { message, hint } of [...reversal.warnings, ...omissions, ...remainder])
@@ -49,11 +49,18 @@ export async function printExplanation(
   const hint =
     (scope.key ?? scope.range.prefix) &&
     `to find another revision for --to: ${commandFor('history', scope)}`;
-  await printWarning(run, `nothing to revert: ${whyNothing(revert)}`, hint);
+  await printWarning(
+    run,
+    `nothing to revert: ${whyNothing(revert)}`,
+    leftOut.length > 0 ? undefined : hint,
+  );
 }
 
-export const leftOutHint =
-  "'mokv history KEY' shows the earlier values, and 'mokv set' restores one";
+export function leftOutHint(keys: readonly LeftOutKey[]): string {
+  const restore = "'mokv history KEY' shows the earlier values, and 'mokv set' restores one";
+  const hasTtl = keys.some(({ reason }) => reason === 'has a TTL');
+  return hasTtl ? `'mokv ttl KEY --clear' removes a TTL; ${restore}` : restore;
+}
 
 export function leftOutText({ key, reason }: LeftOutKey): string {
   return `the key ${quoted(key)} ${reason}, and is not reverted`;

@@ -1,8 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 import { until } from '../../../../test/support/poll.ts';
+import { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
 
 const node = nodeForEachTest();
 
@@ -121,7 +123,7 @@ it('refuses to undo what it knows only a part of', async () => {
   await expectRefusal(`revert -y --undo ${bad}`, 'no longer known which keys');
   await expectRefusal(`revert -y --undo ${bad} --prefix c/ --force`, '"c/b"');
   await expectRefusal(`revert -y --to ${bad} --prefix c/`, '"c/b"');
-  await expectRefusal('revert -y x', 'no change of "x" is known');
+  await expectRefusal('revert -y x', 'no revertible change of "x" is known');
 });
 
 it('refuses a range with keys that the user may not read', async () => {
@@ -233,6 +235,18 @@ describe('a command that took several revisions', () => {
     expect(await values()).toEqual({ 'c/1': 'old', 'c/2': 'old' });
   });
 
+  it('says how to continue if its revert is interrupted in the first part', async () => {
+    const large = (letter: string) => itemsOf(2, letter.repeat(1_100_000));
+    for (const letter of 'ab') await node.run('import -', { stdin: JSON.stringify(large(letter)) });
+    const { txn } = KvClient.prototype;
+    using _txn = vi.spyOn(KvClient.prototype, 'txn').mockImplementationOnce(async (...given) => {
+      await txn.apply(node.kv, given);
+      throw new MokvError('OUTCOME_UNKNOWN', 'interrupted');
+    });
+    await followHint((await node.run('revert -y --prefix c/')).stderr);
+    expect(Object.values(await values()).map((value) => value[0])).toEqual(['a', 'a']);
+  });
+
   it('is recognized by its full transactions if an older client sent it', async () => {
     await change(tree(129, 'old'));
     await change(tree(128, 'new'));
@@ -277,6 +291,21 @@ describe('a rename', () => {
       expect(await values()).toEqual(shop);
     },
   );
+
+  it('that was resumed points to its first run', async () => {
+    await node.kv.set('mall/a', '1', { changeset: await node.kv.newChangeset() });
+    await node.run('rename -r store/ mall/ -y');
+    await followHint((await node.run('revert -y --undo 4')).stderr);
+    expect(await values()).toEqual({ 'store/a': '1', 'store/b': '2' });
+  });
+
+  it('is not inferred from equal values alone', async () => {
+    await change({ 'store/new': '1', 'store/a': null });
+    expect(await node.run('revert -y store/new')).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining('also changed 1 key ("store/a")'),
+    });
+  });
 
   it('is mentioned as a possibility, without hidden names', async () => {
     const { stderr } = await node.runReading(['store/'], 'revert --dry-run --prefix store/');

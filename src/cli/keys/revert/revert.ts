@@ -75,11 +75,11 @@ async function revert(run: Run<RevertOptions>, argument: string | undefined): Pr
     prepare({ client, call }, scope, options),
   );
   const { plan, reversal } = prepared;
-  await printExplanation(run, prepared);
   await applyPlan(withOptions(run, { ...options, note: options.note ?? reversal.what }), plan, {
     question: `Revert ${count(plan.changes.length, 'key')}?`,
     // The same command line would undo whatever was changed last, such as the completed part of this revert.
-    retryHint: `retry with: ${commandFor('revert', scope, reversal.flags)}`,
+    retryHint: `retry with: ${commandFor('revert', scope, reversal.flags)}${options.force ? ' --force' : ''}`,
+    explain: () => printExplanation(run, prepared),
     details: detailsOf(prepared),
   });
 }
@@ -103,7 +103,7 @@ async function prepare(
     changedSince,
   } = planned;
   if (leftOut && scope.key !== undefined)
-    throw new MokvError('CONDITION_FAILED', leftOutText(leftOut), { hint: leftOutHint });
+    throw new MokvError('CONDITION_FAILED', leftOutText(leftOut), { hint: leftOutHint([leftOut]) });
   const prefix = scope.range.prefix ?? '';
   const siblings = siblingError(options, 'revert', {
     prefix,

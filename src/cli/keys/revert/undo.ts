@@ -51,7 +51,7 @@ export async function undo(
       : `undo revisions ${first.revision} to ${last.revision}`,
     flags: `--undo ${last.revision}${isOne ? '' : ' --whole'}`,
     undone,
-    warnings,
+    warnings: [...warnings, ...resumedRenameWarning(scope, undone)],
   };
 }
 
@@ -116,6 +116,26 @@ function seriesWarning(scope: Scope, start: number, last: number): Warning {
   };
 }
 
+/** A rename that is run again after an interruption rewrites the keys that its first run created. */
+function resumedRenameWarning(scope: Scope, undone: readonly Revision[]): Warning[] {
+  const changes = undone.flatMap((one) => one.changes);
+  const deletions = changes.filter(({ type }) => type === 'delete');
+  const earlier = changes.find(
+    ({ item, previous, author }) =>
+      previous?.version === 1 &&
+      previous.author?.changeset &&
+      previous.author.user === author?.user &&
+      haveOneValue(item, previous),
+  )?.previous?.modRevision;
+  if (earlier === undefined || 2 * deletions.length !== changes.length) return [];
+  return [
+    {
+      message: `this may have resumed an interrupted rename at revision ${earlier}, which is not undone`,
+      hint: `to undo that afterwards: ${commandFor('revert', scope, `--undo ${earlier} --whole`)}`,
+    },
+  ];
+}
+
 async function revisionsOf(
   cluster: Cluster,
   scope: Scope,
@@ -159,9 +179,11 @@ async function noChange(
   revision: number | undefined,
 ): Promise<MokvError> {
   if (revision) await checkKnown(cluster, scope, revision, revision);
-  const except = scope.key ? '' : ', apart from keys with a lease or TTL';
-  const message = `no change of ${subjectOf(scope)} is known${revision ? ` at revision ${revision}` : ''}${except}`;
-  return new MokvError('NOT_FOUND', message, { hint: "'mokv history' shows what is known" });
+  const message = `no revertible change of ${subjectOf(scope)} is known${revision ? ` at revision ${revision}` : ''}`;
+  const hint = scope.key?.endsWith('/')
+    ? `for the keys under it: ${commandFor('revert', { range: { prefix: scope.key } })}`
+    : `to see what is known and what is forgotten: ${commandFor('history', scope, isNamed(scope) ? '' : "--match '*'")}`;
+  return new MokvError('NOT_FOUND', message, { hint });
 }
 
 /** Retained versions may have only part of a revision. It is complete if the range can be read before and after it. */
@@ -176,7 +198,11 @@ async function checkKnown(
     for (const revision of new Set([last, first - 1]))
       await client.count(scope.range, { ...call, revision, kept: true });
   } catch (error) {
-    if (!hasCode(error, 'COMPACTED') || isNamed(scope)) throw error;
+    if (!hasCode(error, 'COMPACTED') || scope.key) throw error;
+    if (scope.range.prefix)
+      throw reworded(error, {
+        hint: [error.hint, 'a narrower --prefix may still be known'].filter(Boolean).join('; '),
+      });
     throw reworded(error, {
       message: `it is no longer known which keys revision ${first} has changed`,
       hint: nameKeysHint,
