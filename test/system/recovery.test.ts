@@ -26,6 +26,8 @@ interface Recovered {
 }
 
 interface Info {
+  readonly commit_index: number;
+  readonly last: { readonly index: number };
   readonly cluster: { readonly id: string } | null;
   readonly store: { readonly keys: number; readonly revision: number };
 }
@@ -59,7 +61,12 @@ describe('the last of three nodes', () => {
     const { stdout, stderr } = await data('recover', '-y', '-j');
     const recovered = JSON.parse(stdout) as Recovered;
     expect(stderr).toMatch(/^n3 holds 2 keys of revision 2, up to entry \d+ of term \d+\.$/m);
-    expect(stderr).toMatch(/^What only the others had is lost, and entries from \d+ on may/m);
+    // A follower that receives its last entry after the others have committed it knows that it is committed.
+    const doubt =
+      before.commit_index < before.last.index
+        ? `, and entries from ${before.commit_index + 1} on may`
+        : '.\n';
+    expect(stderr).toContain(`\nWhat only the others had is lost${doubt}`);
     expect(stderr).toMatch(/refused unless they start empty: n1, n2\.$/m);
 
     await last.start();
