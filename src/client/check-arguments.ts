@@ -148,6 +148,7 @@ const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
   ...ofDelete,
   ttlMs: isDuration,
   keepTtl: isBoolean,
+  ifEmpty: isBoolean,
   leaseId: isWholeNumber,
 };
 

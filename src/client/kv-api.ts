@@ -117,6 +117,11 @@ export interface SetOptions<Value = Uint8Array> extends WriteOptions<Value> {
   /** The key expires with this lease. */
   readonly leaseId?: number | undefined;
   readonly returnPrevious?: boolean | undefined;
+  /**
+   * Instead of a `condition`: rejects with CONDITION_FAILED unless the key is absent or empty. In a transaction, that
+   * fails the whole transaction.
+   */
+  readonly ifEmpty?: boolean | undefined;
 }
 
 export interface SetResult {

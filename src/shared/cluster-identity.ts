@@ -25,6 +25,7 @@ export interface ClusterIdentity {
  *  8  The cluster has users and roles.
  *  9  A restore stages keys as records.
  * 10  Author timestamps follow the wall clock of the leader, also when it is set back. Changesets.
+ *     The condition `empty`.
  */
 export const clusterVersions = {
   first: 1,

@@ -138,6 +138,7 @@ function upgradesFrom(commit: string): void {
       if (hasEtcdApi) await expectForwarding(node, other);
       if (expectUserState) await expectUserFeatures(node, other, expectUserState);
       else await expectNoUserFeatures(node, other);
+      for (const leader of [node, other]) await expectMarkers(leader, other);
       // The older nodes must come to the same keys, however many of them a new leader takes at once.
       await cluster.makeLeader(other);
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
@@ -167,6 +168,20 @@ function upgradesFrom(commit: string): void {
       const { prevKv } = await unaware.unary(kvMethods.put, put, 30_000);
       expect(prevKv?.value).toEqual(Buffer.from('1'));
       unaware.close();
+    }
+  }
+
+  /** No release has the condition that guards a `set` without a value, so the commands check first. */
+  async function expectMarkers(leader: NodeProcess, upgraded: NodeProcess): Promise<void> {
+    await cluster.makeLeader(leader);
+    for (const command of ['txn', 'batch']) {
+      const key = `marker/${cluster.nameOf(leader)}/${command}`;
+      const marker = { op: 'set', key };
+      const stdin =
+        command === 'txn' ? `then: [${JSON.stringify(marker)}]` : JSON.stringify(marker);
+      expect(await upgraded.run([command], { stdin })).toMatchObject({ code: 0 });
+      await client.set(key, 'full');
+      expect(await upgraded.run([command], { stdin })).toMatchObject({ code: 2 });
     }
   }
 

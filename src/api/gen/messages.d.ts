@@ -80,6 +80,9 @@ export namespace api {
 
         /** Condition exists */
         exists?: (boolean|null);
+
+        /** Condition empty */
+        empty?: (boolean|null);
     }
 
     /** Represents a Condition. */
@@ -103,8 +106,11 @@ export namespace api {
         /** Condition exists. */
         public exists?: (boolean|null);
 
+        /** Condition empty. */
+        public empty?: (boolean|null);
+
         /** Condition kind. */
-        public kind?: ("absent"|"revision"|"value"|"exists");
+        public kind?: ("absent"|"revision"|"value"|"exists"|"empty");
 
         /**
          * Creates a new Condition instance using the specified properties.
@@ -10016,6 +10022,9 @@ export namespace mokv {
 
             /** WriteCondition exists */
             exists?: (boolean|null);
+
+            /** WriteCondition empty */
+            empty?: (boolean|null);
         }
 
         /** Represents a WriteCondition. */
@@ -10039,8 +10048,11 @@ export namespace mokv {
             /** WriteCondition exists. */
             public exists?: (boolean|null);
 
+            /** WriteCondition empty. */
+            public empty?: (boolean|null);
+
             /** WriteCondition kind. */
-            public kind?: ("absent"|"revision"|"value"|"exists");
+            public kind?: ("absent"|"revision"|"value"|"exists"|"empty");
 
             /**
              * Creates a new WriteCondition instance using the specified properties.

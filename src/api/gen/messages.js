@@ -190,6 +190,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [revision] Condition revision
          * @property {Uint8Array|null} [value] Condition value
          * @property {boolean|null} [exists] Condition exists
+         * @property {boolean|null} [empty] Condition empty
          */
 
         /**
@@ -239,17 +240,25 @@ export const api = $root.api = (() => {
          */
         Condition.prototype.exists = null;
 
+        /**
+         * Condition empty.
+         * @member {boolean|null|undefined} empty
+         * @memberof api.Condition
+         * @instance
+         */
+        Condition.prototype.empty = null;
+
         // OneOf field names bound to virtual getters and setters
         let $oneOfFields;
 
         /**
          * Condition kind.
-         * @member {"absent"|"revision"|"value"|"exists"|undefined} kind
+         * @member {"absent"|"revision"|"value"|"exists"|"empty"|undefined} kind
          * @memberof api.Condition
          * @instance
          */
         Object.defineProperty(Condition.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["absent", "revision", "value", "exists"]),
+            get: $util.oneOfGetter($oneOfFields = ["absent", "revision", "value", "exists", "empty"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -289,6 +298,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.value);
             if (message.exists != null && Object.hasOwnProperty.call(message, "exists"))
                 writer.uint32(/* id 4, wireType 0 =*/32).bool(message.exists);
+            if (message.empty != null && Object.hasOwnProperty.call(message, "empty"))
+                writer.uint32(/* id 5, wireType 0 =*/40).bool(message.empty);
             return writer;
         };
 
@@ -340,6 +351,10 @@ export const api = $root.api = (() => {
                     }
                 case 4: {
                         message.exists = reader.bool();
+                        break;
+                    }
+                case 5: {
+                        message.empty = reader.bool();
                         break;
                     }
                 default:
@@ -26659,6 +26674,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [revision] WriteCondition revision
              * @property {Uint8Array|null} [value] WriteCondition value
              * @property {boolean|null} [exists] WriteCondition exists
+             * @property {boolean|null} [empty] WriteCondition empty
              */
 
             /**
@@ -26708,17 +26724,25 @@ export const mokv = $root.mokv = (() => {
              */
             WriteCondition.prototype.exists = null;
 
+            /**
+             * WriteCondition empty.
+             * @member {boolean|null|undefined} empty
+             * @memberof mokv.v1.WriteCondition
+             * @instance
+             */
+            WriteCondition.prototype.empty = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * WriteCondition kind.
-             * @member {"absent"|"revision"|"value"|"exists"|undefined} kind
+             * @member {"absent"|"revision"|"value"|"exists"|"empty"|undefined} kind
              * @memberof mokv.v1.WriteCondition
              * @instance
              */
             Object.defineProperty(WriteCondition.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["absent", "revision", "value", "exists"]),
+                get: $util.oneOfGetter($oneOfFields = ["absent", "revision", "value", "exists", "empty"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -26758,6 +26782,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.value);
                 if (message.exists != null && Object.hasOwnProperty.call(message, "exists"))
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.exists);
+                if (message.empty != null && Object.hasOwnProperty.call(message, "empty"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.empty);
                 return writer;
             };
 
@@ -26809,6 +26835,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.exists = reader.bool();
+                            break;
+                        }
+                    case 5: {
+                            message.empty = reader.bool();
                             break;
                         }
                     default:

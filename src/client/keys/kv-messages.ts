@@ -1,5 +1,6 @@
 import { api, mokv } from '../../api/gen/messages.js';
 import { errorOfFailure } from '../../api/status.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { bytesOf, wireNumber } from '../check-arguments.ts';
 import type {
   AnyOperation,
@@ -61,10 +62,14 @@ export function getRequest(key: string, options: ReadOptions): api.IGetRequest {
 export function setRequest(
   key: string,
   value: Bytes,
-  { condition, ttlMs, keepTtl, leaseId, returnPrevious }: SetOptions<Bytes>,
+  { condition, ifEmpty, ttlMs, keepTtl, leaseId, returnPrevious }: SetOptions<Bytes>,
 ): api.ISetRequest {
   const request: api.ISetRequest = { key, value: bytesOf(value) };
   if (condition) request.condition = conditionMessage(condition);
+  if (ifEmpty) {
+    if (condition) throw new MokvError('USAGE', 'ifEmpty cannot be combined with a condition');
+    request.condition = { empty: true };
+  }
   if (ttlMs) request.ttlMs = wireNumber(ttlMs);
   if (keepTtl !== undefined) request.keepTtl = keepTtl;
   if (leaseId !== undefined) request.leaseId = leaseId;

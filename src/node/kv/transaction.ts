@@ -9,8 +9,8 @@ import type {
   TransactionOutcome,
   TransactionResult,
 } from './commands/command.ts';
-import { type Compare, compareHolds } from './commands/condition.ts';
-import { incremented, isIncrement, type NoCounter } from './commands/increment.ts';
+import { type Compare, compareHolds, hasEmptyCondition } from './commands/condition.ts';
+import { incremented, isIncrement } from './commands/increment.ts';
 import type { History } from './history/history.ts';
 import { contains, isOneKey } from './key-range.ts';
 import type { Keyspace } from './keyspace.ts';
@@ -56,8 +56,8 @@ export function transact(
 ): TransactionOutcome | Refused {
   const plan = new Planner(keys, past).plan(transaction);
   if ('refused' in plan) return plan.refused;
-  const noCounter = failingIncrement(keys, plan);
-  if (noCounter !== undefined) return noCounter;
+  const failure = failingStep(keys, plan);
+  if (failure !== undefined) return failure;
   const outcome = run(keys, plan);
   keys.mergeEvents();
   return outcome;
@@ -74,6 +74,13 @@ export function operationsOf<Value>({
     if (operation.type === 'txn') operations.push(...operation.success, ...operation.failure);
   }
   return operations;
+}
+
+/** Whether an operation can fail its whole transaction because of the value that it finds. */
+export function canFail<Part extends { readonly type: string }>(
+  part: Part,
+): part is Part & { readonly key: ByteString } {
+  return hasEmptyCondition(part) || isIncrement(part);
 }
 
 type OrRefused<Part> = Part | { readonly refused: Refused };
@@ -155,12 +162,17 @@ const tooMuchWork: Refused = {
   reason: `the transaction looks at more than ${limits.visitsMax} keys and events: compare smaller ranges, or read fewer old revisions`,
 };
 
-/** Tries each increment on the value that the steps before it will leave. None is nested, or beside etcd's options. */
-function failingIncrement(keys: Keyspace, { steps }: Plan): NoCounter | undefined {
-  const counters = steps.filter(isIncrement);
-  if (counters.length === 0) return undefined;
-  const values = new Map(counters.map(({ key }) => [key, keys.get(key)?.value]));
+/**
+ * Tries each increment and condition on the value that the steps before it will leave. None is nested, or combined with
+ * etcd's options.
+ */
+function failingStep(keys: Keyspace, { steps }: Plan): Refused | undefined {
+  const fallible = steps.filter(canFail);
+  if (fallible.length === 0) return undefined;
+  const values = new Map(fallible.map(({ key }) => [key, keys.get(key)?.value]));
   for (const step of steps) {
+    if (step.type === 'set' && step.condition && values.get(step.key)?.length)
+      return { type: 'conditionFailed', revision: keys.revision, current: keys.get(step.key) };
     if (isIncrement(step)) {
       const value = incremented(step.key, values.get(step.key), step.increment);
       if (typeof value !== 'string') return value;
@@ -194,8 +206,10 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
       return { type: 'range', revision: keys.revision, entries: step.found };
     default: {
       const outcome = keys.write(step);
-      invariant(outcome.type !== 'conditionFailed', 'operations of transactions have no condition');
-      invariant(outcome.type !== 'noCounter', 'increments are tried before the first write');
+      invariant(
+        outcome.type !== 'conditionFailed' && outcome.type !== 'noCounter',
+        'conditions and increments are tried before the first write',
+      );
       return outcome;
     }
   }

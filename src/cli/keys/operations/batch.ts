@@ -56,7 +56,7 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
     // If the cluster is unavailable, each line reports that itself.
     const all = await inChangeset(client, limited).catch(() => limited);
     const open: Promise<void>[] = [];
-    // A marker takes several requests, which later operations on its key must not overtake.
+    // A marker can take several requests, which later operations on its key must not overtake.
     const markers = new Map<string, Promise<OperationResult>>();
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {

@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
+import { KvClient } from '../../../client/kv-client.ts';
 
 const node = nodeForEachTest();
 const stored = async () => (await node.run('list --values')).stdout;
@@ -17,7 +18,7 @@ it.each([
   await node.kv.set('m', 'full');
   expect(await node.run(command, { stdin })).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining('no value for the key "m"'),
+    stderr: expect.stringContaining('missing value for the key "m"'),
   });
   expect(await stored()).toBe('m\tfull\n');
 });
@@ -32,6 +33,42 @@ it.each([
     });
     expect(stdout).toBe(`OK rev ${id}\n`);
   }
+});
+
+it.each([
+  ['then', `then: [${other}, ${marker}]`],
+  ['else', `${fails}\nelse: [${other}, ${marker}]`],
+])('keeps a value that is written just before a transaction runs its %s', async (_, stdin) => {
+  const { txn } = KvClient.prototype;
+  using _spy = vi.spyOn(KvClient.prototype, 'txn').mockImplementation(async function (
+    this: KvClient,
+    ...call
+  ) {
+    if (call[0].success?.length || call[0].failure?.length) await node.kv.set('m', 'full');
+    return txn.apply(this, call);
+  });
+  expect(await node.run('txn --request-id job', { stdin })).toMatchObject({ exit: 2 });
+  expect(await stored()).toBe('m\tfull\n');
+});
+
+it('keeps a value that the same transaction writes, and reports a failed increment as such', async () => {
+  for (const first of ['{op: set, key: m, value: v}', '{op: incr, key: m}'])
+    expect(await node.run('txn', { stdin: `then: [${first}, ${marker}]` })).toMatchObject({
+      exit: 2,
+    });
+  expect(await node.run('txn', { stdin: `then: [${marker}, {op: incr, key: m}]` })).toMatchObject({
+    exit: 4,
+    stderr: expect.stringContaining('whole number'),
+  });
+  expect(await stored()).toBe('');
+});
+
+it('replays a request ID that an older client used for the marker', async () => {
+  const run = (stdin: string) => node.run('txn --request-id job', { stdin });
+  await run('then: [{op: set, key: m, value: ""}]');
+  await node.kv.set('m', 'full');
+  expect(await run(`then: [${marker}]`)).toMatchObject({ exit: 0, stdout: 'OK rev 1\n' });
+  expect(await stored()).toBe('m\tfull\n');
 });
 
 it('keeps the order of a batch', async () => {
@@ -68,7 +105,8 @@ it.each([
   ['batch', marker],
   ['txn', `then: [${marker}]`],
 ])('%s creates a marker without read permission, but erases no value', async (command, stdin) => {
-  expect(await node.runReading([], command, { stdin })).toMatchObject({ exit: 0 });
+  for (const _ of [1, 2])
+    expect(await node.runReading([], command, { stdin })).toMatchObject({ exit: 0 });
   await node.kv.set('m', 'full');
   expect((await node.runReading([], command, { stdin })).exit).not.toBe(0);
   expect(await stored()).toBe('m\tfull\n');

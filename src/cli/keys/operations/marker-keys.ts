@@ -2,10 +2,10 @@ import type {
   AnyOperation,
   AnyTransaction,
   CallOptions,
-  Condition,
   RequestOptions,
   SetOptions,
   SetResult,
+  TxnResult,
 } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -13,61 +13,80 @@ import { quoted } from '../../../shared/quoted.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
 import { orFailure } from '../../errors.ts';
 
-/** The value of a `set` that has none, compared by identity. It writes an empty marker key, but never erases a value. */
-export const omittedValue: Uint8Array = new Uint8Array(0);
+// A `set` without a value is a marker: it writes an empty key, and `ifEmpty` keeps it from erasing a value.
 
-const isEmpty = { type: 'value', value: omittedValue } as const;
+type Marker = Extract<AnyOperation, { readonly type: 'set' }> & { readonly ifEmpty: true };
 
-export function isMarker(operation: AnyOperation): boolean {
-  return operation.type === 'set' && operation.value === omittedValue;
+/** Older clusters reject `ifEmpty`, and a request ID that was first used without it counts as reused. */
+const unsupportedCodes = ['INVALID_ARGUMENT', 'UNIMPLEMENTED', 'ALREADY_EXISTS'] as const;
+
+export function isMarker(operation: AnyOperation): operation is Marker {
+  return operation.type === 'set' && operation.ifEmpty === true;
 }
 
-export function missingValueError(key: string): MokvError {
-  return new MokvError(
-    'USAGE',
-    `there is no value for the key ${quoted(key)}, and its current value would be erased`,
-    {
-      hint: 'give value or value_b64; an empty value is written ""',
-    },
+export function missingValueError(key?: string): MokvError {
+  const which = key === undefined ? 'a key' : `the key ${quoted(key)}`;
+  return new MokvError('USAGE', `missing value for ${which}: its current value would be erased`, {
+    hint: 'give value or value_b64; an empty value is written ""',
+  });
+}
+
+/** Rejects with USAGE if the key has a value. */
+export function setMarker(client: KvClient, key: string, options: SetOptions): Promise<SetResult> {
+  const { requestId, signal, deadline } = options;
+  const value = new Uint8Array(0);
+  const success = [{ type: 'set', key, value, ifEmpty: true }] as const;
+  return writeMarkers(
+    client,
+    { compares: [], success, failure: [] },
+    { requestId, signal, deadline },
+    (ifEmpty) => client.set(key, value, { ...options, ifEmpty }),
   );
 }
 
-/** Writes an empty key. Rejects with USAGE if the key has a value. */
-export async function setMarker(
+/** Rejects with USAGE, and writes nothing, if a marker in the executed branch would erase a value. */
+export function txnWithMarkers(
   client: KvClient,
-  key: string,
-  options: SetOptions,
-): Promise<SetResult> {
-  const { requestId, signal, deadline } = options;
-  const conditions: Condition[] = [{ type: 'absent' }, isEmpty];
-  // A request ID is valid for one attempt, so the likely condition goes first. The other one replays an earlier run.
-  const found =
-    requestId && (await orFailure(client.find(key, { signal, deadline }), ['PERMISSION_DENIED']));
-  if (found && !(found instanceof MokvError)) conditions.reverse();
-  const errors: MokvError[] = [];
-  for (const condition of conditions) {
-    const result = await orFailure(client.set(key, omittedValue, { ...options, condition }), [
-      'CONDITION_FAILED',
-      'ALREADY_EXISTS',
-    ]);
-    if (!(result instanceof MokvError)) return result;
-    errors.push(result);
-  }
-  throw errors.some(({ code }) => code === 'CONDITION_FAILED') ? missingValueError(key) : errors[0];
+  transaction: AnyTransaction,
+  options: RequestOptions,
+): Promise<TxnResult> {
+  const { compares, success, failure } = transaction;
+  if (![...success, ...failure].some(isMarker)) return client.txn(transaction, options);
+  return writeMarkers(client, transaction, options, (ifEmpty) => {
+    const adapt = (one: AnyOperation): AnyOperation => (isMarker(one) ? { ...one, ifEmpty } : one);
+    return client.txn(
+      { compares, success: success.map(adapt), failure: failure.map(adapt) },
+      options,
+    );
+  });
 }
 
-/**
- * Rejects with USAGE if a marker would erase a value in the branch that the transaction takes now. This check precedes
- * the transaction, because added comparisons would change its branch and the outcome of its request ID.
- */
-export async function checkMarkers(
+/** Before cluster version 10, a check that precedes the write has to replace the atomic condition. */
+async function writeMarkers<Result>(
+  client: KvClient,
+  transaction: AnyTransaction,
+  { requestId, ...call }: RequestOptions,
+  send: (ifEmpty: boolean) => Promise<Result>,
+): Promise<Result> {
+  const result = await orFailure(send(true), ['CONDITION_FAILED', ...unsupportedCodes]);
+  if (!(result instanceof MokvError)) return result;
+  // An increment of the transaction failed.
+  if (result.metadata.reason !== undefined) throw result;
+  const hasFailed = result.code === 'CONDITION_FAILED';
+  // A retry writes nothing, and must get the original result.
+  if (!hasFailed && requestId && (await client.outcome(requestId, call)).known) return send(false);
+  // The server does not report which key has a value.
+  await checkMarkers(client, transaction, call);
+  if (hasFailed) throw missingValueError();
+  return send(false);
+}
+
+/** Rejects with USAGE if a marker would erase a value in the branch that the transaction takes now. */
+async function checkMarkers(
   client: KvClient,
   { compares, success, failure }: AnyTransaction,
-  { requestId, ...call }: RequestOptions,
+  call: CallOptions,
 ): Promise<void> {
-  if (![...success, ...failure].some(isMarker)) return;
-  // A retry writes nothing, and must get the original result.
-  if (requestId && (await client.outcome(requestId, call)).known) return;
   const holds = compares.length === 0 || (await client.txn({ compares }, call)).succeeded;
   for (const key of markerKeys(holds ? success : failure)) {
     if (await mayHaveValue(client, key, call)) throw missingValueError(key);
@@ -84,9 +103,7 @@ async function mayHaveValue(client: KvClient, key: string, call: CallOptions): P
 /** Omits keys that an earlier operation deletes, because the `set` then creates them. */
 function markerKeys(branch: readonly AnyOperation[]): string[] {
   return branch.flatMap((one, index) =>
-    one.type === 'set' &&
-    isMarker(one) &&
-    !branch.slice(0, index).some((earlier) => deletes(earlier, one.key))
+    isMarker(one) && !branch.slice(0, index).some((earlier) => deletes(earlier, one.key))
       ? one.key
       : [],
   );

@@ -13,7 +13,7 @@ import { quoted } from '../../../shared/quoted.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { parseTtl } from '../../arguments/flags.ts';
 import { incrementOf, parseRequestId } from '../../arguments/write-options.ts';
-import { missingValueError, omittedValue } from './marker-keys.ts';
+import { missingValueError } from './marker-keys.ts';
 
 /** YAML documents are parsed with every value as a string; JSON has real numbers. */
 const number = z.preprocess(
@@ -112,7 +112,7 @@ export function parseOperation(document: unknown): SingleOperation {
   const erasesNothing = fields.if_absent === true || fields.if_rev === 0 || fields.if_value === '';
   const operation = setOf(fields, erasesNothing);
   // Any other condition requires an existing key.
-  if (operation.value === omittedValue && conditions.condition) throw missingValueError(fields.key);
+  if (operation.ifEmpty && conditions.condition) throw missingValueError(fields.key);
   return { ...operation, ...conditions };
 }
 
@@ -192,10 +192,12 @@ function setOf(
   fields: z.output<typeof set>,
   erasesNothing: boolean,
 ): Extract<AnyOperation, { readonly type: 'set' }> {
+  const value = bytesOf(fields);
   return {
     type: 'set',
     key: fields.key,
-    value: bytesOf(fields) ?? (erasesNothing ? new Uint8Array(0) : omittedValue),
+    value: value ?? new Uint8Array(0),
+    ...(value === undefined && !erasesNothing && { ifEmpty: true }),
     ttlMs: fields.ttl,
     keepTtl: fields.keep_ttl,
   };

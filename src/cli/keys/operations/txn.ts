@@ -14,7 +14,7 @@ import {
 import type { Declaration, Run } from '../../command-context.ts';
 import { malformed } from '../../errors.ts';
 import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
-import { checkMarkers } from './marker-keys.ts';
+import { txnWithMarkers } from './marker-keys.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 
 export const command: Declaration = {
@@ -52,10 +52,9 @@ async function txn(run: Run<RequestIdOptions>, file: string | undefined): Promis
   const transaction = await transactionOf(run, file);
   checkSize(transaction);
   const { requestId } = run.options;
-  const result = await withClient(run, async (client, call) => {
-    await checkMarkers(client, transaction, { ...call, requestId });
-    return client.txn(transaction, { ...call, requestId });
-  });
+  const result = await withClient(run, (client, call) =>
+    txnWithMarkers(client, transaction, { ...call, requestId }),
+  );
   await print(run, transaction, result);
   await warnOfNoEffect(run, transaction, result);
   if (result.succeeded) return;

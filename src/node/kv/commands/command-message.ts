@@ -10,6 +10,7 @@ import { decodeKept, readSetting } from '../retention/kept-record.ts';
 import { readStamp, stampField } from '../stamp.ts';
 import { type StateLimits, stateBytesMin } from '../state-limits.ts';
 import { readSubject, readSubjects } from '../subjects.ts';
+import { canFail } from '../transaction.ts';
 import type {
   Command,
   DeleteRangeWrite,
@@ -24,7 +25,7 @@ import type {
   TransactionOperation,
   Write,
 } from './command.ts';
-import { hasIncrement, isOfEtcd } from './command-versions.ts';
+import { hasPart, isOfEtcd } from './command-versions.ts';
 import { type Compare, type Condition, compareHolds, conditionHolds } from './condition.ts';
 import { readStagedRecords } from './staged-records.ts';
 
@@ -147,7 +148,8 @@ const neverRemembered = new Set<Command['type']>([
 export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
   try {
     const command = readCommand(message);
-    if (hasIncrement(command) && isOfEtcd(command)) throw broken("an increment in etcd's API");
+    if (hasPart(command, canFail) && isOfEtcd(command))
+      throw broken("an increment or a condition in etcd's API");
     addSignature(command, message);
     if (!message.request) return command;
     if (neverRemembered.has(command.type)) throw broken(`a request key on ${command.type}`);
@@ -303,7 +305,8 @@ function readCompare(message: mokv.v1.ITxnCompare): Compare {
 
 function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<StoredBytes> {
   const { set, delete: deletion, touch, get, range, txn } = message;
-  if (set?.condition ?? deletion?.condition ?? touch?.condition) {
+  const condition = set?.condition ?? deletion?.condition ?? touch?.condition;
+  if (condition && !set?.condition?.empty) {
     throw broken('a condition inside a transaction');
   }
   const write = readWrite(message);

@@ -2,6 +2,7 @@ import { type ByteString, isText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { operationsOf } from '../transaction.ts';
 import type { Command, LoggedCommand, TransactionOperation } from './command.ts';
+import { hasEmptyCondition } from './condition.ts';
 import { isIncrement } from './increment.ts';
 
 const limits = {
@@ -17,12 +18,14 @@ type Part = Command | LoggedCommand | TransactionOperation<Value>;
  * no such command, and the store rejects it as the older programs do.
  */
 export function unknownIn(version: number, command: Part): string | undefined {
+  if (version >= clusterVersions.wallClock) return undefined;
+  if (hasPart(command, hasEmptyCondition)) return 'the condition that a key is empty';
   if (version >= clusterVersions.records) return undefined;
   if (command.type === 'stageRestore' && command.records?.length) return 'a restore of records';
   if (version >= clusterVersions.users) return undefined;
   if (changesSubjects(command)) return 'users and roles';
   if (version >= clusterVersions.authors) return undefined;
-  if (hasIncrement(command)) return 'an increment';
+  if (hasPart(command, isIncrement)) return 'an increment';
   if (keepsPast(command)) return 'kept versions';
   if (version >= clusterVersions.longRun) return undefined;
   if (command.type === 'setLimits') return 'new limits';
@@ -35,8 +38,9 @@ function changesSubjects(part: Part): boolean {
   return part.type === 'finishRestore' ? Boolean(part.subjects) : part.type === 'setSubject';
 }
 
-export function hasIncrement(part: Part): boolean {
-  return part.type === 'txn' ? operationsOf<Value>(part).some(isIncrement) : isIncrement(part);
+/** Tests the command, or each operation of a transaction. */
+export function hasPart(command: Part, test: (part: Part) => boolean): boolean {
+  return command.type === 'txn' ? operationsOf<Value>(command).some(test) : test(command);
 }
 
 function keepsPast(part: Part): boolean {

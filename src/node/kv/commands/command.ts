@@ -87,7 +87,7 @@ type Change<Value> =
       readonly subjects?: RestoredSubjects;
     };
 
-/** A change of keys. Inside a transaction it has no condition. */
+/** A change of keys. Inside a transaction only a set has a condition, and only `empty`. */
 export type Write<Value = Uint8Array> =
   | SetWrite<Value>
   | DeleteWrite

@@ -18,13 +18,21 @@ export type Compare = Omit<mokv.v1.ITxnCompare, 'key'> & { readonly key: ByteStr
 
 /** Undefined when this version does not know the kind of the condition. */
 export function conditionHolds(condition: Condition, item: Item | undefined): boolean | undefined {
-  const { absent, exists, revision, value } = condition;
+  const { empty, absent, exists, revision, value } = condition;
+  if (empty) return !item?.value.length;
   if (absent) return item === undefined;
   if (exists) return item !== undefined;
   if (isGiven(revision)) return item?.modRevision === revision;
   if (isGiven(value))
     return item?.value.length === value.length && orderOf(item.value, value) === 0;
   return undefined;
+}
+
+export function hasEmptyCondition(part: {
+  readonly type: string;
+  readonly condition?: Condition;
+}): boolean {
+  return part.condition?.empty === true;
 }
 
 /** Undefined when this version does not know the relation, or what is compared. */

@@ -193,7 +193,7 @@ function operationOf(operation: mokv.v1.IOperation): TransactionOperation {
   const { condition, requestId, note, changeset } = writeRequestOf(operation);
   if (changeset) throw invalid('set the changeset on the transaction, not on its operations');
   if (note) throw invalid('a transaction has one note, and its operations have none');
-  if (condition || requestId) {
+  if ((condition && !operation.set?.condition?.empty) || requestId) {
     throw invalid('an operation of a transaction has neither condition nor request id of its own');
   }
   if (deleteRange?.dryRun) throw invalid('a transaction has no dry run');
