@@ -7,7 +7,7 @@ export type { PastTime } from '../shared/past-time.ts';
 export type { AccessClient, SubjectChange } from './administration/access-client.ts';
 export type { ClusterClient, MembersView } from './administration/cluster-client.ts';
 export type { GossipClient } from './administration/gossip-client.ts';
-export type { MemberRecord } from './administration/member-records.ts';
+export type { MemberRecord, ReportedMember } from './administration/member-records.ts';
 export type { CallRecord } from './client-call.ts';
 export {
   type ConnectOptions,

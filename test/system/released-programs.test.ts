@@ -20,7 +20,10 @@ describe('the declarations of the build', () => {
         program(join(releasedSamples, file), built(basename(file, '.d.ts'))),
       ),
     );
-    expect(typeErrors(files, comparisons)).toBe('');
+    // 0.2.0 programs omit these fields, and 0.3.0 programs rely on them.
+    const reader = `import type { MemberRecord } from 'mokv';
+      (member: MemberRecord): [boolean | null, string | null] => [member.behind, member.commit];`;
+    expect(typeErrors(files, [...comparisons, reader])).toBe('');
   });
 
   it('would be found out if they had less', async ({ onTestFinished }) => {

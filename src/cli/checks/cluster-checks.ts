@@ -8,8 +8,8 @@ import { alarmFindings } from '../../client/administration/cluster-findings.ts';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import {
   isSilent,
-  type MemberRecord,
   memberRecords,
+  type ReportedMember,
 } from '../../client/administration/member-records.ts';
 import {
   attendanceText,
@@ -58,7 +58,7 @@ export interface Check extends Verdict {
 
 /** What the checks examine. The members are those of the Raft configuration. */
 interface Facts extends ClusterView, Thresholds {
-  readonly members: readonly MemberRecord[];
+  readonly members: readonly ReportedMember[];
 }
 
 /** The checks by name, in the order in which they are printed. One that does not apply returns undefined. */

@@ -9,7 +9,12 @@ import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import { type ClusterView, gatherView } from './cluster-view.ts';
 import type { GossipClient } from './gossip-client.ts';
-import { type MemberRecord, memberNotFound, memberRecords } from './member-records.ts';
+import {
+  type MemberRecord,
+  memberNotFound,
+  memberRecords,
+  type ReportedMember,
+} from './member-records.ts';
 import type { NodeCalls } from './node-calls.ts';
 
 type Status = mokv.v1.StatusResponse;
@@ -171,7 +176,7 @@ export class ClusterClient {
    * Lists every node in the configuration or in the pool. For a node that does not answer in 500 ms, the list has what
    * the others know.
    */
-  async members(options: CallOptions = {}): Promise<MembersView<Required<MemberRecord>>> {
+  async members(options: CallOptions = {}): Promise<MembersView<ReportedMember>> {
     const view = await gatherView({ cluster: this, gossip: this.#gossip }, options);
     return { members: memberRecords(view), view };
   }

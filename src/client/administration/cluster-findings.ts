@@ -6,7 +6,7 @@ import { clockFindings } from './clock-findings.ts';
 import { type ClusterView, rpcAddressOf } from './cluster-view.ts';
 import { type Finding, saveAndStartEmpty, severities } from './finding.ts';
 import { drainFindings, gossipFindings, quorumFindings, raftFindings } from './member-findings.ts';
-import { type MemberRecord, memberRecords } from './member-records.ts';
+import { memberRecords, type ReportedMember } from './member-records.ts';
 import { countVoters, quorumRecord } from './quorum.ts';
 import { accessFindings, trustFindings } from './trust-findings.ts';
 
@@ -95,7 +95,7 @@ function poolFindings({ pool }: ClusterView): Finding[] {
   ];
 }
 
-function versionFindings(members: readonly MemberRecord[]): Finding[] {
+function versionFindings(members: readonly ReportedMember[]): Finding[] {
   const byVersion = Map.groupBy(
     members.filter(({ version }) => version !== null),
     ({ version, commit = null }) => buildText({ version: version ?? '', commit }),
@@ -117,7 +117,7 @@ function versionFindings(members: readonly MemberRecord[]): Finding[] {
 /** This is only a notice, because the cluster runs by the longest timeout. Older nodes keep their own. */
 function timeoutFindings(
   { status, nodes }: ClusterView,
-  members: readonly MemberRecord[],
+  members: readonly ReportedMember[],
 ): Finding[] {
   const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;
   const inForce = inSeconds(status.electionTimeoutMs);

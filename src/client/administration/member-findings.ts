@@ -2,7 +2,7 @@ import { count, entriesText, formatContact } from '../../shared/quantity.ts';
 import { wordToPaste } from '../../shared/shell-word.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { type Finding, saveAndStartEmpty, startAgain, startEmpty } from './finding.ts';
-import { isEmptyVoter, isSilent, type MemberRecord } from './member-records.ts';
+import { isEmptyVoter, isSilent, type ReportedMember } from './member-records.ts';
 import {
   canVote,
   countVoters,
@@ -13,7 +13,7 @@ import {
   quorumRecord,
 } from './quorum.ts';
 
-export function quorumFindings(view: ClusterView, members: readonly MemberRecord[]): Finding[] {
+export function quorumFindings(view: ClusterView, members: readonly ReportedMember[]): Finding[] {
   const { status, nodes } = view;
   const { needed, voters } = quorumRecord(countVoters(status.servers));
   const leads = status.role === 'leader';
@@ -88,7 +88,7 @@ export function reachFindings(view: ClusterView): Finding[] {
 }
 
 /** Empty voters cannot elect a leader: only voters that still have their data can. */
-function restoreQuorum(silent: readonly string[], empty: readonly MemberRecord[]): string {
+function restoreQuorum(silent: readonly string[], empty: readonly ReportedMember[]): string {
   const ids = empty.map(({ id }) => id).join(', ');
   const back =
     silent.length > 0
@@ -98,11 +98,11 @@ function restoreQuorum(silent: readonly string[], empty: readonly MemberRecord[]
 }
 
 /** The leader does the same by itself for an empty voter that is in the gossip pool. */
-function removeAndAdd({ id, addr }: MemberRecord): string {
+function removeAndAdd({ id, addr }: ReportedMember): string {
   return `mokv member remove ${id} -y && mokv member add ${id} ${addr}`;
 }
 
-export function raftFindings(view: ClusterView, member: MemberRecord): Finding[] {
+export function raftFindings(view: ClusterView, member: ReportedMember): Finding[] {
   const { id, raft, lag, addr, contact_ms, gossip } = member;
   if (raft === null || lag === null) return [];
   if (isSilent(member)) {
@@ -144,7 +144,7 @@ export function raftFindings(view: ClusterView, member: MemberRecord): Finding[]
 
 function lagFindings(
   { status, nodes }: ClusterView,
-  { id, raft, lag, behind }: MemberRecord,
+  { id, raft, lag, behind }: ReportedMember,
 ): Finding[] {
   const { state, lagMs } = status.peers.find((peer) => peer.id === id) ?? {};
   if (state !== 'snapshot' && !behind) return [];
@@ -162,7 +162,7 @@ function lagFindings(
   ];
 }
 
-export function gossipFindings(view: ClusterView, member: MemberRecord): Finding[] {
+export function gossipFindings(view: ClusterView, member: ReportedMember): Finding[] {
   const { pool } = view;
   const { id, raft, gossip, addr, announced_addr, gossip_addr, match_index } = member;
   if (pool === undefined) return [];
@@ -211,7 +211,7 @@ export function gossipFindings(view: ClusterView, member: MemberRecord): Finding
   ];
 }
 
-function nonMemberFindings(view: ClusterView, member: MemberRecord): Finding[] {
+function nonMemberFindings(view: ClusterView, member: ReportedMember): Finding[] {
   const { tags } = view.pool?.members.find(({ name }) => name === member.id) ?? {};
   const announced = tags?.cluster ?? '';
   // clusterIdFindings reports a node that announces another cluster; it cannot be added.
@@ -236,7 +236,7 @@ function nonMemberFindings(view: ClusterView, member: MemberRecord): Finding[] {
   ];
 }
 
-function nonMemberFinding(view: ClusterView, member: MemberRecord): Finding {
+function nonMemberFinding(view: ClusterView, member: ReportedMember): Finding {
   const { id, addr, gossip, gossip_addr } = member;
   const evidence = `${gossip} at ${gossip_addr}`;
   const own = view.nodes.get(id)?.servers ?? [];
@@ -275,7 +275,7 @@ function nonMemberFinding(view: ClusterView, member: MemberRecord): Finding {
 }
 
 /** Somebody drained the node on purpose, and may have forgotten it. */
-export function drainFindings({ id, drained }: MemberRecord): Finding[] {
+export function drainFindings({ id, drained }: ReportedMember): Finding[] {
   if (!drained) return [];
   return [
     {

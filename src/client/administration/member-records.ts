@@ -10,8 +10,8 @@ const limits = {
 } as const;
 
 /**
- * A member as Raft, gossip and the node itself report it. What none of them reports is null. The client sets every
- * field; those added after 0.2.0 are optional for programs that build their own records.
+ * A member as Raft, gossip and the node itself report it. What none of them reports is null. `ReportedMember` has the
+ * exact types of `behind` and `commit`.
  */
 export interface MemberRecord {
   readonly id: string;
@@ -28,14 +28,15 @@ export interface MemberRecord {
   readonly applied_index: number | null;
   /** How many committed entries it does not have. */
   readonly lag: number | null;
-  /** Whether it has not applied what was committed a few seconds ago. Null when no leader says. */
-  readonly behind?: boolean | null;
+  // biome-ignore lint/suspicious/noExplicitAny: 0.2.0 programs omit the field, and 0.3.0 programs never expect undefined
+  readonly behind?: any;
   /** Milliseconds since it last answered the leader; null for the leader, and for a node that never did. */
   readonly contact_ms: number | null;
   /** The round trip from the node that gave the list of the pool. */
   readonly rtt_ms: number | null;
   readonly version: string | null;
-  readonly commit?: string | null;
+  // biome-ignore lint/suspicious/noExplicitAny: as for `behind`, no other type keeps both releases compiling
+  readonly commit?: any;
   readonly certificate_expiry_ms: number | null;
   /** Whether it knows a leader, and is neither behind nor drained. */
   readonly ready: boolean | null;
@@ -46,11 +47,18 @@ export interface MemberRecord {
   readonly problem: string | null;
 }
 
+/** A member as the client returns it. */
+export interface ReportedMember extends MemberRecord {
+  /** Whether it has not applied what was committed a few seconds ago. Null when no leader says. */
+  readonly behind: boolean | null;
+  readonly commit: string | null;
+}
+
 /**
  * The nodes in the Raft configuration or in the pool. A node that left the pool is listed only when it is in the
  * configuration.
  */
-export function memberRecords(view: ClusterView): Required<MemberRecord>[] {
+export function memberRecords(view: ClusterView): ReportedMember[] {
   const { status, pool } = view;
   const isServer = (name: unknown) => status.servers.some(({ id }) => id === name);
   const nonMembers = (pool?.members ?? []).filter(
@@ -63,7 +71,7 @@ export function memberRecords(view: ClusterView): Required<MemberRecord>[] {
 }
 
 type RaftMember = Pick<
-  Required<MemberRecord>,
+  ReportedMember,
   'id' | 'raft' | 'addr' | 'match_index' | 'lag' | 'behind' | 'contact_ms'
 >;
 
@@ -100,7 +108,7 @@ export function raftMember(
   };
 }
 
-function recordOf({ status, pool, nodes }: ClusterView, raft: RaftMember): Required<MemberRecord> {
+function recordOf({ status, pool, nodes }: ClusterView, raft: RaftMember): ReportedMember {
   const member = pool?.members.find(({ name }) => name === raft.id);
   const node = nodes.get(raft.id);
   const announced = member === undefined ? null : (rpcAddressOf(member) ?? null);
@@ -125,7 +133,7 @@ function recordOf({ status, pool, nodes }: ClusterView, raft: RaftMember): Requi
 }
 
 function problemOf(
-  member: Omit<MemberRecord, 'problem'>,
+  member: Omit<ReportedMember, 'problem'>,
   {
     status,
     pool,

@@ -3,7 +3,7 @@ import { scaled } from '../../shared/election-timeout.ts';
 import { majorityOf } from '../../shared/majority.ts';
 import { count } from '../../shared/quantity.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { isSilent, type MemberRecord, raftMember, withholdsVote } from './member-records.ts';
+import { isSilent, type ReportedMember, raftMember, withholdsVote } from './member-records.ts';
 
 const limits = {
   /** A leader that works is heard several times within this. */
@@ -37,17 +37,17 @@ export function attendanceOf(status: mokv.v1.StatusResponse): Attendance {
   };
 }
 
-export function isVoter({ raft }: Pick<MemberRecord, 'raft'>): boolean {
+export function isVoter({ raft }: Pick<ReportedMember, 'raft'>): boolean {
   return raft === 'leader' || raft === 'voter';
 }
 
 /** Whether the leader can reach a member or, without a leader, whether this client can. */
-export function isInContact({ status, nodes }: ClusterView, member: MemberRecord): boolean {
+export function isInContact({ status, nodes }: ClusterView, member: ReportedMember): boolean {
   return status.role === 'leader' ? !isSilent(member) : nodes.has(member.id);
 }
 
 /** Whether a member counts for a quorum at present. */
-export function canVote(view: ClusterView, member: MemberRecord): boolean {
+export function canVote(view: ClusterView, member: ReportedMember): boolean {
   return isVoter(member) && isInContact(view, member) && !withholdsVote(view, member.id);
 }
 

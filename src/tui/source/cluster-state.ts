@@ -3,8 +3,8 @@ import { alarmFindings, findings } from '../../client/administration/cluster-fin
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import {
   isSilent,
-  type MemberRecord,
   memberRecords,
+  type ReportedMember,
 } from '../../client/administration/member-records.ts';
 import {
   canVote,
@@ -74,7 +74,7 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
 }
 
 /** Sorts n2 before n10. */
-function byName(left: MemberRecord, right: MemberRecord): number {
+function byName(left: ReportedMember, right: ReportedMember): number {
   return left.id.localeCompare(right.id, 'en', { numeric: true });
 }
 
@@ -103,7 +103,7 @@ function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): nu
   return (answers.find((answer) => answer?.value === status) ?? first).atMs;
 }
 
-function conditionOf(member: MemberRecord, view: ClusterView, results: PollResults): Condition {
+function conditionOf(member: ReportedMember, view: ClusterView, results: PollResults): Condition {
   const { id, raft, contact_ms } = member;
   const { last, attempt } = results.nodes.get(id) ?? {};
   const hasFailed = attempt?.type === 'failed';
@@ -125,14 +125,14 @@ function conditionOf(member: MemberRecord, view: ClusterView, results: PollResul
   return { type: 'well', remark: won ? `leads since ${formatTimeOfDay(won.timeMs)}` : '' };
 }
 
-function isHeard({ id, raft }: MemberRecord, view: ClusterView): boolean {
+function isHeard({ id, raft }: ReportedMember, view: ClusterView): boolean {
   if (view.nodes.has(id)) return true;
   return raft === 'leader' ? isLeaderOutOfReach(view) : outOfReach(view).includes(id);
 }
 
 /** Causes come before their effects. */
 function troubleOf(
-  member: MemberRecord,
+  member: ReportedMember,
   view: ClusterView,
   results: PollResults,
 ): string | undefined {
@@ -162,7 +162,7 @@ function troubleOf(
 
 /** Seen from a distant node all others are far away, so this client has to agree. */
 function distanceOf(
-  { id, rtt_ms }: MemberRecord,
+  { id, rtt_ms }: ReportedMember,
   { pool }: ClusterView,
   { nodes }: PollResults,
 ): string | undefined {
@@ -178,7 +178,7 @@ function alarmsOf(view: ClusterView): string[] {
   return [...new Set(all.filter(({ severity }) => severity !== 'notice').map(({ what }) => what))];
 }
 
-function quorumOf(view: ClusterView, members: readonly MemberRecord[]): Quorum {
+function quorumOf(view: ClusterView, members: readonly ReportedMember[]): Quorum {
   const all = members.filter(isVoter);
   const { voters, needed } = quorumRecord(all.length);
   const voting = all.filter((voter) => canVote(view, voter));
