@@ -95,6 +95,7 @@ async function planFile(
     prefix,
     affected: deleted.map(({ key }) => key),
     intended: [...file.values.keys(), ...file.lists],
+    isFirstUse: ![...file.values.keys()].some((key) => stored.has(key)),
   };
   return {
     changes: [...written, ...deleted],

@@ -44,4 +44,16 @@ describe('apply', () => {
       /^\+ shoppool\n- shop-eu\/pool\n/,
     );
   });
+
+  it('prunes a key that continues the prefix only if the file was applied that way before', async () => {
+    const apply = (stdin: string) => node.run('apply - -y --prefix shop --prune', { stdin });
+    await node.kv.set('shopping', '1');
+    expect(await apply('pool: 2')).toMatchObject({
+      exit: 2,
+      stderr: expect.stringContaining('would also delete 1 key ("shopping")'),
+    });
+    await node.kv.delete('shopping');
+    await apply('{pool: 2, old: 1}');
+    expect((await apply('pool: 3')).stdout).toMatch(/^~ shoppool\n- shopold\n/);
+  });
 });

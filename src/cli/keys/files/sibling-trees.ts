@@ -26,10 +26,12 @@ interface Reach {
   readonly affected: readonly string[];
   /** Keys or folders that show which tree the user means, such as the keys of the file. */
   readonly intended: readonly string[];
+  /** True if none of the intended keys is stored, so nothing shows that the prefix was used without a separator before. */
+  readonly isFirstUse?: boolean;
 }
 
 /** The affected keys that belong to another tree, as `shop-eu/pool` does for the prefix `shop`. */
-export function siblingKeys({ prefix, affected, intended }: Reach): string[] {
+export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): string[] {
   if (!endsInName(prefix)) return [];
   // Unless something shows otherwise, `flag` means `flag_a` and `flag-b`.
   const folder = intended.length > 0 ? /^(.*?[/:]|[._-])/s : /^.*?[/:]/s;
@@ -38,9 +40,13 @@ export function siblingKeys({ prefix, affected, intended }: Reach): string[] {
   const ownFolders = new Set(intended.map(folderOf));
   const tree = treesOfPrefix(prefix).find((one) => intended.some((key) => key.startsWith(one)));
   if (tree === undefined) ownFolders.add(undefined);
-  return affected.filter(
-    (key) => key !== prefix && !(tree && key.startsWith(tree)) && !ownFolders.has(folderOf(key)),
-  );
+  // `shopping` and `v10` continue the last word of `shop` and `v1`, whereas `shopUrl` begins a new one.
+  const continuesWord = (key: string): boolean =>
+    /^(.\p{Ll}|\p{Lu}{2}|\p{N}{2})/u.test(key.slice(prefix.length - 1));
+  return affected.filter((key) => {
+    if (key === prefix || (tree && key.startsWith(tree))) return false;
+    return !ownFolders.has(folderOf(key)) || (isFirstUse && continuesWord(key));
+  });
 }
 
 /** The USAGE error for a plan that affects a sibling tree, unless --include-siblings allows that. */
