@@ -29,6 +29,7 @@ it.each([
   [users, 'u: [{name: ann, port: 2}]'],
   [users, 'u: [{name: bob, admin: false, port: 1}]'],
   [users, 'u: []'],
+  ['u: ann', 'u: [ann, bob]'],
   ['u: [{a: 1, b: 2}]', 'u: [{a: 1, c: 3}]'],
 ])('after %j, %j mixes no items and deletes nothing', async (before, stdin) => {
   await cluster.run('apply -', { stdin: before });
@@ -40,7 +41,7 @@ it.each([
 });
 
 it('--replace-lists empties a list and keeps every other key', async () => {
-  cluster.setKeys({ 'a/l/0': 'x', 'a/l2/0': 'x', 'a/z': 'x' });
+  cluster.setKeys({ 'a/l': 'x', 'a/l/0': 'x', 'a/l2/0': 'x', 'a/z': 'x' });
   await cluster.run('apply - --replace-lists', { stdin: 'a: {l: []}' });
   expect([...cluster.store.items.keys()]).toEqual(['a/l2/0', 'a/z']);
 });

@@ -3,7 +3,7 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
-import { hasCode } from '../../errors.ts';
+import { hasCode, orFailure } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
 import { KeyTally, samplesText } from '../key-selection.ts';
 import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
@@ -25,8 +25,8 @@ export async function readLists(
   call: CallOptions,
 ): Promise<Map<string, Item>> {
   const { replaceLists } = run.options;
-  const items = new Map<string, Item>();
   const outermost = [...lists].filter((list) => listsAround(list, lists).length === 1);
+  const items = await formerScalars(client, outermost, call);
   for (const prefix of outermost) {
     const restriction = replaceLists
       ? rejectIfRestricted(
@@ -42,6 +42,20 @@ export async function readLists(
     } catch (error) {
       if (replaceLists || !hasCode(error, 'PERMISSION_DENIED')) throw error;
     }
+  }
+  return items;
+}
+
+/** The keys that remain when `hosts: a` becomes `hosts: [a, b]`. The permission for a list need not cover them. */
+async function formerScalars(
+  client: KvClient,
+  lists: readonly string[],
+  call: CallOptions,
+): Promise<Map<string, Item>> {
+  const items = new Map<string, Item>();
+  for (const key of lists.map((list) => list.slice(0, -1)).filter(Boolean)) {
+    const item = await orFailure(client.find(key, call), ['PERMISSION_DENIED']);
+    if (item && !(item instanceof MokvError)) items.set(key, item);
   }
   return items;
 }
@@ -78,7 +92,7 @@ export async function checkLeftovers(
   if (mixed) return mixed;
   const left = new KeyTally();
   for (const { key } of listedItems(stored)) if (!values.has(key)) left.add(key);
-  const note = left.note('left over from an earlier list');
+  const note = left.note('left over from an earlier version of a list');
   if (note !== undefined) await printWarning(run, note, hint);
   return undefined;
 }
