@@ -1,6 +1,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are Compose syntax
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { commandContext } from '../../../../test/support/cli/command-run.ts';
 import { readDesired } from './desired-values.ts';
 import type { FileOptions } from './file-format.ts';
@@ -52,6 +55,25 @@ it.each<[string | Buffer, FileOptions, Record<string, string>]>([
   ["A=#f$PATH$$\nB\nC: 'it\\'s'", { format: 'compose' }, { A: '#f$', C: "it's" }],
 ])('reads %j with %j', async (text, options, values) => {
   expect(await read(text, options)).toEqual(values);
+});
+
+it.each([
+  ['a.toml', '# c\nurl: http://h/?a=1\n', { url: 'http://h/?a=1' }],
+  ['a.toml', '"a: b" = 1\n', { 'a: b': '1' }],
+  ['a.toml', '[db]\nnote = "a: b"\n', { 'db/note': 'a: b' }],
+  ['a.properties', 'a: 1\ndb:\r\n  # c\r\n  host: h\r\n', { a: '1', 'db/host': 'h' }],
+  ['a.properties', 'l:\n- x\n', { 'l/0': 'x' }],
+  ['a.properties', '{"a": 1}', { a: '1' }],
+  ['a.properties', 'a:\n  b: 1\nc=2\n', { a: '', b: '1', c: '2' }],
+  ['a.properties', 'a:\nb: x #y\n', { a: '', b: 'x #y' }],
+])('reads a file named %s with %j', async (name, text, expected) => {
+  const directory = await mkdtemp(join(tmpdir(), 'mokv-format-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await writeFile(join(directory, name), text);
+  const { values } = await readDesired(commandContext([]), join(directory, name), {});
+  expect(Object.fromEntries([...values].map(([key, value]) => [key, `${value}`]))).toEqual(
+    expected,
+  );
 });
 
 it.each([

@@ -14,7 +14,7 @@ import {
   exportFormats,
   type FileFormat,
   type FileOptions,
-  formatOfName,
+  formatOfFile,
 } from './file-format.ts';
 import { readDirectory } from './read-directory.ts';
 
@@ -30,7 +30,7 @@ export async function readDesired(
     await readDirectory(context, path, content);
     return content;
   }
-  const format = options.format ?? formatOfName(path);
+  const format = options.format ?? (await formatOfFile(path));
   if (format !== undefined) checkFlags(format, options);
   if (format === 'toml') {
     const { readToml } = await import('./read-toml.ts');

@@ -1,8 +1,15 @@
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
+import { encodingOf } from '../../../shared/text.ts';
 import { flag, repeatable } from '../../arguments/flags.ts';
+
+/** Enough to get past a license header. */
+const headBytes = 8 * 1024;
 
 export const exportFormats = ['mokv', 'consul', 'etcd'] as const;
 export const documentFormats = ['yaml', 'json', 'toml', 'properties', 'env', 'compose'] as const;
@@ -55,11 +62,37 @@ export function selectDocuments<Document>(
   );
 }
 
-/** The formats that a file name settles before the file is read. `export` is an export of any store. */
-export function formatOfName(path: string): 'export' | 'toml' | 'properties' | undefined {
+/** The formats that a file name settles before the file is parsed. `export` is an export of any store. */
+export async function formatOfFile(
+  path: string,
+): Promise<'export' | 'toml' | 'properties' | undefined> {
   if (/\.(ndjson|jsonl)$/i.test(path)) return 'export';
-  if (/\.toml$/i.test(path)) return 'toml';
-  return /\.properties$/i.test(path) ? 'properties' : undefined;
+  const format = (['toml', 'properties'] as const).find((one) =>
+    path.toLowerCase().endsWith(`.${one}`),
+  );
+  return format && !isYamlInstead(format, await readHead(path)) ? format : undefined;
+}
+
+/** Releases up to 0.3.0 read such files as YAML. A flat `a: b` is also a property, so there only nesting counts. */
+function isYamlInstead(format: 'toml' | 'properties', head: string): boolean {
+  const lines = head
+    .replaceAll('\r\n', '\n')
+    .replaceAll(/^\s*#.*\n/gm, '')
+    .trimStart();
+  if (/^(\{|---\s)/.test(lines)) return true;
+  if (format === 'toml') return /^("[^"\n]*"|'[^'\n]*'|[^="'[\n]+):\s/.test(lines);
+  return /^[^\s!=]+:[ \t]*\n\s*?([ \t][^\s=]+:\s|- )/m.test(lines) && !/^[^\s:]+ ?=/m.test(lines);
+}
+
+/** Empty for a pipe, which can be read only once, and after an error, which the reader of the format reports. */
+async function readHead(path: string): Promise<string> {
+  try {
+    if (!(await stat(path)).isFile()) return '';
+    const bytes = await buffer(createReadStream(path, { end: headBytes - 1 }));
+    return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  } catch {
+    return '';
+  }
 }
 
 export const envAssignment = /^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=/;
@@ -72,7 +105,7 @@ export function detectFormat(
 ): 'export' | 'env' | 'yaml' {
   // An export of one key is a JSON document, too, and would set the keys `key`, `value` and `rev`.
   if (startOfExport.test(text) || isAnswerOfEtcd(text)) return 'export';
-  if (/\.(ya?ml|json|ini)$/i.test(path)) return 'yaml';
+  if (/\.(ya?ml|json|ini|toml|properties)$/i.test(path)) return 'yaml';
   const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];
   if (/\.env(\.|$)/i.test(basename(path))) return /^[^:{"']*=/.test(first) ? 'env' : 'yaml';
   const [head] = envAssignment.exec(first) ?? [];

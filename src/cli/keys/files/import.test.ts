@@ -86,6 +86,10 @@ describe('an export of Consul', () => {
     ['as it comes', JSON.stringify(records, undefined, '\t')],
     ['on one line', JSON.stringify(records)],
     ['after jq', lines(records)],
+    [
+      'with reordered fields',
+      lines(records.map(({ key, value, flags }) => ({ key, value, flags }))),
+    ],
     ['with flags as text', lines(records.map((one) => ({ ...one, flags: `${one.flags}` })))],
     ['from its API', JSON.stringify(ofApi)],
   ])('is decoded %s', async (_, stdin) => {
@@ -130,6 +134,7 @@ describe('NDJSON with fields of its own', () => {
         { key: 'b', flags: 2, value: 'web-1' },
       ],
     ],
+    [['aGk=', 'aG8=', 'web-1'].map((value, at) => ({ key: `k${at}`, value, flags: 0 }))],
     [[{ key: 'a', value: '1', kvs: [1] }]],
   ])('is stored as written: %j', async (records) => {
     const keys = Object.fromEntries(records.map(({ key, value }) => [key, value]));
@@ -139,7 +144,7 @@ describe('NDJSON with fields of its own', () => {
   it.each([
     ['mokv', '{"key":"a","flags":0,"value":"aGk="}\n', 'aGk='],
     ['consul', '[{"key":"a","value":"aGk="}]', 'hi'],
-    ['consul', '{"key":"a","value":"aGk=","flags":0}\n', 'hi'],
+    ['consul', '{"key":"a","value":"aGk=","flags":1}\n', 'hi'],
   ])('suggests and obeys --format %s', async (format, stdin, a) => {
     expect((await imported(stdin)).stderr).toContain(`--format ${format}`);
     expect((await imported(stdin, `import - --format ${format}`)).keys).toEqual({ a });

@@ -99,7 +99,8 @@ export class ExportReader {
       ? 'flags' in fields
       : isInArray && Object.keys(fields).join() === 'key,value';
     const isAmbiguous = this.#format === undefined && mayBeConsul;
-    return { number, isAmbiguous, ...format.parse(fields) };
+    const isReordered = isAmbiguous && isLine && !consulOrders.includes(namesOf(fields).join());
+    return { number, isAmbiguous, isReordered, ...format.parse(fields) };
   }
 
   #noteField(name: string, fields: Readonly<Record<string, unknown>>): void {
@@ -158,6 +159,8 @@ interface Entry extends Fields {
   readonly number: number;
   /** Either Consul's or the user's own: a line of NDJSON with `flags`, or an array item without. */
   readonly isAmbiguous: boolean;
+  /** An ambiguous line whose fields are neither in Consul's order nor sorted. */
+  readonly isReordered: boolean;
 }
 
 /** A field that describes the old cluster, and not the key. */
@@ -260,13 +263,16 @@ function formatOf(
   if ('create_revision' in fields || 'mod_revision' in fields) return ofEtcd;
   if (isConsulApi) return ofConsulApi;
   if (!/^(\d[\d.e+]*|null)$/.test(String(fields.flags))) return ofMokv;
-  return !isLine || typeof fields.value !== 'string' || hasConsulLayout(fields) ? ofConsul : ofMokv;
+  const hasOwnFields = namesOf(fields).length > 3;
+  return isLine && hasOwnFields && typeof fields.value === 'string' ? ofMokv : ofConsul;
 }
 
-/** Consul writes an array. `jq -c '.[]'` turns it into lines with the same fields, in Consul's order or sorted. */
-function hasConsulLayout(fields: object): boolean {
-  const names = Object.keys(fields).filter((name) => name !== 'namespace' && name !== 'partition');
-  return ['key,flags,value', 'flags,key,value'].includes(names.join());
+/** Consul writes an array. `jq -c '.[]'` turns it into lines, with the fields in one of these orders. */
+const consulOrders = ['key,flags,value', 'flags,key,value'];
+
+/** Without the fields that only Consul Enterprise writes. */
+function namesOf(fields: object): string[] {
+  return Object.keys(fields).filter((name) => name !== 'namespace' && name !== 'partition');
 }
 
 /**
@@ -302,8 +308,7 @@ class Sample {
         store === 'etcd' ? [key, value] : store ? [value] : [],
       )
       .filter((text) => text !== '');
-    const isOwn = held.some(({ isAmbiguous }) => isAmbiguous) && areMostlyPlain(texts);
-    this.isDecoded ||= texts.length > 0 && (isOwn || arePlain(texts));
+    this.isDecoded ||= texts.length > 0 && (isOwnFormat(held, texts) || arePlain(texts));
     return held;
   }
 }
@@ -316,9 +321,14 @@ function arePlain(texts: readonly string[]): boolean {
 }
 
 /** NDJSON is mokv's own format, so it takes more evidence to decode it: hex digests are valid Base64, too. */
-function areMostlyPlain(texts: readonly string[]): boolean {
+function isOwnFormat(entries: readonly Entry[], texts: readonly string[]): boolean {
+  if (!entries.some(({ isAmbiguous }) => isAmbiguous)) return false;
   const encoded = texts.filter(looksEncoded).length;
-  return encoded === 0 || (!texts.every(isBase64) && 2 * encoded <= texts.length);
+  const isReordered = entries.some((entry) => entry.isReordered);
+  if (!texts.every(isBase64)) return isReordered || 2 * encoded <= texts.length;
+  // Few keys in Consul have flags, whereas a program that adds the field uses it.
+  const flagged = entries.filter(({ hasFlags }) => hasFlags).length;
+  return encoded === 0 || (isReordered && 2 * flagged >= entries.length);
 }
 
 function isBase64(text: string): boolean {
