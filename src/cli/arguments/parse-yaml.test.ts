@@ -77,10 +77,10 @@ it('refuses aliases that make a document huge', () => {
 it.each([
   ['{"a": "1",\n "b": "x\\ud83d"}', 'line 2, column 7: \\ud83d is half of a character'],
   ['{"\\ude00": "1"}', 'line 1, column 2: \\ude00 is half of a character'],
-  ['{"a": null}', 'line 1, column 7: null is no value'],
+  ['{"a": null}', 'line 1, column 7: null is not a valid value'],
   ['{ /*old*/"a": "1", b: 2 }', 'line 1, column 3: a comment of YAML begins with #'],
   ['a: !!binary a?k=', 'what follows !!binary is not Base64'],
-  ['a: [1, ~]', 'line 1, column 8: ~ is no value'],
+  ['a: [1, ~]', 'line 1, column 8: ~ is not a valid value'],
   ['password: !secret', 'the tag !secret is not supported'],
   ['colour: #fff\nb: 1', 'line 1, column 9: a value that begins with # is a comment'],
   ['a: 1\n---\nb: 2', 'line 2, column 1: a second document starts here'],

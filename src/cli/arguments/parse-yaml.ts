@@ -55,7 +55,7 @@ export function parseYaml(given: string, what: string): YamlContent {
     if (style !== 'null') return style === 'blank' || style === 'swallowed' ? null : value;
     throw wrong(
       placeOf(offset),
-      `${value} is no value; leave it out, or put it in quotes to mean the text`,
+      `${value} is not a valid value here; omit it, or quote it to mean the text`,
     );
   });
   return { value: reader.read(document.contents), notes: reader.finish() };

@@ -46,7 +46,7 @@ it('keeps the bytes of files, follows links inside, and names the links that it 
   await symlink(import.meta.filename, join(directory, 'out'));
   expect(await cluster.run(['apply', directory])).toMatchObject({
     exit: 0,
-    stderr: `${directory}/out is left out: it is no file in ${directory}\n`,
+    stderr: `${directory}/out is skipped: it is not a regular file inside ${directory}\n`,
   });
   expect([...cluster.store.items.keys()]).toEqual(['a', 'in']);
   expect(JSON.parse((await cluster.run(['get', 'in', '-j'])).stdout).value_b64).toBe(

@@ -114,7 +114,7 @@ export class Interpolator {
     const value = this.lookUp(name);
     if (value === undefined && this.#options.format !== 'compose') {
       // The text after the $ may be a part of a password, and stays out of the message.
-      throw new MokvError('USAGE', 'what follows the $ is no variable of an earlier line', {
+      throw new MokvError('USAGE', 'the variable after the $ is not set on an earlier line', {
         hint: 'set it with --var NAME=VALUE, keep the text with --no-interpolate, or read it as empty with --format compose',
       });
     }

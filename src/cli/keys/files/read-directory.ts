@@ -27,7 +27,7 @@ export async function readDirectory(
         content.skip(name);
         await write(
           stderr,
-          `${escapeLine(`${path} is left out: it is no file in ${directory}`)}\n`,
+          `${escapeLine(`${path} is skipped: it is not a regular file inside ${directory}`)}\n`,
         );
       }
     }

@@ -10,7 +10,7 @@ export function readYaml(text: string, options: FileOptions, content: FileConten
   content.notes.push(...notes);
   const maps = documents.filter((document) => document !== null && !isBlank(document));
   if (!maps.every(isYamlMap))
-    throw new MokvError('USAGE', 'the document is no map of keys and values');
+    throw new MokvError('USAGE', 'the document is not a map of keys and values');
   for (const [name, layers] of fieldsOf(maps)) addNode(content, [name], layers, false);
 }
 

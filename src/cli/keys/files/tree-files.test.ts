@@ -49,7 +49,7 @@ it.each([
   ['A=1\nB\n', 'line 2: this is not NAME=value'],
   ['A=1\nB="x\nC=2', 'line 2: a quote is not closed'],
   ['A="x\nB="y"', 'line 1: text follows the closing quote'],
-  ['A=$HOME', 'no variable of an earlier line'],
+  ['A=$HOME', 'not set on an earlier line'],
   ['A="$(date)"', 'unsupported substitution'],
   ['A=#fff', 'a value or a comment'],
   ['A=“x”', 'are quotes'],

@@ -374,7 +374,7 @@ it('refuses bad input', async () => {
   await change({ a: '1' });
   await change({ a: '2' });
   await expectRefusal('revert a', 'needs a yes');
-  await expectRefusal('revert -y', 'there is no key');
+  await expectRefusal('revert -y', 'missing argument: KEY');
   await expectRefusal('revert -y --prefix= --to 1', 'the prefix is empty');
   await expectRefusal('revert -y a --to 2024-02-30', 'a revision, or a time');
   await expectRefusal('revert -y a --to 2999-01-01', 'future');

@@ -177,5 +177,7 @@ function scopeOf(key: string | undefined, options: RevertOptions): Scope {
   }
   if (prefix !== undefined || options.undo !== undefined)
     return { range: selectionOf(key, options).range };
-  throw new MokvError('USAGE', 'there is no key', { hint: 'give one, or --prefix or --undo' });
+  throw new MokvError('USAGE', 'missing argument: KEY', {
+    hint: 'name a key, or use --prefix or --undo',
+  });
 }
