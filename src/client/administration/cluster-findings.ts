@@ -98,7 +98,7 @@ function poolFindings({ pool }: ClusterView): Finding[] {
 function versionFindings(members: readonly ReportedMember[]): Finding[] {
   const byVersion = Map.groupBy(
     members.filter(({ version }) => version !== null),
-    ({ version, commit = null }) => buildText({ version: version ?? '', commit }),
+    ({ version, commit }) => buildText({ version: version ?? '', commit }),
   );
   if (byVersion.size < 2) return [];
   const parts = [...byVersion].map(
