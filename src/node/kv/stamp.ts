@@ -29,14 +29,15 @@ const timeBytes = 6;
 const userBytesMax = 256;
 /** Users and notes are UTF-8, which never has this byte. */
 const changesetMarker = '\xff';
-export const stampBytesMax =
-  timeBytes + userBytesMax + 1 + sizes.noteBytesMax + 1 + changesetBytesMax;
+/** Version 0.3.0 drops a longer stamp from a restore, so a changeset takes its bytes from those of the user. */
+export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;
 
 const scratch = Buffer.allocUnsafeSlow(stampBytesMax);
 
 export function stampOf(timeMs: number, { user, note, changeset }: Signature): Stamp {
   let end = scratch.writeUIntBE(Math.min(timeMs, 256 ** timeBytes - 1), 0, timeBytes);
-  if (user) end += scratch.write(user, end, userBytesMax, 'latin1');
+  const userBytes = changeset ? userBytesMax - 1 - changesetBytesMax : userBytesMax;
+  if (user) end += scratch.write(user, end, userBytes, 'latin1');
   if (note) end += scratch.write(`\0${note}`, end, 1 + sizes.noteBytesMax, 'latin1');
   if (changeset)
     end += scratch.write(changesetMarker + changeset, end, 1 + changesetBytesMax, 'latin1');
