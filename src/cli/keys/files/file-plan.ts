@@ -12,6 +12,7 @@ import { readDesired } from './desired-values.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import type { FileOptions } from './file-format.ts';
+import { findFormerLists } from './former-lists.ts';
 import { listsAround } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { readAllItems, readItems } from './read-items.ts';
@@ -69,7 +70,7 @@ async function readStored(
   file: FileContent,
   call: CallOptions,
 ): Promise<Map<string, Item>> {
-  const { prefix = '', prune } = run.options;
+  const { prefix = '', prune, replaceLists } = run.options;
   if (prune) {
     return readAllItems(client, prefix, {
       ...call,
@@ -78,7 +79,12 @@ async function readStored(
   }
   const inLists = await readLists(run, client, file.lists, call);
   const others = [...file.values.keys()].filter((key) => !inLists.has(key));
-  return new Map([...inLists, ...(await readItems(client, others, call))]);
+  const scalars = await readItems(client, others, call);
+  // A warning is due only once, when the value is created.
+  const suspects = others.filter((key) => replaceLists || !scalars.has(key));
+  const former = new Set(await findFormerLists(client, file.values, suspects, call));
+  for (const list of former) file.lists.add(list);
+  return new Map([...inLists, ...scalars, ...(await readLists(run, client, former, call))]);
 }
 
 async function planFile(

@@ -30,6 +30,7 @@ it.each([
   [users, 'u: [{name: bob, admin: false, port: 1}]'],
   [users, 'u: []'],
   ['u: ann', 'u: [ann, bob]'],
+  [users, 'u: ann'],
   ['u: [{a: 1, b: 2}]', 'u: [{a: 1, c: 3}]'],
 ])('after %j, %j mixes no items and deletes nothing', async (before, stdin) => {
   await cluster.run('apply -', { stdin: before });
@@ -45,6 +46,19 @@ it('--replace-lists empties a list and keeps every other key', async () => {
   await cluster.run('apply - --replace-lists', { stdin: 'a: {l: []}' });
   expect([...cluster.store.items.keys()]).toEqual(['a/l2/0', 'a/z']);
 });
+
+it.each([0, 40])(
+  '--replace-lists replaces a list with a value, among %i other keys',
+  async (count) => {
+    const others = Array.from({ length: count }, (_, at) => `k${at}=1\n`).join('');
+    const lists = { 'a/0/name': 'x', 'a/1': 'x', 'b[0]': 'x' };
+    const folders = { 'c/0': 'x', 'c/name': 'x', 'd/0': 'x', 'd/1': 'x' };
+    cluster.setKeys({ a: '1', ...lists, ...folders });
+    const stdin = `a=1\nb=1\nc=1\nd=1\nd/0=x\n${others}`;
+    const { stdout } = await cluster.run('apply - --format properties --replace-lists', { stdin });
+    expect(stdout.match(/(?<=^- ).*/gm)).toEqual(Object.keys(lists));
+  },
+);
 
 it.each(['copy', 'rename'])('%s -r warns of mixed items, or replaces lists', async (command) => {
   await cluster.run('apply -', { stdin: `{qa: {u: [{name: bob}]}, prod: {${users}, z: 1}}` });

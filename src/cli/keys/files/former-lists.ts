@@ -1,0 +1,49 @@
+import type { CallOptions, RangeOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../errors.ts';
+import { sharedStart } from './line-differences.ts';
+import { inferLists, listsAround } from './list-items.ts';
+import type { Values } from './plan.ts';
+
+const limits = {
+  /** With more keys, one scan of their common prefix is cheaper than a request for each. */
+  requestsMax: 32,
+} as const;
+
+/** Finds the stored lists that the file replaces with these keys, as when `hosts: [a, b]` becomes `hosts: a`. */
+export async function findFormerLists(
+  client: KvClient,
+  desired: Values,
+  keys: readonly string[],
+  call: CallOptions,
+): Promise<string[]> {
+  const candidates = new Set(keys.flatMap((key) => [`${key}/`, `${key}[`]));
+  for (const key of desired.keys())
+    for (const list of listsAround(key, candidates)) candidates.delete(list);
+  const found = new Set<string>();
+  for (const prefix of keys.length <= limits.requestsMax ? keys : [commonPrefix(keys)]) {
+    const firstItems = await readKeys(client, prefix, { ...call, match: '*[/\\[]0*' });
+    for (const list of firstItems.flatMap((key) => listsAround(key, candidates))) found.add(list);
+  }
+  const lists: string[] = [];
+  for (const list of found)
+    if (inferLists(await readKeys(client, list, call), list).has(list)) lists.push(list);
+  return lists;
+}
+
+function commonPrefix(keys: readonly string[]): string {
+  const sorted = keys.toSorted();
+  const [first = '', last = ''] = [sorted[0], sorted.at(-1)];
+  return first.slice(0, sharedStart(first, last)).replace(/\p{Surrogate}$/u, '');
+}
+
+/** Empty if the user may read only the file's own keys, or the server has no ranges. */
+async function readKeys(client: KvClient, prefix: string, read: RangeOptions): Promise<string[]> {
+  const result = await orFailure(client.range({ prefix }, { ...read, keysOnly: true }), [
+    'PERMISSION_DENIED',
+    'UNIMPLEMENTED',
+  ]);
+  if (result instanceof MokvError) return [];
+  return result.entries.flatMap((entry) => (entry.type === 'item' ? entry.key : []));
+}
