@@ -113,6 +113,16 @@ describe('an export of Consul', () => {
     expect(await imported(stdin)).toEqual({ exit: 0, stderr: '', keys: { a: '8080', b } });
   });
 
+  it('is decoded after a script has added a field', async () => {
+    const stdin = lines(records.map((one) => ({ ...one, env: 'prod' })));
+    expect((await imported(stdin)).keys).toMatchObject({ 'app/db': 'postgres' });
+  });
+
+  it('warns of a value that was edited by hand and happens to be Base64', async () => {
+    const stdin = JSON.stringify([...records, { key: 'port', flags: 0, value: '8080' }]);
+    expect((await imported(stdin)).stderr).toContain('1 key ("port") decoded to binary');
+  });
+
   it('is refused if only some of it is Base64', async () => {
     expect(
       await imported(lines([...records, { key: 'b', flags: 0, value: 'web-1' }])),
@@ -126,7 +136,7 @@ describe('an export of Consul', () => {
 describe('NDJSON with fields of its own', () => {
   it.each([
     [[{ key: 'a', value: 'aGk=', flags: 1 }]],
-    [[{ key: 'a', flags: 0, value: 'aGk=', owner: 'ann' }]],
+    [[{ key: 'a', flags: 1, value: 'aGk=', owner: 'ann' }]],
     [[{ key: 'a', flags: 0, value: 'd41d8cd98f00b204e9800998ecf8427e' }]],
     [
       [

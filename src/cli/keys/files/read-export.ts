@@ -33,6 +33,8 @@ export class ExportReader {
   #decoded: string | undefined;
   /** Ambiguous keys whose value is stored as written, although it looks like Base64. */
   readonly #undecoded = new KeyTally();
+  /** Keys whose value is decoded to binary, although it looks like a word that was edited by hand. */
+  readonly #words = new KeyTally();
   /** Whether lines were decoded that could also be a user's own NDJSON. */
   #isGuess = false;
   readonly #format: ExportFormat | undefined;
@@ -62,6 +64,7 @@ export class ExportReader {
       this.#decoded && `this is an export of ${this.#decoded}, so its Base64 is decoded`,
       this.#isGuess && '--format mokv stores the values as written instead',
       this.#undecoded.note('stored as written; --format consul decodes Base64'),
+      this.#words.note('decoded to binary data; a value that you edited must be Base64, too'),
       this.#flagged.note('without the flags of Consul, which mokv does not have'),
       this.leased.note('left out, because a lease cannot be carried over'),
       fields && `fields that mokv does not know are left out: ${fields}`,
@@ -90,7 +93,7 @@ export class ExportReader {
       return undefined;
     }
     const isLine = !isInArray && !text.includes('\n');
-    const format = formatOf(fields, this.#format, isLine);
+    const format = formatOf(fields, this.#format);
     for (const name of Object.keys(fields)) {
       if (!Object.hasOwn(format.in.shape, name) && fields[name] !== null)
         this.#noteField(name, fields);
@@ -99,8 +102,8 @@ export class ExportReader {
       ? 'flags' in fields
       : isInArray && Object.keys(fields).join() === 'key,value';
     const isAmbiguous = this.#format === undefined && mayBeConsul;
-    const isReordered = isAmbiguous && isLine && !consulOrders.includes(namesOf(fields).join());
-    return { number, isAmbiguous, isReordered, ...format.parse(fields) };
+    const isReshaped = isAmbiguous && isLine && !consulOrders.includes(namesOf(fields).join());
+    return { number, isAmbiguous, isReshaped, ...format.parse(fields) };
   }
 
   #noteField(name: string, fields: Readonly<Record<string, unknown>>): void {
@@ -138,6 +141,7 @@ export class ExportReader {
     checkKey(key);
     const text = entry.value ?? '';
     const value = store || entry.isBase64 ? decode('value', text) : Buffer.from(text);
+    if (store && isWord(text) && !looksEncoded(text)) this.#words.add(key);
     checkValueSize(key, value.length);
     return { key, value, ...(entry.ttlMs ? { ttlMs: entry.ttlMs } : {}) };
   }
@@ -159,8 +163,8 @@ interface Entry extends Fields {
   readonly number: number;
   /** Either Consul's or the user's own: a line of NDJSON with `flags`, or an array item without. */
   readonly isAmbiguous: boolean;
-  /** An ambiguous line whose fields are neither in Consul's order nor sorted. */
-  readonly isReordered: boolean;
+  /** An ambiguous line with more fields than Consul's, or with them neither in Consul's order nor sorted. */
+  readonly isReshaped: boolean;
 }
 
 /** A field that describes the old cluster, and not the key. */
@@ -251,20 +255,14 @@ const answerOfEtcd = z.strictObject({
   count: history,
 });
 
-function formatOf(
-  fields: Readonly<Record<string, unknown>>,
-  format: ExportFormat | undefined,
-  isLine: boolean,
-) {
+function formatOf(fields: Readonly<Record<string, unknown>>, format: ExportFormat | undefined) {
   const isConsulApi = !('key' in fields) && 'Key' in fields && 'Flags' in fields;
   if (format !== undefined)
     return { mokv: ofMokv, etcd: ofEtcd, consul: isConsulApi ? ofConsulApi : ofConsul }[format];
   if (['value_b64', 'ttl_ms', 'rev', 'lease_id'].some((name) => name in fields)) return ofMokv;
   if ('create_revision' in fields || 'mod_revision' in fields) return ofEtcd;
   if (isConsulApi) return ofConsulApi;
-  if (!/^(\d[\d.e+]*|null)$/.test(String(fields.flags))) return ofMokv;
-  const hasOwnFields = namesOf(fields).length > 3;
-  return isLine && hasOwnFields && typeof fields.value === 'string' ? ofMokv : ofConsul;
+  return /^(\d[\d.e+]*|null)$/.test(String(fields.flags)) ? ofConsul : ofMokv;
 }
 
 /** Consul writes an array. `jq -c '.[]'` turns it into lines, with the fields in one of these orders. */
@@ -315,8 +313,7 @@ class Sample {
 
 function arePlain(texts: readonly string[]): boolean {
   const encoded = texts.filter(looksEncoded).length;
-  // These could be a few bytes each, but `true`, `8080` and `prod` are far more likely.
-  if (encoded === 0 && texts.every((text) => /^[A-Za-z0-9]{1,12}$/.test(text))) return true;
+  if (encoded === 0 && texts.every(isWord)) return true;
   return texts.filter((text) => !isBase64(text)).length > limits.plainPerEncoded * encoded;
 }
 
@@ -324,11 +321,16 @@ function arePlain(texts: readonly string[]): boolean {
 function isOwnFormat(entries: readonly Entry[], texts: readonly string[]): boolean {
   if (!entries.some(({ isAmbiguous }) => isAmbiguous)) return false;
   const encoded = texts.filter(looksEncoded).length;
-  const isReordered = entries.some((entry) => entry.isReordered);
-  if (!texts.every(isBase64)) return isReordered || 2 * encoded <= texts.length;
+  const isReshaped = entries.some((entry) => entry.isReshaped);
+  if (!texts.every(isBase64)) return isReshaped || 2 * encoded <= texts.length;
   // Few keys in Consul have flags, whereas a program that adds the field uses it.
   const flagged = entries.filter(({ hasFlags }) => hasFlags).length;
-  return encoded === 0 || (isReordered && 2 * flagged >= entries.length);
+  return encoded === 0 || (isReshaped && 2 * flagged >= entries.length);
+}
+
+/** This could be the Base64 of a few bytes, but `true`, `8080` and `prod` are far more likely. */
+function isWord(text: string): boolean {
+  return /^[A-Za-z0-9]{1,12}$/.test(text);
 }
 
 function isBase64(text: string): boolean {
