@@ -47,7 +47,10 @@ it.each([
     if (call[0].success?.length || call[0].failure?.length) await node.kv.set('m', 'full');
     return txn.apply(this, call);
   });
-  expect(await node.run('txn --request-id job', { stdin })).toMatchObject({ exit: 2 });
+  expect(await node.run('txn --request-id job', { stdin })).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('a new request ID'),
+  });
   expect(await stored()).toBe('m\tfull\n');
 });
 
@@ -69,6 +72,22 @@ it('replays a request ID that an older client used for the marker', async () => 
   await node.kv.set('m', 'full');
   expect(await run(`then: [${marker}]`)).toMatchObject({ exit: 0, stdout: 'OK rev 1\n' });
   expect(await stored()).toBe('m\tfull\n');
+});
+
+it('rewrites a marker at its revision, but erases no value there', async () => {
+  await node.kv.set('m', '');
+  await node.kv.set('full', '1');
+  const stdin = [
+    ['m', 1],
+    ['full', 2],
+    ['full', 1],
+    ['absent', 1],
+  ]
+    .map(([key, if_rev]) => `${JSON.stringify({ op: 'set', key, if_rev })}\n`)
+    .join('');
+  const { stdout } = await node.run('batch', { stdin });
+  expect(stdout).toMatch(/^OK rev 3\n.*USAGE.*\n(.*CONDITION_FAILED.*\n){2}$/);
+  expect(await stored()).toBe('full\t1\nm\t\n');
 });
 
 it('keeps the order of a batch', async () => {

@@ -24,17 +24,29 @@ export function isMarker(operation: AnyOperation): operation is Marker {
   return operation.type === 'set' && operation.ifEmpty === true;
 }
 
-export function missingValueError(key?: string): MokvError {
+/** `isIdUsed`: the cluster remembers this failure as the outcome of the request ID. */
+export function missingValueError(key: string | undefined, isIdUsed = false): MokvError {
   const which = key === undefined ? 'a key' : `the key ${quoted(key)}`;
   return new MokvError('USAGE', `missing value for ${which}: its current value would be erased`, {
-    hint: 'give value or value_b64; an empty value is written ""',
+    hint: `give value or value_b64${isIdUsed ? ', and a new request ID' : ''}; an empty value is written ""`,
   });
 }
 
 /** Rejects with USAGE if the key has a value. */
-export function setMarker(client: KvClient, key: string, options: SetOptions): Promise<SetResult> {
-  const { requestId, signal, deadline } = options;
+export async function setMarker(
+  client: KvClient,
+  key: string,
+  options: SetOptions,
+): Promise<SetResult> {
+  const { requestId, signal, deadline, condition } = options;
   const value = new Uint8Array(0);
+  if (condition?.type === 'revision') {
+    // The condition fails if the key changes after this read.
+    const item = await client.find(key, { signal, deadline });
+    if (item?.modRevision === condition.revision && item.value.length > 0)
+      throw missingValueError(key);
+    return client.set(key, value, { ...options, ifEmpty: false });
+  }
   const success = [{ type: 'set', key, value, ifEmpty: true }] as const;
   return writeMarkers(
     client,
@@ -76,21 +88,23 @@ async function writeMarkers<Result>(
   // A retry writes nothing, and must get the original result.
   if (!hasFailed && requestId && (await client.outcome(requestId, call)).known) return send(false);
   // The server does not report which key has a value.
-  await checkMarkers(client, transaction, call);
-  if (hasFailed) throw missingValueError();
+  const key = await findErasedKey(client, transaction, call);
+  if (hasFailed || key !== undefined)
+    throw missingValueError(key, hasFailed && requestId !== undefined);
   return send(false);
 }
 
-/** Rejects with USAGE if a marker would erase a value in the branch that the transaction takes now. */
-async function checkMarkers(
+/** The first key whose value a marker would erase in the branch that the transaction takes now. */
+async function findErasedKey(
   client: KvClient,
   { compares, success, failure }: AnyTransaction,
   call: CallOptions,
-): Promise<void> {
+): Promise<string | undefined> {
   const holds = compares.length === 0 || (await client.txn({ compares }, call)).succeeded;
   for (const key of markerKeys(holds ? success : failure)) {
-    if (await mayHaveValue(client, key, call)) throw missingValueError(key);
+    if (await mayHaveValue(client, key, call)) return key;
   }
+  return undefined;
 }
 
 /** A user who may only write can still learn whether the key exists. */

@@ -55,7 +55,7 @@ describe('an operation', () => {
 
   it.each([
     [{ op: 'delete', key: 'a', if_rev: null }, 'if_rev: expected a whole number'],
-    [{ op: 'set', key: 'a', value: null, if_rev: 3 }, 'missing value'],
+    [{ op: 'set', key: 'a', value: null, if_value: 'x' }, 'missing value'],
     [{ op: 'foo' }, 'op: '],
     [{ op: 'get', key: '' }, 'key: a key has 1 to 4096 bytes'],
     [{ op: 'get', key: 'a', vlaue: '1' }, 'Unrecognized key: "vlaue"'],

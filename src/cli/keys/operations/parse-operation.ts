@@ -111,8 +111,7 @@ export function parseOperation(document: unknown): SingleOperation {
   if (fields.op === 'delete') return { type: 'delete', key: fields.key, ...conditions };
   const erasesNothing = fields.if_absent === true || fields.if_rev === 0 || fields.if_value === '';
   const operation = setOf(fields, erasesNothing);
-  // Any other condition requires an existing key.
-  if (operation.ifEmpty && conditions.condition) throw missingValueError(fields.key);
+  if (operation.ifEmpty && fields.if_value) throw missingValueError(fields.key);
   return { ...operation, ...conditions };
 }
 
