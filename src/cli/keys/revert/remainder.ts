@@ -54,7 +54,7 @@ async function remainderOfUndo(
     changes.filter((change) => !isUndone(change)),
   );
   if (rest.length === 0) {
-    const message = `if revision ${revision} was a rename, the old names are not restored: changes of other keys are hidden or forgotten`;
+    const message = `revision ${revision} may also have changed keys that are hidden or forgotten, such as the old names of a rename; this reverts only the known keys`;
     return isComplete || deletedKeys(plan).size === 0 ? [] : [{ message }];
   }
   const replaced = new Set(
@@ -67,18 +67,22 @@ async function remainderOfUndo(
     isComplete ? { range: {} } : scopeOf(lost.length > 0 ? lost : rest),
     flags,
   );
-  if (force || !isTreeMove(lost, replaced)) {
-    const message = `the same command also changed ${keysText(rest)}, which this does not revert`;
-    return [{ message, hint: `to undo the rest: ${command}` }];
-  }
+  if (force || !isTreeMove(lost, replaced)) return [restWarning(rest, isComplete, command)];
   const fix = isComplete ? 'undo the whole rename' : 'first restore the old names';
   throw new MokvError(
     'CONDITION_FAILED',
-    `revision ${revision} renamed ${keysText(lost)}, and this would remove the new names without restoring the old ones`,
+    `revision ${revision} looks like a rename of ${keysText(lost)}, and this would remove the new names without restoring the old ones`,
     {
       hint: `add --force to do that, or ${fix}: ${command}`,
     },
   );
+}
+
+function restWarning(rest: readonly KeyChange[], isComplete: boolean, command: string): Warning {
+  return {
+    message: `the same command also changed ${isComplete ? '' : 'at least '}${keysText(rest)}, which this does not revert`,
+    hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}`,
+  };
 }
 
 /** --to names a state, not an action, so only a rename into the scope needs a warning. */
@@ -101,7 +105,7 @@ async function renamesSince(
     if (first === undefined) continue;
     const flags = `--undo ${first.revision}${first.author?.changeset ? ' --whole' : ''}`;
     warnings.push({
-      message: `revision ${first.revision} renamed ${keysText(lost)}, and this deletes the new names without restoring the old ones`,
+      message: `revision ${first.revision} looks like a rename of ${keysText(lost)}, and this deletes the new names without restoring the old ones`,
       hint: `to restore them: ${commandFor('revert', scopeOf(lost), flags)}`,
     });
   }

@@ -309,7 +309,7 @@ describe('a rename', () => {
 
   it('is mentioned as a possibility, without hidden names', async () => {
     const { stderr } = await node.runReading(['store/'], 'revert --dry-run --prefix store/');
-    expect(stderr).toContain('if revision 2 was a rename');
+    expect(stderr).toContain('revision 2 may also have changed keys that are hidden');
     expect(stderr).not.toContain('shop');
   });
 });
