@@ -98,6 +98,11 @@ async function checkAction(
     if (!(readable && exit === 5)) expect(refusals?.test(stderr), context).toBe(true);
     return after;
   }
+  // Timestamps follow the wall clock, whatever it showed earlier. They absorb a second of skew.
+  for (const timeMs of await timestampsSince(before)) {
+    expect(timeMs, context).toBeGreaterThanOrEqual(before.timeMs);
+    expect(timeMs, context).toBeLessThanOrEqual(after.timeMs + 1000);
+  }
   const effect = differences(before.keys, after.keys);
   expect(
     effect.filter((key) => !named.some((name) => key.startsWith(name))),
@@ -140,6 +145,13 @@ async function lastKnownRevision({ revision }: Moment): Promise<number> {
   for await (const message of node.kv.history({}, { fromRevision: revision + 1 }))
     last = message.revision;
   return last;
+}
+
+async function timestampsSince({ revision }: Moment): Promise<number[]> {
+  const { entries } = await node.kv.range({}, { authors: true });
+  return entries.flatMap((one) =>
+    one.type === 'item' && one.modRevision > revision ? (one.author?.timeMs ?? 0) : [],
+  );
 }
 
 function differences(before: Keys, after: Keys) {
