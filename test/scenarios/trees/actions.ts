@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '../../../src/shared/random.ts';
 
 // Random commands, each with what its user expects of it. Nothing here uses the planners of the command line.
@@ -25,6 +26,8 @@ export interface Action {
   readonly expected?: Keys;
   /** The refusals that the model allows, apart from missing permissions. */
   readonly refusals?: RegExp;
+  /** Keys that it may leave as they are, if it reports that. */
+  readonly mayLeave?: readonly string[];
 }
 
 export const trees = ['c/shop/', 'c/shop-eu/', 'c/shopping/', 'app:', 'apple:', 'flag_'];
@@ -66,8 +69,8 @@ export class Actions {
       () => this.#apply(keys, tree),
       () => this.#move(keys, tree, 'copy'),
       () => this.#move(keys, tree, 'rename'),
-      () => this.#rewind(keys, tree, this.pick(past)),
-      () => this.#rewind(keys, tree, this.pick(past)),
+      () => this.#rewind(keys, tree, past),
+      () => this.#rewind(keys, tree, past),
       () => this.#undo(tree),
     ])();
   }
@@ -126,7 +129,8 @@ export class Actions {
     };
   }
 
-  #rewind(keys: Keys, tree: string, then: Moment): Action {
+  #rewind(keys: Keys, tree: string, past: readonly Moment[]): Action {
+    const then = this.pick(past);
     const isReverted = (key: string) =>
       key.startsWith(tree) && !keys[key]?.expiry && !then.keys[key]?.expiry;
     const to = this.chance(0.5) ? then.revision : new Date(then.timeMs).toISOString();
@@ -135,6 +139,7 @@ export class Actions {
       named: [tree],
       expected: { ...select(keys, (key) => !isReverted(key)), ...select(then.keys, isReverted) },
       refusals: /--include-siblings|ambiguous|exists neither/,
+      mayLeave: typeof to === 'string' ? leasedRightAfter(then, past, tree) : [],
     };
   }
 
@@ -147,6 +152,17 @@ export class Actions {
         /--include-siblings|--force|is not reverted|no revertible change|forgotten|not known/,
     };
   }
+}
+
+/** Retained versions have no times of leased keys. One that precedes the tree's next change may have existed then. */
+function leasedRightAfter(then: Moment, past: readonly Moment[], tree: string): string[] {
+  const keysOf = ({ keys }: Moment, isLeased: boolean) =>
+    select(keys, (key, { expiry }) => key.startsWith(tree) && (expiry === 'lease') === isLeased);
+  const later = past.slice(past.indexOf(then));
+  const changed = later.findIndex(
+    (one) => !isDeepStrictEqual(keysOf(one, false), keysOf(then, false)),
+  );
+  return later.slice(0, changed + 1 || undefined).flatMap((one) => Object.keys(keysOf(one, true)));
 }
 
 function withoutTree(keys: Keys, tree: string): Keys {

@@ -1,7 +1,7 @@
 // Random commands against a real node. For more seeds:
 //   SEED=100 SEEDS=50 npx vitest run --project scenarios trees
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it, vi } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { seededRandom } from '../../../src/shared/random.ts';
 import { nodeForEachTest } from '../../support/cli/command-node.ts';
 import {
@@ -13,6 +13,17 @@ import {
   select,
   trees,
 } from './actions.ts';
+
+let clockOffsetMs = 0;
+
+// A node keeps the `Date.now` that it started with, so this hook comes first.
+beforeEach(() => {
+  const { now } = Date;
+  Date.now = () => now() + clockOffsetMs;
+  return () => {
+    Date.now = now;
+  };
+});
 
 const node = nodeForEachTest();
 const steps = 40;
@@ -59,9 +70,15 @@ async function disturb(actions: Actions): Promise<void> {
     await node.kv.set(actions.key(), actions.value(), { leaseId });
   }
   if (actions.chance(0.1)) {
-    const [now, offsetMs] = [Date.now, actions.pick([-2, 2]) * 3_600_000];
-    using _clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + offsetMs);
-    await node.kv.set(actions.key(), actions.value());
+    const key = actions.key();
+    // Much further back, the certificates would not be valid yet.
+    clockOffsetMs = actions.pick([-4, 120]) * 60_000;
+    const shiftedMs = Date.now();
+    await node.kv.set(key, actions.value()).finally(() => {
+      clockOffsetMs = 0;
+    });
+    const { author } = await node.kv.get(key);
+    expect(Math.abs((author?.timeMs ?? 0) - shiftedMs)).toBeLessThan(60_000);
   }
 }
 
@@ -83,7 +100,7 @@ async function checkAction(
   before: Moment,
   readable?: readonly string[],
 ): Promise<Moment> {
-  const { line, stdin = '', named, expected, refusals } = action;
+  const { line, stdin = '', named, expected, refusals, mayLeave } = action;
   const run = (flags: string) =>
     readable
       ? node.runReading(readable, `${line} ${flags}`, { stdin })
@@ -108,8 +125,12 @@ async function checkAction(
     effect.filter((key) => !named.some((name) => key.startsWith(name))),
     context,
   ).toEqual([]);
+  const left = select(
+    before.keys,
+    (key) => Boolean(mayLeave?.includes(key)) && stderr.includes(`"${key}" had a lease`),
+  );
   if (expected && !(readable && stderr.includes('read only part')))
-    expect(after.keys, context).toEqual(expected);
+    expect(after.keys, context).toEqual({ ...expected, ...left });
   if (preview === undefined) return after;
   expect(preview.exit, context).toBe(0);
   const plan = JSON.parse(preview.stdout);
