@@ -21,7 +21,8 @@ describe('the declarations of the build', () => {
       ),
     );
     // 0.2.0 programs omit these fields, and 0.3.0 programs rely on them.
-    const reader = `import type { MemberRecord } from 'mokv';
+    const client = JSON.stringify(built('client').replace(/d\.ts$/, 'js'));
+    const reader = `import type { MemberRecord } from ${client};
       (member: MemberRecord): [boolean | null, string | null] => [member.behind, member.commit];`;
     expect(typeErrors(files, [...comparisons, reader])).toBe('');
   });
