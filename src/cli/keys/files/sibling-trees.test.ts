@@ -29,6 +29,11 @@ it.each([
   expect(siblingKeys({ prefix, intended, affected: [...own, ...siblings] })).toEqual(siblings);
 });
 
+it("owns a key in one of the file's folders, even if no key of the file is stored", () => {
+  const reach = { prefix: 'shop', intended: ['shopdb/port'], isFirstUse: true };
+  expect(siblingKeys({ ...reach, affected: ['shopdb/host', 'shopping'] })).toEqual(['shopping']);
+});
+
 describe('apply', () => {
   const node = nodeForEachTest();
 

@@ -45,7 +45,8 @@ export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): 
     /^(.\p{Ll}|\p{Lu}{2}|\p{N}{2})/u.test(key.slice(prefix.length - 1));
   return affected.filter((key) => {
     if (key === prefix || (tree && key.startsWith(tree))) return false;
-    return !ownFolders.has(folderOf(key)) || (isFirstUse && continuesWord(key));
+    const own = folderOf(key);
+    return !ownFolders.has(own) || (own === undefined && isFirstUse && continuesWord(key));
   });
 }
 
