@@ -2,6 +2,7 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
+import { messageLines } from '../../output/output.ts';
 import { CacheFile } from './cache-file.ts';
 import { Delivery } from './delivery.ts';
 import { checkOptions, type RunOptions, runFlags } from './run-options.ts';
@@ -34,7 +35,10 @@ Whoever may write under the prefix steers the program.`,
 async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void> {
   const { options } = run;
   checkOptions(options, words);
-  const delivery = new Delivery(run, await readTemplates(options));
+  const templates = await readTemplates(options, (message, hint) => {
+    run.stderr.write(messageLines(message, hint));
+  });
+  const delivery = new Delivery(run, templates);
   const cache = options.cache ? await CacheFile.open(run, options.cache) : undefined;
   const exit = await withClient(run, (client) =>
     new Supervisor(run, client, { words, delivery, cache }).run(),

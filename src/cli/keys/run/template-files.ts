@@ -28,11 +28,10 @@ interface FilledFile {
 }
 
 /** Reads and parses each IN of `--template IN:OUT`. */
-export async function readTemplates({
-  template = [],
-  once,
-  cache,
-}: RunOptions): Promise<TemplateFile[]> {
+export async function readTemplates(
+  { template = [], once, cache }: RunOptions,
+  warn: (message: string, hint?: string) => void,
+): Promise<TemplateFile[]> {
   const pairs = template.map((given) => {
     const [source, target, more] = given.split(':');
     if (source && target !== '' && more === undefined && (target || once))
@@ -54,7 +53,7 @@ export async function readTemplates({
     if (target) taken.add(target);
     const { parseTemplate } = await import('./template.ts');
     const text = decodeText((await readSmallFile(pair.source)).bytes, pair.source);
-    files.push({ fill: parseTemplate(text, pair.source), target });
+    files.push({ fill: parseTemplate(text, pair.source, warn), target });
   }
   return files;
 }

@@ -1,58 +1,85 @@
-import { isUtf8 } from 'node:buffer';
-import { AssignTag, Drop, Liquid, LiquidError } from 'liquidjs';
+import { AssignTag, Liquid, LiquidError, type Template as Node } from 'liquidjs';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { variablesOfChild } from '../../environment.ts';
-import { type Entry, refusedKey } from './followed-keys.ts';
+import type { Entry } from './followed-keys.ts';
+import { Budget, MeteredContext, meterEngine } from './template-budget.ts';
+import { adaptEngineToData, createData, WrappedValue } from './template-data.ts';
+import { walk } from './template-hooks.ts';
+import { keepExactNumbersInCase, registerJsonFilters } from './template-json.ts';
+import { createView } from './template-view.ts';
+import { type Warn, Warnings } from './template-warnings.ts';
 
-/** A key may be the bound of a loop. Signals and the registration wait while a template is filled in. */
-const limits = { renderLimit: 5000, memoryLimit: 50_000_000 } as const;
-
-const liquid = new Liquid({
-  ...limits,
-  strictVariables: true,
-  strictFilters: true,
-  lenientIf: true,
-  ownPropertyOnly: true,
-  // `-%}` takes the end of its line, and leaves the indentation of the next.
-  greedy: false,
-  outputEscape: printed,
-});
-// `lenientIf` would let `assign` take a missing key for an empty one.
-const strict = new Liquid();
-liquid.registerTag(
-  'assign',
-  class extends AssignTag {
-    override liquid = strict;
-  },
-);
-// They read other files, whose names could come from keys.
-for (const tag of ['include', 'render', 'layout']) delete liquid.tags[tag];
-liquid.registerFilter('parse_json', (text: string): unknown => {
-  try {
-    return JSON.parse(text);
-  } catch (cause) {
-    // The words of the parser quote the value, which may be a secret.
-    throw new Error('a value is not JSON', { cause });
-  }
-});
-
-/** Escapes nothing. Liquid would print "[object Object]" for a folder, and so for consul-template's {{ key "a" }}. */
-function printed(value: unknown): string {
-  if (typeof value !== 'object' && value !== undefined) return `${value}`;
-  throw new Error('what stands in {{ }} is no text or number');
-}
+/** A key can be the bound of a range. The unit is characters or list items. */
+const limits = { memoryLimit: 50_000_000 } as const;
 
 export type Template = (entries: readonly Entry[]) => string;
 
-/** Both parsing and filling in throw CONFIG with the place in the file. */
-export function parseTemplate(text: string, path: string): Template {
-  const parsed = naming(path, () => liquid.parse(text));
+/** Both parsing and rendering throw CONFIG with the place in the file. */
+export function parseTemplate(
+  text: string,
+  path: string,
+  warn: Warn,
+  budget: Budget = new Budget(),
+): Template {
+  const liquid = createEngine(budget);
+  const warnings = new Warnings(liquid, path, warn);
+  const parsed = withPlace(path, () => liquid.parse(text));
+  const nodes = [...walk(parsed)];
+  for (const node of nodes) {
+    warnings.observe(node);
+    keepExactNumbersInCase(node);
+  }
+  const hasOwnData = nodes.some(assignsData);
   const env = variablesOfChild({});
-  return (entries) =>
-    naming(path, () => liquid.renderSync(parsed, Object.assign(folderOf('', entries), { env })));
+  return (entries) => {
+    budget.reset();
+    const view = createView(entries, budget, (below, depth) => createData(below, depth, budget));
+    // The template may test its own variable before it assigns it, and expects nil then.
+    if (hasOwnData) Reflect.deleteProperty(view, 'data');
+    const context = new MeteredContext(Object.assign(view, { env }), liquid, budget);
+    return withPlace(path, () => liquid.renderSync(parsed, context));
+  };
 }
 
-function naming<Result>(path: string, work: () => Result): Result {
+function createEngine(budget: Budget): Liquid {
+  const liquid = new Liquid({
+    ...limits,
+    strictVariables: true,
+    strictFilters: true,
+    lenientIf: true,
+    ownPropertyOnly: true,
+    // `-%}` removes the end of its line, and leaves the indentation of the next.
+    greedy: false,
+    outputEscape: printValue,
+  });
+  liquid.registerTag('assign', StrictAssignTag);
+  // They read other files, whose names could come from keys.
+  for (const tag of ['include', 'render', 'layout']) delete liquid.tags[tag];
+  registerJsonFilters(liquid);
+  adaptEngineToData(liquid);
+  meterEngine(liquid, budget);
+  return liquid;
+}
+
+const strict = new Liquid();
+
+/** With `lenientIf`, `assign` would treat a missing key as an empty one. */
+class StrictAssignTag extends AssignTag {
+  override liquid = strict;
+}
+
+function assignsData(node: Node): boolean {
+  return [...(node.localScope?.() ?? [])].some(({ content }) => content === 'data');
+}
+
+/** Escapes nothing. Liquid would print "[object Object]" for a folder, and so for consul-template's {{ key "a" }}. */
+function printValue(value: unknown): string {
+  if (value instanceof WrappedValue || (typeof value !== 'object' && value !== undefined))
+    return `${value}`;
+  throw new Error('{{ }} can only print text, a number or a boolean');
+}
+
+function withPlace<Result>(path: string, work: () => Result): Result {
   try {
     return work();
   } catch (cause) {
@@ -63,57 +90,17 @@ function naming<Result>(path: string, work: () => Result): Result {
 function templateError(path: string, cause: unknown): MokvError {
   const line = cause instanceof LiquidError ? `:${cause.token.getPosition()[0]}` : '';
   const what = messageOf(cause).replace(/, line:\d+, col:\d+$/, '');
-  const hint = what.startsWith('undefined variable: key.')
-    ? 'set that key, or give a default: {{ key["db/port"] | default: 5432 }}'
-    : 'a template is in Liquid, and sees key["NAME"], keys, folder["NAME"], folders and env';
-  return new MokvError('CONFIG', `${path}${line}: ${what}`, { hint, cause });
+  return new MokvError('CONFIG', `${path}${line}: ${what}`, { hint: hintFor(what, cause), cause });
 }
 
-/** What a template sees. Values are decoded when they are used, so that a binary one harms only a template that uses it. */
-function folderOf(name: string, entries: readonly Entry[]): object {
-  // Liquid would answer for a missing key "size" with the number of keys.
-  const key = Object.defineProperty({}, 'size', { configurable: true });
-  const keys = entries.map((entry) => {
-    const value = { enumerable: true, get: () => textOf(entry) };
-    Object.defineProperty(key, entry.name, value);
-    return Object.defineProperty({ name: entry.name }, 'value', value);
-  });
-  return {
-    name,
-    key,
-    keys,
-    folder: new Subfolders(entries),
-    get folders(): object[] {
-      const nested = entries.filter((entry) => entry.name.includes('/'));
-      const groups = Map.groupBy(nested, (entry) => entry.name.slice(0, entry.name.indexOf('/')));
-      return [...groups].map(([first, below]) => subfolder(first, below));
-    },
-  };
-}
-
-function subfolder(name: string, entries: readonly Entry[]): object {
-  const below = entries.filter((entry) => entry.name.startsWith(`${name}/`));
-  return folderOf(
-    name,
-    below.map((entry) => ({ ...entry, name: entry.name.slice(name.length + 1) })),
-  );
-}
-
-/** Has a folder of every name: a service without instances is an empty list. */
-class Subfolders extends Drop {
-  readonly #entries: readonly Entry[];
-
-  constructor(entries: readonly Entry[]) {
-    super();
-    this.#entries = entries;
-  }
-
-  override liquidMethodMissing(name: string | number): object {
-    return subfolder(`${name}`.replace(/\/$/, ''), this.#entries);
-  }
-}
-
-function textOf({ key, value }: Entry): string {
-  if (isUtf8(value)) return value.toString();
-  throw refusedKey(key, 'has a value that is not UTF-8');
+function hintFor(what: string, cause: unknown): string {
+  const original = cause instanceof LiquidError ? cause.originalError : cause;
+  if (original instanceof MokvError && original.hint) return original.hint;
+  if (what.startsWith('undefined variable: key.'))
+    return 'set that key, or give a default: {{ key["db/port"] | default: 5432 }}';
+  if (what.startsWith('undefined variable: data.'))
+    return 'set that key, give a default, or test it with {% if %}; an empty list or map has no key';
+  if (what === 'undefined variable: data')
+    return 'a template that assigns "data" hides the built-in variable; rename yours';
+  return 'a template is in Liquid, and sees data, key["NAME"], keys, folder["NAME"], folders and env';
 }

@@ -1,0 +1,95 @@
+import { Context, type Liquid } from 'liquidjs';
+import { MokvError } from '../../../shared/errors.ts';
+import { wrapFilters, wrapOperators } from './template-hooks.ts';
+
+// A key can be the bound of a loop, and signals and the registration wait during a render. The limit counts work
+// instead of time, so that a template gives the same result on a busy machine.
+
+const limits = {
+  /** A step took 400 to 1,000 ns on a small cloud VM, so a machine three times as fast still gets five seconds. */
+  stepsMax: 40_000_000,
+  searchedCharsPerStep: 5000,
+  parsedCharsPerStep: 100,
+  itemsPerStep: 10,
+} as const;
+
+export class Budget {
+  readonly #stepsMax: number;
+  #steps = 0;
+
+  constructor(stepsMax: number = limits.stepsMax) {
+    this.#stepsMax = stepsMax;
+  }
+
+  reset(): void {
+    this.#steps = 0;
+  }
+
+  spend(steps: number): void {
+    this.#steps += steps;
+    if (this.#steps <= this.#stepsMax) return;
+    const stepsMax = this.#stepsMax.toLocaleString('en-US');
+    throw new MokvError('CONFIG', `render limit of ${stepsMax} steps exceeded`, {
+      hint: 'check the bounds of nested loops, and move work such as parse_json out of them',
+    });
+  }
+}
+
+/** Counts tags, loop iterations and variable lookups. */
+export class MeteredContext extends Context {
+  readonly #budget: Budget;
+
+  constructor(scope: object, liquid: Liquid, budget: Budget) {
+    super(scope, liquid.options, { sync: true }, { liquid });
+    this.#budget = budget;
+    // Liquid calls this before every block and every tag.
+    this.renderLimit.check = () => budget.spend(1);
+  }
+
+  override readProperty(...operands: Parameters<Context['readProperty']>): unknown {
+    const [owner, name] = operands;
+    this.#budget.spend(name === 'size' ? 1 + costOfSize(owner) : 1);
+    return super.readProperty(...operands);
+  }
+
+  /** Filters such as `find` and `where` call this for each item. */
+  override spawn(scope?: object): Context {
+    this.#budget.spend(2);
+    return super.spawn(scope);
+  }
+}
+
+/** Counts filters and operators. Those that copy their input are also bounded by Liquid's memory limit. */
+export function meterEngine(liquid: Liquid, budget: Budget): void {
+  const charge =
+    (costOf: (input: unknown) => number) =>
+    (run: () => unknown, [input]: readonly unknown[]): unknown => {
+      budget.spend(costOf(input));
+      return run();
+    };
+  const one = charge(() => 1);
+  wrapFilters(liquid, Object.keys(liquid.filters), one);
+  wrapOperators(liquid, Object.keys(liquid.options.operators), one);
+  wrapFilters(liquid, ['size'], charge(costOfSize));
+  wrapFilters(liquid, ['parse_json', 'sum', 'slugify'], charge(costOfScan));
+  wrapOperators(liquid, ['contains'], (run, [within, wanted]) => {
+    const isFound = run();
+    // A search ends at the first match.
+    if (Array.isArray(within)) budget.spend(isFound ? within.indexOf(wanted) + 1 : within.length);
+    else if (typeof within === 'string') {
+      const searched = isFound ? within.indexOf(`${wanted}`) : within.length;
+      budget.spend(searched / limits.searchedCharsPerStep);
+    }
+    return isFound;
+  });
+}
+
+function costOfScan(input: unknown): number {
+  if (typeof input === 'string') return input.length / limits.parsedCharsPerStep;
+  return Array.isArray(input) ? input.length / limits.itemsPerStep : 0;
+}
+
+/** Liquid counts the code points of a string. */
+function costOfSize(input: unknown): number {
+  return typeof input === 'string' ? costOfScan(input) : 0;
+}

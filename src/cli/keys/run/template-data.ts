@@ -1,0 +1,117 @@
+import { Drop, type Liquid, toValue } from 'liquidjs';
+import { isExportedTyped, yamlPathOf } from '../files/yaml-tree.ts';
+import { type Entry, refusedKey } from './followed-keys.ts';
+import type { Budget } from './template-budget.ts';
+import { wrapFilters, wrapOperators } from './template-hooks.ts';
+import { createMap, decodeValue, lazyProperty } from './template-view.ts';
+
+interface Leaf {
+  readonly entry: Entry;
+  readonly path: readonly string[];
+}
+
+const mapSizes = new WeakMap<object, number>();
+
+/** The variable `data`: keys with the nesting and types that `mokv export -o yaml` gives them. */
+export function createData(entries: readonly Entry[], depth: number, budget: Budget): object {
+  const leaves = entries.map((entry) => {
+    const path = yamlPathOf(entry.name);
+    // `folder["app.kubernetes.io"]` ends inside a label, which is otherwise a single name.
+    return { entry, path: path.length > depth ? path : entry.name.split('/') };
+  });
+  return createCollection(leaves, depth, budget);
+}
+
+function createCollection(leaves: readonly Leaf[], depth: number, budget: Budget): object {
+  const groups = Map.groupBy(leaves, ({ path }) => path[depth] ?? '');
+  const isList = groups.size > 0 && [...groups].every((_, index) => groups.has(`${index}`));
+  const collection = isList ? [] : createMap();
+  for (const [name, group] of groups) {
+    const property = lazyProperty(budget, () => createNode(group, depth + 1, budget));
+    Object.defineProperty(collection, name, property);
+  }
+  if (isList) return collection;
+  mapSizes.set(collection, groups.size);
+  return Object.defineProperty(collection, Symbol.toPrimitive, { value: rejectAsText });
+}
+
+/** A filter such as `append` or `join` would print "[object Object]". */
+function rejectAsText(): never {
+  throw new Error('a map cannot be used as text or as a number');
+}
+
+function createNode(leaves: readonly Leaf[], depth: number, budget: Budget): unknown {
+  const entry = leaves.find(({ path }) => path.length === depth)?.entry;
+  const below = leaves.filter(({ path }) => path.length > depth);
+  if (entry && below.length === 0) return parseScalar(decodeValue(entry));
+  const collection = createCollection(below, depth, budget);
+  // An empty value is only a placeholder for the folder, as in an export.
+  return entry?.value.length ? new ValueAndFolder(entry.key, collection) : collection;
+}
+
+function parseScalar(text: string): unknown {
+  if (text === 'false') return storedFalse;
+  return isExportedTyped(text) ? JSON.parse(text) : text;
+}
+
+/** Liquid unwraps a drop with `valueOf`. A subclass acts as that value, but filters can still recognize it. */
+export abstract class WrappedValue extends Drop {
+  abstract override valueOf(): unknown;
+
+  override toString(): string {
+    return `${this.valueOf()}`;
+  }
+
+  toJSON(): unknown {
+    return this.valueOf();
+  }
+}
+
+/** Liquid's `default` replaces false, which would turn `data.tls | default: true` on. It keeps this false. */
+const storedFalse = new (class extends WrappedValue {
+  override valueOf(): boolean {
+    return false;
+  }
+})();
+
+/** With the keys `db` and `db/host`, `data.db.host` is unambiguous, but `data.db` is not. */
+class ValueAndFolder extends WrappedValue {
+  readonly #key: string;
+  readonly #collection: object;
+
+  constructor(key: string, collection: object) {
+    super();
+    this.#key = key;
+    this.#collection = collection;
+  }
+
+  /** Liquid calls this before it reads a property. */
+  toLiquid(): object {
+    return this.#collection;
+  }
+
+  override valueOf(): never {
+    throw refusedKey(
+      this.#key,
+      'is both a value and a folder',
+      'use key["NAME"] for the value, or folder["NAME"].data for the folder',
+    );
+  }
+}
+
+/** Only values from `data` are treated differently; all others keep Liquid's behavior. */
+export function adaptEngineToData(liquid: Liquid): void {
+  wrapFilters(liquid, ['default'], (run, [value]) => (value === storedFalse ? value : run()));
+  // Liquid would return the value named "size", or 0 if the map has none.
+  wrapFilters(liquid, ['size'], (run, [value]) => mapSizes.get(toValue(value)) ?? run());
+  // Liquid only searches text and lists, and would answer false for every name.
+  wrapOperators(liquid, ['contains'], (run, [map, name]) =>
+    mapSizes.has(toValue(map)) ? Object.prototype.propertyIsEnumerable.call(map, `${name}`) : run(),
+  );
+  // `blank` does not unwrap what it is compared with.
+  wrapOperators(liquid, ['==', '!='], (run, operands) => run(operands.map(unwrapFalse)));
+}
+
+export function unwrapFalse(value: unknown): unknown {
+  return value === storedFalse ? false : value;
+}

@@ -1,0 +1,62 @@
+import {
+  type Context,
+  type Liquid,
+  type Template as Node,
+  toValueSync,
+  type Value,
+} from 'liquidjs';
+
+// LiquidJS has no hooks for observing a render, so these functions wrap its parts. All rendering is synchronous.
+
+/** `run` calls the original, by default with the same operands, and returns its result. */
+type Wrapper = (
+  run: (operands?: readonly unknown[]) => unknown,
+  operands: readonly unknown[],
+  context: Context,
+) => unknown;
+
+/** The operands of a filter are its input followed by its arguments. */
+export function wrapFilters(liquid: Liquid, names: readonly string[], wrapper: Wrapper): void {
+  for (const name of names) {
+    const filter = liquid.filters[name];
+    if (typeof filter !== 'function') continue;
+    liquid.registerFilter(name, function (...given: unknown[]): unknown {
+      const run = (operands: readonly unknown[] = given): unknown =>
+        toValueSync(Reflect.apply(filter, this, operands));
+      return wrapper(run, given, this.context);
+    });
+  }
+}
+
+export function wrapOperators(liquid: Liquid, names: readonly string[], wrapper: Wrapper): void {
+  // The default table is shared by all engines.
+  const operators = { ...liquid.options.operators };
+  for (const [name, operator] of Object.entries(operators)) {
+    if (!names.includes(name)) continue;
+    operators[name] = (...given: unknown[]): boolean => {
+      const context = given.pop() as Context;
+      const run = (operands: readonly unknown[] = given): unknown =>
+        toValueSync(Reflect.apply(operator, undefined, [...operands, context]));
+      return wrapper(run, given, context) === true;
+    };
+  }
+  liquid.options.operators = operators;
+}
+
+/** Wraps the evaluation of one expression with its filters. */
+export function wrapValue(
+  value: Value,
+  wrapper: (run: () => unknown, context: Context) => unknown,
+): void {
+  const evaluate = value.value.bind(value);
+  value.value = (context, lenient) =>
+    wrapper(() => toValueSync(evaluate(context, lenient)), context);
+}
+
+/** Yields every tag, output and piece of text, at any depth. */
+export function* walk(nodes: readonly Node[]): Generator<Node, void, void> {
+  for (const node of nodes) {
+    yield node;
+    if (node.children) yield* walk(toValueSync(node.children(false, true)));
+  }
+}

@@ -1,0 +1,143 @@
+import { randomUUID } from 'node:crypto';
+import { CaseTag, Drop, type Liquid, type Template as Node, toValue } from 'liquidjs';
+import { endOfString } from '../../../shared/json.ts';
+import { WrappedValue } from './template-data.ts';
+import { wrapFilters, wrapValue } from './template-hooks.ts';
+
+/** Node 20 has neither `JSON.rawJSON` nor source text in revivers, so exact numbers travel as strings with this prefix. */
+const marker = randomUUID();
+const markedNumber = new RegExp(`"${marker}([^"]+)"`, 'g');
+const integer = /^-?\d+$/;
+const arithmetic = 'abs at_least at_most ceil divided_by floor minus modulo plus round times'.split(
+  ' ',
+);
+
+/** Adds `parse_json`, and makes the other filters handle its exact numbers. */
+export function registerJsonFilters(liquid: Liquid): void {
+  liquid.registerFilter('parse_json', (text: unknown) => parseExactJson(`${text}`));
+  wrapFilters(liquid, ['json', 'jsonify', 'inspect'], (run) => {
+    const json = run();
+    return typeof json === 'string' ? json.replace(markedNumber, '$1') : json;
+  });
+  // Given text, these filters would ignore an exponent.
+  wrapFilters(liquid, arithmetic, (run, operands) =>
+    run(operands.map((operand) => (operand instanceof ExactNumber ? Number(operand) : operand))),
+  );
+}
+
+/** `case` unwraps its value once, which would compare an exact number as text. An extra layer prevents that. */
+export function keepExactNumbersInCase(node: Node): void {
+  if (!(node instanceof CaseTag)) return;
+  wrapValue(node.value, (run) => {
+    const value = run();
+    return value instanceof ExactNumber ? new Boxed(value) : value;
+  });
+}
+
+class Boxed extends Drop {
+  readonly #value: unknown;
+
+  constructor(value: unknown) {
+    super();
+    this.#value = value;
+  }
+
+  override valueOf(): unknown {
+    return this.#value;
+  }
+}
+
+function parseExactJson(text: string): unknown {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch (cause) {
+    // The parser's message quotes the value, which may be a secret.
+    throw new Error('a value is not JSON', { cause });
+  }
+  // A double holds any 15 digits.
+  if (!/[\d.]{16}|\de/i.test(text)) return parsed;
+  const { marked, numbers } = markInexactNumbers(text);
+  if (numbers.size === 0) return parsed;
+  return JSON.parse(marked, (_name, value: unknown) => numbers.get(value) ?? value);
+}
+
+/** Equal numbers share one object, because `uniq` and `group_by` compare by identity. */
+function markInexactNumbers(json: string): { marked: string; numbers: Map<unknown, ExactNumber> } {
+  const numbers = new Map<unknown, ExactNumber>();
+  const next = /"|-?\d[\d.eE+-]*/g;
+  let marked = '';
+  let copied = 0;
+  for (let found = next.exec(json); found !== null; found = next.exec(json)) {
+    const [token] = found;
+    if (token === '"') next.lastIndex = endOfString(json, found.index);
+    else if (!fitsDouble(token)) {
+      numbers.set(marker + token, new ExactNumber(token));
+      marked += `${json.slice(copied, found.index)}"${marker}${token}"`;
+      copied = next.lastIndex;
+    }
+  }
+  return { marked: marked + json.slice(copied), numbers };
+}
+
+/** Whether a double preserves the value. It need not preserve the spelling: 1.50 prints as 1.5. */
+function fitsDouble(text: string): boolean {
+  if (integer.test(text)) return Number.isSafeInteger(Number(text));
+  return significantDigits(`${Number(text)}`) === significantDigits(text);
+}
+
+function significantDigits(text: string): string | undefined {
+  return /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0];
+}
+
+/** Prints as it was written and compares as a number, through Liquid's `Comparable` methods. */
+class ExactNumber extends WrappedValue {
+  readonly #text: string;
+
+  constructor(text: string) {
+    super();
+    this.#text = text;
+  }
+
+  override valueOf(): string {
+    return this.#text;
+  }
+
+  override toJSON(): string {
+    return marker + this.#text;
+  }
+
+  [Symbol.toPrimitive](hint: string): string | number | bigint {
+    if (hint !== 'number') return this.#text;
+    return integer.test(this.#text) ? BigInt(this.#text) : Number(this.#text);
+  }
+
+  equals(other: unknown): boolean {
+    return this.#compare(other) === 0;
+  }
+
+  gt(other: unknown): boolean {
+    return this.#compare(other) > 0;
+  }
+
+  geq(other: unknown): boolean {
+    return this.#compare(other) >= 0;
+  }
+
+  lt(other: unknown): boolean {
+    return this.#compare(other) < 0;
+  }
+
+  leq(other: unknown): boolean {
+    return this.#compare(other) <= 0;
+  }
+
+  #compare(other: unknown): number {
+    const value: unknown = toValue(other);
+    if (value === this.#text) return 0;
+    // Liquid has already rounded a number literal, so only text can be compared exactly.
+    if (typeof value === 'string' && integer.test(value) && integer.test(this.#text))
+      return Number(BigInt(this.#text) - BigInt(value));
+    return Number(this.#text) - Number(value);
+  }
+}

@@ -1,0 +1,96 @@
+import { isExportedTyped, yamlPathOf } from '../files/yaml-tree.ts';
+import { unwrapFalse } from './template-data.ts';
+
+/** A result that Liquid computes correctly but that the author is unlikely to intend. */
+export interface Trap {
+  /** Used to find the variable that holds it. It may be a secret, so only boolean words are ever printed. */
+  readonly value: unknown;
+  readonly message: string;
+  /** `source` is that variable as the template spells it, if it is known. */
+  readonly hint: (source: string | undefined) => string;
+  readonly isTruthTest?: boolean;
+}
+
+const falseWord = /^(false|no|off|0)$/i;
+const trueWord = /^(true|yes|on|1)$/i;
+const numeric = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
+
+export const replacedFalse: Trap = {
+  value: false,
+  message: 'default replaces the value false with true',
+  hint: () => 'write default: true, allow_false: true',
+};
+
+/** Only nil and the boolean false are false in Liquid. */
+export function findTruthTrap(values: Iterable<unknown>): Trap | undefined {
+  for (const value of values) {
+    if (value !== 0 && !(typeof value === 'string' && falseWord.test(value.trim()))) continue;
+    const word = value === 0 ? '0' : `"${value.trim()}"`;
+    const hint = (source = 'VALUE'): string => {
+      const typed = value === 'false' && dataSpelling(source);
+      return `use ${typed || `${source} != ${word}`}; to test only that it exists, use ${source} != nil`;
+    };
+    const message = `the ${value === 0 ? 'number' : 'text'} ${word} counts as true in a condition`;
+    return { value, message, hint, isTruthTest: true };
+  }
+  return undefined;
+}
+
+/** Finds a candidate that differs from `wanted` only in its type, unless another one is really equal. */
+export function findEqualityTrap(wanted: unknown, candidates: Iterable<unknown>): Trap | undefined {
+  let trap: Trap | undefined;
+  for (const candidate of candidates) {
+    const [left, right] = [unwrapFalse(wanted), unwrapFalse(candidate)];
+    if (left === right) return undefined;
+    trap ??= findTypeMismatch(left, right) ?? findTypeMismatch(right, left);
+  }
+  return trap;
+}
+
+function findTypeMismatch(text: unknown, typed: unknown): Trap | undefined {
+  if (typeof text !== 'string') return undefined;
+  const isSpelled =
+    typeof typed === 'boolean'
+      ? (typed ? trueWord : falseWord).test(text.trim())
+      : typeof typed === 'number' && numberIn(text) === typed;
+  if (!isSpelled) return undefined;
+  const hint = (source?: string): string => {
+    const spelling = isExportedTyped(text) && text === `${typed}` && dataSpelling(source);
+    if (spelling) return `use ${spelling}`;
+    return 'compare text with quoted text, and a boolean or number from data with an unquoted one';
+  };
+  return {
+    value: text,
+    message: `text never equals a ${typeof typed}, even if both look the same`,
+    hint,
+  };
+}
+
+/** Two texts are ordered character by character. */
+export function findOrderTrap(left: unknown, right: unknown): Trap | undefined {
+  if (typeof left !== 'string' || typeof right !== 'string') return undefined;
+  const difference = numberIn(left) - numberIn(right);
+  if (!(left < right ? difference > 0 : difference < 0)) return undefined;
+  const hint = (source?: string): string => {
+    const spelling = isExportedTyped(left) && isExportedTyped(right) && dataSpelling(source);
+    if (spelling) return `use ${spelling}`;
+    return `use numbers from data, or convert the text: {% assign n = ${source ?? 'VALUE'} | plus: 0 %}`;
+  };
+  return { value: left, message: 'numbers are ordered as text here, so 10 comes before 9', hint };
+}
+
+function numberIn(text: string): number {
+  return numeric.test(text.trim()) ? Number(text) : Number.NaN;
+}
+
+/** Turns `key["db/tls"]` into `data.db.tls`, and `one.key.tls` into `one.data.tls`. */
+function dataSpelling(source: string | undefined): string | undefined {
+  const [, owner = '', dotted, , bracketed] =
+    /^(.*\.)?key(?:\.([^.[]+)|\[(["'])(.*)\3\])$/.exec(source ?? '') ?? [];
+  const name = dotted ?? bracketed;
+  if (name === undefined) return undefined;
+  const steps = yamlPathOf(name).map((part) =>
+    /^[a-z_][\w-]*$/i.test(part) ? `.${part}` : `[${JSON.stringify(part)}]`,
+  );
+  return `${owner}data${steps.join('')}`;
+}

@@ -1,0 +1,159 @@
+import { isUtf8 } from 'node:buffer';
+import { Drop } from 'liquidjs';
+import { type Entry, refusedKey } from './followed-keys.ts';
+import type { Budget } from './template-budget.ts';
+
+/** Creates the typed view of the entries of a folder, which is `depth` levels below the root. */
+type CreateData = (entries: readonly Entry[], depth: number) => object;
+
+/** The variables of one render. Values are decoded on use, so a binary value only affects a template that reads it. */
+export function createView(
+  entries: readonly Entry[],
+  budget: Budget,
+  createData: CreateData,
+): object {
+  return viewOf('', new Folder(sortListItems(entries), '', budget, createData));
+}
+
+/** Matches the 10 in `rules/10`, `rules/10/x` and `hosts[10]`. */
+const listIndex = /(?<=^|\/)(?:0|[1-9]\d{0,14})(?=\/|$)|(?<=\[)(?:0|[1-9]\d{0,14})(?=\])/g;
+
+/**
+ * Sorts by name, except that list indexes are in numeric order. Unlike `inferLists`, this accepts gaps, which a null or
+ * deleted item leaves. Numbers that do not start at 0 or 1, such as ports, are ordinary names.
+ */
+function sortListItems(entries: readonly Entry[]): Entry[] {
+  const lists = new Set<string>();
+  for (const { name } of entries) {
+    for (const { 0: digits, index } of name.matchAll(listIndex))
+      if (Number(digits) <= 1) lists.add(name.slice(0, index));
+  }
+  const padIndexes = (name: string): string =>
+    name.replace(listIndex, (digits: string, index: number) =>
+      lists.has(name.slice(0, index)) ? digits.padStart(15, '0') : digits,
+    );
+  return entries
+    .map((entry) => ({ entry, order: padIndexes(entry.name) }))
+    .sort((a, b) => (a.order < b.order ? -1 : 1))
+    .map(({ entry }) => entry);
+}
+
+/** Each part is built on first use and then reused, so a lookup in a loop does not scan the keys again. */
+class Folder {
+  readonly #entries: readonly Entry[];
+  /** Empty for the root; otherwise it ends in a slash. */
+  readonly #path: string;
+  readonly #budget: Budget;
+  readonly #createData: CreateData;
+
+  constructor(entries: readonly Entry[], path: string, budget: Budget, createData: CreateData) {
+    this.#entries = entries;
+    this.#path = path;
+    this.#budget = budget;
+    this.#createData = createData;
+  }
+
+  readonly key = memoize((): object => {
+    const key = createMap();
+    for (const entry of this.#entries)
+      Object.defineProperty(key, this.#nameOf(entry), this.#valueOf(entry));
+    return key;
+  });
+
+  readonly keys = memoize((): object[] =>
+    this.#entries.map((entry) =>
+      Object.defineProperty({ name: this.#nameOf(entry) }, 'value', this.#valueOf(entry)),
+    ),
+  );
+
+  readonly folders = memoize((): object[] =>
+    Array.from(this.#children(), ([name, child]) => viewOf(name, child)),
+  );
+
+  readonly data = memoize((): object =>
+    this.#createData(this.#entries, this.#path.split('/').length - 1),
+  );
+
+  readonly #children = memoize((): Map<string, Folder> => {
+    const nested = this.#entries.filter((entry) => this.#nameOf(entry).includes('/'));
+    const groups = Map.groupBy(nested, (entry) => this.#nameOf(entry).split('/', 1).join());
+    return new Map(Array.from(groups, ([name, below]) => [name, this.#createChild(name, below)]));
+  });
+
+  /** Every name is a folder: a service without instances is an empty list. */
+  child(name: string): Folder {
+    return this.#children().get(name) ?? this.#createChild(name, []);
+  }
+
+  #createChild(name: string, entries: readonly Entry[]): Folder {
+    return new Folder(entries, `${this.#path}${name}/`, this.#budget, this.#createData);
+  }
+
+  #nameOf(entry: Entry): string {
+    return entry.name.slice(this.#path.length);
+  }
+
+  #valueOf(entry: Entry): PropertyDescriptor {
+    return lazyProperty(this.#budget, () => decodeValue(entry));
+  }
+}
+
+function viewOf(name: string, folder: Folder): object {
+  const view = { name };
+  const define = (part: string, get: () => object, enumerable = true): void => {
+    // `{% increment key %}` overwrites the variable.
+    const set = (value: unknown): object =>
+      Object.defineProperty(view, part, { value, writable: true });
+    Object.defineProperty(view, part, { get, set, enumerable, configurable: true });
+  };
+  define('key', folder.key);
+  define('keys', folder.keys);
+  define('folder', () => new Subfolders(folder));
+  define('folders', folder.folders);
+  // `folder["web"] | json` does not include it.
+  define('data', folder.data, false);
+  return view;
+}
+
+class Subfolders extends Drop {
+  readonly #parent: Folder;
+
+  constructor(parent: Folder) {
+    super();
+    this.#parent = parent;
+  }
+
+  override liquidMethodMissing(given: string | number): object {
+    const name = `${given}`.replace(/\/$/, '');
+    const folder = name.split('/').reduce((parent, part) => parent.child(part), this.#parent);
+    return viewOf(name, folder);
+  }
+}
+
+/** An object for named values. Liquid would answer a missing name "size" with the number of names. */
+export function createMap(): object {
+  return Object.defineProperty({}, 'size', { configurable: true });
+}
+
+/** Reads count as work, because Liquid reads every value of a map before it starts a loop over that map. */
+export function lazyProperty(budget: Budget, compute: () => unknown): PropertyDescriptor {
+  const read = memoize(compute);
+  const get = (): unknown => {
+    budget.spend(1);
+    return read();
+  };
+  return { enumerable: true, get };
+}
+
+function memoize<Result>(compute: () => Result): () => Result {
+  let result: Result | undefined;
+  return () => {
+    result ??= compute();
+    return result;
+  };
+}
+
+export function decodeValue({ key, value }: Entry): string {
+  if (isUtf8(value)) return value.toString();
+  throw refusedKey(key, 'has a value that is not UTF-8');
+}

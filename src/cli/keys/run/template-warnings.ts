@@ -1,0 +1,148 @@
+import {
+  CaseTag,
+  type Context,
+  evalToken,
+  IfTag,
+  isTruthy,
+  type Liquid,
+  type Template as Node,
+  type Token,
+  Tokenizer,
+  TypeGuards,
+  toValue,
+  toValueSync,
+  UnlessTag,
+  Value,
+} from 'liquidjs';
+import { wrapFilters, wrapOperators, wrapValue } from './template-hooks.ts';
+import {
+  findEqualityTrap,
+  findOrderTrap,
+  findTruthTrap,
+  replacedFalse,
+  type Trap,
+} from './template-traps.ts';
+
+export type Warn = (message: string, hint?: string) => void;
+
+/** Observes the conditions of one template, and warns once per expression. It never changes a result. */
+export class Warnings {
+  readonly #path: string;
+  readonly #warn: Warn;
+  readonly #reported = new Set<Value>();
+  /** Operators and filters do not know their place in the file. */
+  #current: Value | undefined;
+
+  /** Must run before parsing, which binds the filters. */
+  constructor(liquid: Liquid, path: string, warn: Warn) {
+    this.#path = path;
+    this.#warn = warn;
+    for (const [names, find] of Object.entries(operatorChecks))
+      wrapOperators(liquid, names.split(' '), this.#checking(find));
+    for (const [names, find] of Object.entries(filterChecks))
+      wrapFilters(liquid, names.split(' '), this.#checking(find));
+  }
+
+  observe(node: Node): void {
+    for (const value of node.arguments?.() ?? []) {
+      if (!(value instanceof Value)) continue;
+      wrapValue(value, (run, context) => {
+        this.#current = value;
+        const result = run();
+        this.#report(findTagTrap(node, result, context), context);
+        return result;
+      });
+    }
+  }
+
+  #checking(find: Check): Parameters<typeof wrapFilters>[2] {
+    return (run, operands, context) => {
+      const result = run();
+      this.#report(find(operands, result, context), context);
+      return result;
+    };
+  }
+
+  #report(trap: Trap | undefined, context: Context): void {
+    const value = this.#current;
+    if (!trap || !value || this.#reported.has(value)) return;
+    const tokens = value.initial.postfix;
+    const sources = tokens
+      .filter(TypeGuards.isPropertyAccessToken)
+      .filter((token) => evaluate(token, context) === trap.value)
+      .map((token) => token.getText());
+    // In `key.a and key.a != "false"`, the first operand only tests that the key exists.
+    if (trap.isTruthTest && new Set(sources).size < sources.length) return;
+    this.#reported.add(value);
+    const [line] = tokens[0]?.getPosition() ?? [];
+    this.#warn(`${this.#path}:${line}: ${trap.message}`, trap.hint(sources[0]));
+  }
+}
+
+type Check = (operands: readonly unknown[], result: unknown, context: Context) => Trap | undefined;
+
+const operatorChecks: Readonly<Record<string, Check>> = {
+  '== !=': ([left, right]) => findEqualityTrap(left, [right]),
+  '< <= > >=': ([left, right]) => findOrderTrap(left, right),
+  contains: ([list, item], isFound) =>
+    !isFound && Array.isArray(list) ? findEqualityTrap(item, list) : undefined,
+  not: (operands) => findTruthTrap(operands),
+  and: (operands, result) => (result ? findTruthTrap(operands) : undefined),
+  or: (operands, _result, context) => {
+    const traps = operands
+      .filter((one) => isTruthy(one, context))
+      .map((one) => findTruthTrap([one]));
+    return traps.includes(undefined) ? undefined : traps[0];
+  },
+};
+
+const filterChecks: Readonly<Record<string, Check>> = {
+  'where reject': ([items, property, expected], _result, context) => {
+    const values = readProperties(items, property, context);
+    return expected === undefined ? findTruthTrap(values) : findEqualityTrap(expected, values);
+  },
+  'find find_index has': ([items, property, expected], _result, context) => {
+    const values = readProperties(items, property, context);
+    if (expected !== undefined) return findEqualityTrap(expected, values);
+    for (const value of values) if (isTruthy(value, context)) return findTruthTrap([value]);
+    return undefined;
+  },
+  'sort sort_natural': ([, property], sorted, context) => {
+    const values = [sorted]
+      .flat()
+      .map((item): unknown =>
+        property ? toValueSync(context._getFromScope(item, `${property}`, false)) : item,
+      );
+    // A list of names may contain a few that look like numbers.
+    if (values.some((value) => typeof value !== 'string' || Number.isNaN(Number(value))))
+      return undefined;
+    return values.map((value, index) => findOrderTrap(value, values[index + 1])).find(Boolean);
+  },
+  default: ([value], result) =>
+    value === false && toValue(result) === true ? replacedFalse : undefined,
+};
+
+function findTagTrap(node: Node, result: unknown, context: Context): Trap | undefined {
+  if (node instanceof IfTag || node instanceof UnlessTag) return findTruthTrap([result]);
+  if (node instanceof CaseTag) return findEqualityTrap(result, readWhenValues(node, context));
+  return undefined;
+}
+
+// These generators are lazy, so that a check reads no value that Liquid itself skips. It could be binary.
+
+function* readWhenValues({ branches }: CaseTag, context: Context): Generator<unknown, void, void> {
+  for (const { values } of branches) for (const token of values) yield evaluate(token, context);
+}
+
+function* readProperties(
+  items: unknown,
+  property: unknown,
+  context: Context,
+): Generator<unknown, void, void> {
+  const token = new Tokenizer(`${property}`).readScopeValue();
+  for (const item of Array.isArray(items) ? items : []) yield evaluate(token, context.spawn(item));
+}
+
+function evaluate(token: Token | undefined, context: Context): unknown {
+  return toValueSync(evalToken(token, context, true));
+}
