@@ -7,9 +7,10 @@ import { write } from '../../output/output.ts';
 import type { Entry } from './followed-keys.ts';
 import { KeyDirectory } from './key-directory.ts';
 import { Notes } from './notes.ts';
+import { fillFiles, replaceFilled } from './output-files.ts';
 import { givesVariables, type RunOptions } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
-import { fillFiles, replaceFilled, type TemplateFile } from './template-files.ts';
+import type { TemplateFile } from './template-files.ts';
 import { type Variables, variablesOf } from './variables.ts';
 
 /** Which of the two differ from before. */

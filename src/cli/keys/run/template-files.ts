@@ -1,30 +1,17 @@
-import type { Stats } from 'node:fs';
-import { type FileHandle, realpath } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
-import { isMissingFile } from '../../../shared/file-error.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { privateMode, replaceFiles } from '../../../shared/replace-files.ts';
 import { readSmallFile } from '../../../shared/small-file.ts';
 import { decodeText } from '../../../shared/text.ts';
-import type { Entry } from './followed-keys.ts';
+import { absolutePath, followLinks } from './follow-links.ts';
 import type { RunOptions } from './run-options.ts';
 import type { Template } from './template.ts';
 
-const limits = { bytesMax: 256 * 1024 * 1024 } as const;
-
 export interface TemplateFile {
   readonly fill: Template;
-  /** Undefined: it is printed. */
+  /** The absolute path of OUT, whose links are resolved at each write. If undefined, the result is printed. */
   readonly target: string | undefined;
-}
-
-interface FilledFile {
-  readonly path: string;
-  readonly bytes: Buffer;
-  readonly mode: number;
-  readonly old: Stats | undefined;
-  readonly isChanged: boolean;
 }
 
 /** Reads and parses each IN of `--template IN:OUT`. */
@@ -41,16 +28,17 @@ export async function readTemplates(
     });
   });
   const others = [...pairs.map(({ source }) => source), ...(cache ? [cache] : [])];
-  const taken = new Set(await Promise.all(others.map(followed)));
+  const taken = new Set(await Promise.all(others.map(identityOf)));
   const files: TemplateFile[] = [];
   for (const pair of pairs) {
-    const target = pair.target && (await followed(pair.target));
-    if (target && taken.has(target)) {
+    const target = pair.target && absolutePath(pair.target);
+    const identity = target && (await identityOf(target));
+    if (identity && taken.has(identity)) {
       throw new MokvError('USAGE', `${pair.target} is named twice`, {
         hint: 'give each template an OUT of its own',
       });
     }
-    if (target) taken.add(target);
+    if (identity) taken.add(identity);
     const { parseTemplate } = await import('./template.ts');
     const text = decodeText((await readSmallFile(pair.source)).bytes, pair.source);
     files.push({ fill: parseTemplate(text, pair.source, warn), target });
@@ -58,59 +46,8 @@ export async function readTemplates(
   return files;
 }
 
-/** A link, such as one in nginx's sites-enabled, stays a link. */
-function followed(path: string): Promise<string> {
-  return realpath(path).catch(() => resolve(path));
-}
-
-/** Fills the templates in, and compares the results with what is on the disk. */
-export async function fillFiles(
-  templates: readonly TemplateFile[],
-  entries: readonly Entry[],
-  givenMode: number | undefined,
-): Promise<FilledFile[]> {
-  const files: FilledFile[] = [];
-  for (const { fill, target: path } of templates) {
-    if (path === undefined) continue;
-    const bytes = Buffer.from(fill(entries));
-    const old = await readSmallFile(path, { ...limits, isRegular: true }).catch(
-      (error: unknown) => {
-        if (isMissingFile(error)) return undefined;
-        throw error;
-      },
-    );
-    const oldMode = old && old.stats.mode & 0o777;
-    const mode = givenMode ?? oldMode ?? privateMode;
-    files.push({
-      path,
-      bytes,
-      mode,
-      old: old?.stats,
-      isChanged: !old?.bytes.equals(bytes) || mode !== oldMode,
-    });
-  }
-  return files;
-}
-
-/** Replaces the files that have changed, unless `validate` rejects. It gets a path with the new content of each file. */
-export async function replaceFilled(
-  files: readonly FilledFile[],
-  validate: (paths: readonly string[]) => Promise<void>,
-): Promise<void> {
-  const paths = new Map(files.map(({ path }) => [path, path]));
-  const changed = files.filter(({ isChanged }) => isChanged);
-  if (changed.length === 0) return validate([...paths.values()]);
-  const replacements = changed.map(({ path, bytes, mode, old }, index) => ({
-    path,
-    content: async (file: FileHandle, temporary: string): Promise<void> => {
-      await file.writeFile(bytes);
-      // A daemon may read the file as its owner or by its group. Only root can give a file away.
-      if (old) await file.chown(process.getuid?.() === 0 ? old.uid : -1, old.gid);
-      await file.chmod(mode);
-      paths.set(path, temporary);
-      // None is renamed before the last one is written.
-      if (index === changed.length - 1) await validate([...paths.values()]);
-    },
-  }));
-  await replaceFiles(...replacements);
+/** Equal for two paths to one file, including bind mounts. Hard links count as separate files: a rename splits them. */
+async function identityOf(path: string): Promise<string> {
+  const stats = await stat(path, { bigint: true }).catch(() => undefined);
+  return stats?.nlink === 1n ? `${stats.dev}:${stats.ino}` : resolve(await followLinks(path));
 }

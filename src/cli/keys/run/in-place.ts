@@ -1,0 +1,76 @@
+import { constants, type Stats } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { errnoCodeOf, fileErrorOf } from '../../../shared/file-error.ts';
+import { reworded } from '../../errors.ts';
+import { type OutputFile, writeErrorOf } from './staged-file.ts';
+
+/**
+ * Overwrites existing files, which keeps their inodes and so their mounts and attributes. This is not atomic. All files
+ * are opened before the first write, and a failure restores the old content as far as possible.
+ */
+export async function writeInPlace(files: readonly OutputFile[]): Promise<void> {
+  const handles = new Map<OutputFile, FileHandle>();
+  const undoSteps: (() => Promise<void>)[] = [];
+  let path = '';
+  try {
+    for (const file of files) {
+      path = file.path;
+      handles.set(file, await openForWriting(path));
+    }
+    for (const [file, handle] of handles) {
+      path = file.path;
+      const stats = await handle.stat();
+      const { bytes, mode, old } = file;
+      await restrict(handle, stats, file);
+      if (old) undoSteps.push(() => overwrite(handle, old.bytes, stats.mode & 0o777));
+      await overwrite(handle, bytes, mode);
+    }
+  } catch (error) {
+    for (const undo of undoSteps) await undo().catch(() => undefined);
+    throw writeErrorOf(error, path);
+  } finally {
+    for (const handle of handles.values()) await handle.close();
+  }
+}
+
+async function openForWriting(path: string): Promise<FileHandle> {
+  const flags = constants.O_NOFOLLOW | constants.O_NONBLOCK;
+  try {
+    return await open(path, flags | constants.O_WRONLY);
+  } catch (error) {
+    if (errnoCodeOf(error) !== 'EACCES') throw error;
+  }
+  // The owner can replace a file with a mode such as 440 by a rename, so that must work here too.
+  const reader = await open(path, flags | constants.O_RDONLY);
+  try {
+    const { mode } = await reader.stat();
+    await reader.chmod(mode | 0o200);
+    return await open(path, flags | constants.O_WRONLY).finally(() => reader.chmod(mode));
+  } finally {
+    await reader.close();
+  }
+}
+
+/** Revokes access before the new content is written. */
+async function restrict(handle: FileHandle, stats: Stats, file: OutputFile): Promise<void> {
+  const user = process.geteuid?.() ?? stats.uid;
+  try {
+    if (file.isPrivate && stats.uid !== user) await handle.chown(user, -1);
+    if ((stats.mode & 0o777) !== file.mode) await handle.chmod(stats.mode & file.mode);
+  } catch (error) {
+    if (errnoCodeOf(error) !== 'EPERM') throw error;
+    throw reworded(fileErrorOf(error, 'set the permissions of', file.path), {
+      hint: `make this user its owner: chown ${user} ${file.path}`,
+    });
+  }
+}
+
+async function overwrite(handle: FileHandle, bytes: Buffer, mode: number): Promise<void> {
+  // Truncating last means that readers never see an empty file, and the old blocks remain for an undo on a full disk.
+  for (let offset = 0; offset < bytes.length; ) {
+    offset += (await handle.write(bytes, offset, bytes.length - offset, offset)).bytesWritten;
+  }
+  await handle.truncate(bytes.length);
+  if (((await handle.stat()).mode & 0o777) !== mode) await handle.chmod(mode);
+  await handle.sync();
+}

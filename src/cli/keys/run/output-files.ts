@@ -1,0 +1,97 @@
+import { rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { MokvError } from '../../../shared/errors.ts';
+import { errnoCodeOf, fileErrorOf, isMissingFile } from '../../../shared/file-error.ts';
+import { privateMode, syncPath } from '../../../shared/replace-files.ts';
+import { readSmallFile } from '../../../shared/small-file.ts';
+import { followLinks } from './follow-links.ts';
+import type { Entry } from './followed-keys.ts';
+import { writeInPlace } from './in-place.ts';
+import { type OutputFile, type StagedFile, stageFile, writeErrorOf } from './staged-file.ts';
+import type { TemplateFile } from './template-files.ts';
+
+const limits = { bytesMax: 256 * 1024 * 1024 } as const;
+
+interface FilledFile extends OutputFile {
+  readonly isChanged: boolean;
+}
+
+/** Renders the templates and compares the results with the files on disk. It has no side effects. */
+export async function fillFiles(
+  templates: readonly TemplateFile[],
+  entries: readonly Entry[],
+  givenMode: number | undefined,
+): Promise<FilledFile[]> {
+  const files: FilledFile[] = [];
+  for (const { fill, target } of templates) {
+    if (target === undefined) continue;
+    const bytes = Buffer.from(fill(entries));
+    const { path, old } = await readOutput(target);
+    // The check at startup does not cover a link that was retargeted since.
+    if (files.some((file) => file.path === path)) {
+      throw new MokvError('USAGE', `two templates write to ${path}`, {
+        hint: 'give each template an OUT of its own',
+      });
+    }
+    const oldMode = old && old.stats.mode & 0o777;
+    const mode = givenMode ?? oldMode ?? privateMode;
+    files.push({
+      path,
+      bytes,
+      mode,
+      old,
+      isChanged: !old?.bytes.equals(bytes) || mode !== oldMode,
+    });
+  }
+  return files;
+}
+
+/** Returns the file that a write to `target` would reach now, and its content if it exists. */
+export async function readOutput(target: string): Promise<Pick<OutputFile, 'path' | 'old'>> {
+  // Reading through the links lets the kernel reject loops and enforce fs.protected_symlinks.
+  const old = await readSmallFile(target, { ...limits, isRegular: true }).catch(
+    (error: unknown) => {
+      if (isMissingFile(error)) return undefined;
+      throw error;
+    },
+  );
+  return { path: await followLinks(target), old };
+}
+
+/**
+ * Replaces the changed files, unless `validate` rejects. `validate` is called once, before any file is modified, with a
+ * path to the new content of each file.
+ */
+export async function replaceFilled(
+  files: readonly FilledFile[],
+  validate?: (paths: readonly string[]) => Promise<void>,
+): Promise<void> {
+  const staged = new Map<OutputFile, StagedFile>();
+  const changed = files.filter(({ isChanged }) => isChanged);
+  try {
+    for (const file of changed) {
+      const copy = await stageFile(file, { isValidated: validate !== undefined });
+      if (copy) staged.set(file, copy);
+    }
+    await validate?.(files.map((file) => staged.get(file)?.path ?? file.path));
+    // These writes come first because they can still fail, for example on a full disk.
+    await writeInPlace(changed.filter((file) => !staged.get(file)?.canRename));
+    for (const [file, { path, canRename }] of staged) if (canRename) await moveInto(file, path);
+  } finally {
+    for (const { path } of staged.values()) await rm(path).catch(() => undefined);
+  }
+}
+
+async function moveInto(file: OutputFile, stagedPath: string): Promise<void> {
+  try {
+    await rename(stagedPath, file.path);
+  } catch (error) {
+    // Without /proc, this is the first sign of a mount point.
+    if (errnoCodeOf(error) === 'EBUSY' && file.old) return writeInPlace([file]);
+    throw writeErrorOf(error, file.path);
+  }
+  await syncPath(dirname(file.path)).catch((error: unknown) => {
+    // Some file systems cannot sync a directory.
+    if (errnoCodeOf(error) !== 'EINVAL') throw fileErrorOf(error, 'write', dirname(file.path));
+  });
+}

@@ -1,0 +1,139 @@
+import { constants, type Stats } from 'node:fs';
+import {
+  access,
+  chmod,
+  type FileHandle,
+  mkdtemp,
+  open,
+  readFile,
+  rename,
+  rm,
+  stat,
+} from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, dirname } from 'node:path';
+import { MokvError } from '../../../shared/errors.ts';
+import { errnoCodeOf, fileErrorOf } from '../../../shared/file-error.ts';
+import { privateMode } from '../../../shared/replace-files.ts';
+import type { SmallFile } from '../../../shared/small-file.ts';
+import { reworded } from '../../errors.ts';
+import { copyAttributes } from './file-attributes.ts';
+
+const stickyBit = 0o1000;
+
+export interface OutputFile {
+  /** Absolute, with symbolic links resolved. */
+  readonly path: string;
+  readonly bytes: Buffer;
+  readonly mode: number;
+  readonly old: SmallFile | undefined;
+  /** The file belongs to the current user, and inherits nothing from the old one. */
+  readonly isPrivate?: boolean;
+}
+
+export interface StagedFile {
+  readonly path: string;
+  /** If false, the copy is only for validation, and the output must be written in place. */
+  readonly canRename: boolean;
+}
+
+/**
+ * Writes the new content to a closed, hidden file whose name ends with the output's name. Returns undefined if the
+ * output must be written in place and nothing needs a copy.
+ */
+export async function stageFile(
+  file: OutputFile,
+  { isValidated }: { readonly isValidated: boolean },
+): Promise<StagedFile | undefined> {
+  const { path, old } = file;
+  if (path.endsWith('/')) throw new MokvError('CONFIG', `cannot write ${path}: it is a directory`);
+  try {
+    const isReplaceable = !old || (await canReplace(path, old.stats));
+    if (!isReplaceable && !isValidated) return undefined;
+    const copy = await writeCopy(file, dirname(path));
+    return { path: copy.path, canRename: isReplaceable && copy.canRename };
+  } catch (error) {
+    const failure = writeErrorOf(error, path);
+    if (!old || failure.code !== 'FILE_PERMISSION') throw failure;
+    return isValidated ? stageElsewhere(file) : undefined;
+  }
+}
+
+/** A rename cannot replace a mount point, or another user's file in a sticky directory such as /tmp. */
+async function canReplace(path: string, { uid }: Stats): Promise<boolean> {
+  const directory = await stat(dirname(path));
+  const mayUnlink = [0, uid, directory.uid].includes(process.geteuid?.() ?? 0);
+  if (directory.mode & stickyBit && !mayUnlink) return false;
+  // Comparing device numbers would miss a bind mount within one file system.
+  const mounts = await readFile('/proc/self/mountinfo', 'utf8').catch(() => '');
+  const escaped = path.replace(
+    /[ \t\n\\]/g,
+    (character) => `\\${character.charCodeAt(0).toString(8).padStart(3, '0')}`,
+  );
+  return !mounts.split('\n').some((line) => line.split(' ')[4] === escaped);
+}
+
+/** In a container with a read-only root file system, /dev/shm is often the only writable directory. */
+async function stageElsewhere(file: OutputFile): Promise<StagedFile> {
+  // The output's directory no longer protects the content, so only the current user gets access.
+  const privateFile = { ...file, mode: file.mode & 0o700, isPrivate: true };
+  for (const directory of [tmpdir(), '/dev/shm']) {
+    const copy = await writeCopy(privateFile, directory).catch(() => undefined);
+    if (copy) return { path: copy.path, canRename: false };
+  }
+  throw new MokvError(
+    'FILE_PERMISSION',
+    `cannot create a temporary copy of ${file.path} in its directory or in ${tmpdir()}`,
+    { hint: 'set TMPDIR to a writable directory' },
+  );
+}
+
+async function writeCopy(file: OutputFile, directory: string): Promise<StagedFile> {
+  // Permissions are set in several steps. A descriptor opened between them could read the content later, so the file
+  // stays in a private directory until it is complete.
+  const workspace = await mkdtemp(`${directory}/.mokv-`);
+  const draft = `${workspace}/draft`;
+  const path = `${workspace}.${basename(file.path)}`;
+  try {
+    // A umask such as 177 leaves the directory unusable.
+    await access(workspace, constants.W_OK | constants.X_OK).catch(() => chmod(workspace, 0o700));
+    const handle = await open(draft, 'wx', privateMode);
+    let canRename: boolean;
+    try {
+      canRename = await setPermissions(handle, file);
+      await handle.writeFile(file.bytes);
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
+    await rename(draft, path);
+    return { path, canRename };
+  } finally {
+    await rm(workspace, { recursive: true }).catch(() => undefined);
+  }
+}
+
+/** Returns whether the copy grants the same access as the output. Otherwise only its owner has access. */
+async function setPermissions(handle: FileHandle, file: OutputFile): Promise<boolean> {
+  const { path, mode, old, isPrivate } = file;
+  const isEquivalent = !old || isPrivate || (await copyAttributes(path, old.stats, handle, mode));
+  const wanted = isEquivalent ? mode : mode & 0o700;
+  // Even a chmod that changes no bit can discard an NFSv4 ACL.
+  if (((await handle.stat()).mode & 0o7777) !== wanted) await handle.chmod(wanted);
+  return isEquivalent;
+}
+
+export function writeErrorOf(error: unknown, path: string): MokvError {
+  const failure = fileErrorOf(error, 'write', path);
+  switch (errnoCodeOf(error)) {
+    case 'EROFS':
+      return reworded(failure, {
+        message: `cannot write ${path}: it is on a read-only mount`,
+        hint: 'mount it read-write, or use a path on a writable volume',
+      });
+    case 'ENOENT':
+      return reworded(failure, { hint: `create its directory: mkdir -p ${dirname(path)}` });
+    default:
+      return failure;
+  }
+}
