@@ -1,15 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { isMissingFile } from '../../../shared/file-error.ts';
-import { replaceFiles } from '../../../shared/replace-files.ts';
-import { readSmallFile, type SmallFile } from '../../../shared/small-file.ts';
+import { privateMode } from '../../../shared/replace-files.ts';
+import type { SmallFile } from '../../../shared/small-file.ts';
 import type { Run } from '../../command-context.ts';
 import { reworded } from '../../errors.ts';
 import type { Keys } from './followed-keys.ts';
+import { readOutput, replaceFilled } from './output-files.ts';
 import type { RunOptions } from './run-options.ts';
-
-const limits = { bytesMax: 256 * 1024 * 1024 } as const;
 
 /** How the file begins. A mistyped path must not cost the user another file. */
 const beginning = '{"mokv_run_cache":';
@@ -38,12 +36,18 @@ export class CacheFile {
     return new CacheFile(path, { cluster, prefixes: options.prefix });
   }
 
-  save({ revision, entries }: Keys): Promise<void> {
+  async save({ revision, entries }: Keys): Promise<void> {
     const keys = entries.map(
       ({ key, name, value }) => [key, name, value.toString('base64')] as const,
     );
     const content: Content = { source: this.#source, revision, keys };
-    return replaceFiles({ path: this.#path, content: `${beginning}${JSON.stringify(content)}}\n` });
+    const bytes = Buffer.from(`${beginning}${JSON.stringify(content)}}\n`);
+    const { path, old } = await readOutput(this.#path);
+    // A link may have been retargeted since startup.
+    checkCache(old, this.#path);
+    await replaceFilled([
+      { path, old, bytes, mode: privateMode, isPrivate: true, isChanged: true },
+    ]);
   }
 
   /** Without a copy that can be trusted, it throws the failure of the cluster, and says why. */
@@ -63,11 +67,13 @@ export class CacheFile {
 }
 
 async function readCache(path: string): Promise<SmallFile | undefined> {
-  const file = await readSmallFile(path, { ...limits, isRegular: true }).catch((error: unknown) => {
-    if (!isMissingFile(error)) throw error;
-  });
-  if (!file || file.bytes.length === 0) return undefined;
-  if (beginning.startsWith(file.bytes.toString('utf8', 0, beginning.length))) return file;
+  const { old } = await readOutput(path);
+  checkCache(old, path);
+  return old?.bytes.length ? old : undefined;
+}
+
+function checkCache(file: SmallFile | undefined, path: string): void {
+  if (!file || beginning.startsWith(file.bytes.toString('utf8', 0, beginning.length))) return;
   throw new MokvError('USAGE', `${path} was not written by --cache`, {
     hint: 'name another file, or remove it',
   });
