@@ -58,6 +58,20 @@ describe('lock', () => {
     await held.release();
   });
 
+  it.each(['before', 'after'])(
+    'aborts `lost` when its key is deleted %s the watch begins, and still revokes its lease',
+    async (when) => {
+      const held = await lock(context.client(), 'l', { ttlMs: 60_000 });
+      const calls = () => context.cluster.servers.flatMap((server) => server.calls);
+      if (when === 'after') await expect.poll(calls).toContain('watch');
+      expect(held.lost.aborted).toBe(false);
+      context.cluster.store.delete(held.key);
+      await expect.poll(() => held.lost.reason?.message).toContain('was deleted');
+      await held.release();
+      expect([...context.cluster.store.leases()]).toEqual([]);
+    },
+  );
+
   it('is not given to a waiter whose lease has ended', async () => {
     const client = context.client();
     await using _first = await lock(client, 'l', { ttlMs: 60_000 });

@@ -1,9 +1,10 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { checkedOptions, checkKey } from '../check-arguments.ts';
 import { deadlineOf, timerMsMax } from '../connection/call-limits.ts';
-import type { Bytes, CallOptions, ContactListeners } from '../kv-api.ts';
+import type { Bytes, CallOptions, ContactListeners, KeyRange } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { Contact } from './watch-search.ts';
 
@@ -11,6 +12,8 @@ const limits = {
   defaultTtlMs: 10_000,
   /** How long the call that revokes the lease may take. */
   releaseMs: 2000,
+  /** A holder starts to watch its key after this time, so that a brief lock costs no watch. Also the retry interval. */
+  watchAfterMs: 250,
 } as const;
 
 export interface HeldLock extends AsyncDisposable {
@@ -21,7 +24,7 @@ export interface HeldLock extends AsyncDisposable {
    * seen: a holder that was held up may not know yet that it lost the lock.
    */
   readonly fencingToken: number;
-  /** Aborts when the lock is lost, with the cause as its reason. Stop the protected work then. */
+  /** Aborts when the lease is lost or the key is deleted, with the cause as its reason. Stop the protected work then. */
   readonly lost: AbortSignal;
   release(): Promise<void>;
 }
@@ -38,7 +41,7 @@ export interface PlaceOptions extends Pick<CallOptions, 'deadline'>, ContactList
 
 /**
  * Takes the lock `name`, first come first served; the signal ends the waiting. It is held until it is
- * released, or until its lease cannot be kept.
+ * released, or until its lease cannot be kept or its key is deleted.
  */
 export async function lock(
   client: KvClient,
@@ -70,6 +73,9 @@ export class LockKey {
   readonly key: string;
   /** The create revision of the key. It grows from one holder to the next, so it serves as a fencing token. */
   readonly revision: number;
+  /** Aborts when another key may be first. */
+  readonly lost: AbortSignal;
+  readonly #deletion = new AbortController();
   readonly #client: KvClient;
   readonly #prefix: string;
   readonly #lease: KeptLease;
@@ -84,6 +90,7 @@ export class LockKey {
     this.key = key;
     this.revision = revision;
     this.#lease = lease;
+    this.lost = AbortSignal.any([lease.lost, this.#deletion.signal]);
   }
 
   /** Resolves when the key is the first one. */
@@ -112,6 +119,7 @@ export class LockKey {
       const { revision } = await client.set(key, value, { leaseId, condition, ...call });
       const own = new LockKey(client, `${name}/`, { key, revision, lease });
       await own.#untilFirst(signal, new Contact(options));
+      void own.#watchOwnKey();
       return own;
     } catch (error) {
       if (lease !== undefined) await revokeLease(client, lease);
@@ -127,14 +135,28 @@ export class LockKey {
     return this.#lease.id;
   }
 
-  /** Aborts when another key may be first. */
-  get lost(): AbortSignal {
-    return this.#lease.lost;
-  }
-
   /** Lets the next key be first. */
   release(): Promise<void> {
     return revokeLease(this.#client, this.#lease);
+  }
+
+  /** A deleted key lets the next waiter go ahead although the lease is intact. */
+  async #watchOwnKey(): Promise<void> {
+    const signal = AbortSignal.any([this.#lease.keeping.signal, this.lost]);
+    while (!signal.aborted) {
+      try {
+        await delay(limits.watchAfterMs, undefined, { signal });
+        // The read also works for a user who may not watch, or has too many watches.
+        const { entries, revision } = await this.#client.range(only(this.key), { signal });
+        const [item] = entries;
+        if (item?.type === 'item' && item.createRevision === this.revision) {
+          await this.#untilDeleted({ key: this.key, at: revision }, signal, new Contact({}));
+        }
+        if (!signal.aborted) this.#deletion.abort(keyIsGone(this.key));
+      } catch {
+        // If the cluster stays unreachable, the lease reports it.
+      }
+    }
   }
 
   async #untilFirst(signal: AbortSignal, contact: Contact): Promise<void> {
@@ -157,7 +179,7 @@ export class LockKey {
     const range = { prefix: this.#prefix };
     const { entries, revision } = await this.#client.range(range, { keysOnly: true, signal });
     const items = entries.filter((entry) => entry.type === 'item');
-    if (!items.some(({ key }) => key === this.key)) throw leaseHasEnded(this.key);
+    if (!items.some(({ key }) => key === this.key)) throw keyIsGone(this.key);
     const before = items.filter(({ createRevision }) => createRevision < this.revision);
     const last = before.sort((a, b) => b.createRevision - a.createRevision)[0];
     return last === undefined ? undefined : { key: last.key, at: revision };
@@ -168,14 +190,17 @@ export class LockKey {
     signal: AbortSignal,
     { onOutOfTouch, onInTouch }: Contact,
   ): Promise<void> {
-    const range = { start: key, end: `${key}\0` };
     const options = { fromRevision: at + 1, keysOnly: true, signal, onOutOfTouch, onInTouch };
-    for await (const message of this.#client.watch(range, options)) {
+    for await (const message of this.#client.watch(only(key), options)) {
       const isDeleted =
         message.type === 'changes' && message.events.some((event) => event.type === 'delete');
       if (isDeleted) return;
     }
   }
+}
+
+function only(key: string): KeyRange {
+  return { start: key, end: `${key}\0` };
 }
 
 function keepLease(client: KvClient, id: number): KeptLease {
@@ -209,8 +234,12 @@ function notInTime(name: string, cause: unknown): MokvError {
   });
 }
 
-function leaseHasEnded(key: string): MokvError {
-  return new MokvError('NOT_FOUND', `the lease of "${key}" has ended`, {
-    hint: 'take a longer time to live when the process is held up for so long',
-  });
+function keyIsGone(key: string): MokvError {
+  return new MokvError(
+    'NOT_FOUND',
+    `the key ${quoted(key)} was deleted, or its lease has expired`,
+    {
+      hint: 'use a longer TTL if the process can be paused for that long',
+    },
+  );
 }
