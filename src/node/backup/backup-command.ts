@@ -4,6 +4,11 @@ import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
+import {
+  markEnvironment,
+  ProcessTree,
+  type TreeMark,
+} from '../../shared/processes/process-tree.ts';
 
 const limits = {
   /** This much of the end of its output is reported with a failure. */
@@ -27,26 +32,27 @@ export async function runBackupCommand(
   const [program = '', ...words] = existsSync(shell)
     ? [shell, '-c', command]
     : wordsWithoutShell(command, file);
-  const child = spawn(program, words, {
-    // biome-ignore lint/style/noProcessEnv: an upload needs the credentials and the PATH of the service
-    env: { ...process.env, [fileVariable]: file },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    detached: true,
-  });
+  // biome-ignore lint/style/noProcessEnv: an upload needs the credentials and the PATH of the service
+  const { env, mark } = markEnvironment({ ...process.env, [fileVariable]: file });
+  const child = spawn(program, words, { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream?.setEncoding('utf8').on('data', (text: string) => {
       output = (output + text).slice(-limits.outputCharacters);
     });
   }
-  const ending = await endOf(child, signal);
+  const ending = await endOf(child, mark, signal);
   if (ending === undefined) return;
   const printed = output.trim().replaceAll(/\s+/g, ' ');
   throw new Error(`backup-command ${ending}${printed && `: ${printed}`}`);
 }
 
 /** How the command failed; undefined if it has succeeded. */
-async function endOf(child: ChildProcess, signal: AbortSignal): Promise<string | undefined> {
+async function endOf(
+  child: ChildProcess,
+  mark: TreeMark,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   const closed = new Promise((resolve) => child.once('close', resolve));
   try {
     const [code, killedBy] = await once(child, 'exit', { signal });
@@ -58,19 +64,13 @@ async function endOf(child: ChildProcess, signal: AbortSignal): Promise<string |
       const why = errnoCodeOf(error) === 'ENOENT' ? 'there is no such program' : messageOf(error);
       return `cannot run ${child.spawnfile}: ${why}`;
     }
-    killGroup(child.pid);
+    const root = { pid: child.pid, isGroupLeader: true, ...mark };
+    const tree = new ProcessTree(root, () => child.exitCode === null && child.signalCode === null);
+    await tree.terminate({ graceMs: 0 });
     return `was killed, because ${messageOf(signal.reason)}`;
   } finally {
     child.stdout?.destroy();
     child.stderr?.destroy();
-  }
-}
-
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch {
-    // It has ended by itself meanwhile.
   }
 }
 

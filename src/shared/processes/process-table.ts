@@ -1,0 +1,99 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { constants } from 'node:os';
+import { basename } from 'node:path';
+
+export interface ProcessInfo {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+  /** In a unit that depends on the system. It distinguishes processes that had the same pid. */
+  readonly startTime: number;
+  readonly state: 'running' | 'stopped' | 'zombie';
+  /** Only from ps. On Linux it is looked up when needed. */
+  readonly executable?: string;
+  /** Bit masks of the signals 1 to 31. Only on Linux. */
+  readonly signals?: { readonly ignored: number; readonly caught: number };
+}
+
+/** Returns undefined if the system does not list its processes. */
+export function listProcesses(): ProcessInfo[] | undefined {
+  if (process.platform !== 'linux') return listWithPs();
+  if (!hasOwnProc()) return undefined;
+  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
+  return pids.flatMap((pid) => readStat(Number(pid)) ?? []);
+}
+
+export function findProcess(pid: number): ProcessInfo | undefined {
+  if (process.platform !== 'linux') return listWithPs()?.find((one) => one.pid === pid);
+  return hasOwnProc() ? readStat(pid) : undefined;
+}
+
+/** Undefined if the system does not report it. */
+export function dispositionOf(
+  info: ProcessInfo | undefined,
+  signal: NodeJS.Signals,
+): 'ignored' | 'caught' | 'default' | undefined {
+  if (info?.signals === undefined) return undefined;
+  const bit = 1 << (constants.signals[signal] - 1);
+  if (info.signals.ignored & bit) return 'ignored';
+  return info.signals.caught & bit ? 'caught' : 'default';
+}
+
+export function isShell({ pid, executable }: ProcessInfo): boolean {
+  const path = executable ?? attempt(() => readlinkSync(`/proc/${pid}/exe`)) ?? '';
+  return /^-?((a|ba|da|k|mk|z|c|tc|fi)?sh[\d.]*|busybox)( \(deleted\))?$/.test(basename(path));
+}
+
+/** The environment that the process started with. Empty for another user's process, and without /proc. */
+export function environmentOf({ pid }: ProcessInfo): string {
+  return attempt(() => readFileSync(`/proc/${pid}/environ`, 'latin1')) ?? '';
+}
+
+/** After `unshare --pid`, /proc may still belong to the outer namespace, whose pids mean other processes here. */
+function hasOwnProc(): boolean {
+  return attempt(() => readlinkSync('/proc/self')) === `${process.pid}`;
+}
+
+function readStat(pid: number): ProcessInfo | undefined {
+  const text = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  if (!text) return undefined;
+  // Numbered as in proc(5). Field 2 is the name, which may contain spaces and parentheses.
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const field = (number: number): number => Number(fields[number - 3]);
+  // The main thread is reported as a zombie while other threads still hold the files and sockets.
+  const state = field(20) > 1 && fields[0] === 'Z' ? 'running' : stateOf(fields[0]);
+  const signals = { ignored: field(33), caught: field(34) };
+  return { pid, parent: field(4), group: field(5), startTime: field(22), state, signals };
+}
+
+/** For macOS and the BSDs. */
+export function listWithPs(): ProcessInfo[] | undefined {
+  const columns = ['pid', 'ppid', 'pgid', 'stat', 'lstart', 'comm'].map((name) => `-o${name}=`);
+  const options = { env: { LC_ALL: 'C' }, encoding: 'utf8', stdio: 'pipe' } as const;
+  const text = attempt(() => execFileSync('/bin/ps', ['-A', ...columns], options));
+  if (text === undefined) return undefined;
+  const rows = text.matchAll(/^ *(\d+) +(\d+) +(\d+) +(\S)\S* +(.+?\d{4}) +(.*)$/gm);
+  return Array.from(rows, ([, pid, parent, group, state, started = '', executable = '']) => ({
+    pid: Number(pid),
+    parent: Number(parent),
+    group: Number(group),
+    startTime: Date.parse(started) || 0,
+    state: stateOf(state),
+    executable,
+  }));
+}
+
+function stateOf(letter: string | undefined): ProcessInfo['state'] {
+  if (letter === 'Z' || letter === 'X') return 'zombie';
+  return letter === 'T' ? 'stopped' : 'running';
+}
+
+/** Any process may exit while it is being read. */
+function attempt<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,199 @@
+import { randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  dispositionOf,
+  environmentOf,
+  findProcess,
+  isShell,
+  listProcesses,
+  type ProcessInfo,
+} from './process-table.ts';
+
+const limits = {
+  pollMsMin: 5,
+  pollMsMax: 100,
+  /** A process that is still there so long after SIGKILL belongs to another user, or is stuck in the kernel. */
+  stuckMs: 2000,
+} as const;
+
+/** Lists the markers of all trees that a process belongs to, since one mokv may run another. */
+const markerVariable = 'MOKV_PROCESS_TREE';
+
+export interface TreeMark {
+  readonly marker: string;
+  /** Older processes cannot be descendants, so their environment is not read. */
+  readonly startTimeMin: number;
+}
+
+/** Identifies a program and its descendants. It is plain data, so that another process can take over. */
+export interface TreeRoot extends TreeMark {
+  readonly pid: number;
+  readonly isGroupLeader: boolean;
+}
+
+interface Termination {
+  /** Time until SIGKILL. */
+  readonly graceMs: number;
+  /**
+   * Kills children before their parents, which then reap them, so that no zombies are left to a PID 1 that cannot.
+   * A script may run further steps meanwhile, so this suits only commands without side effects.
+   */
+  readonly leavesFirst?: boolean | undefined;
+  /** Called once if processes survive SIGKILL, and the wait continues. Without it, such processes are abandoned. */
+  readonly onStuck?: ((pids: readonly number[]) => void) | undefined;
+}
+
+/** Returns the environment with a new marker, by which descendants are recognized after their parent has exited. */
+export function markEnvironment(env: NodeJS.ProcessEnv): {
+  readonly env: NodeJS.ProcessEnv;
+  readonly mark: TreeMark;
+} {
+  const marker = randomBytes(8).toString('hex');
+  const markers = [env[markerVariable], marker].filter(Boolean).join(',');
+  const own = process.platform === 'linux' ? findProcess(process.pid) : undefined;
+  return {
+    env: { ...env, [markerVariable]: markers },
+    mark: { marker, startTimeMin: own?.startTime ?? 0 },
+  };
+}
+
+/**
+ * A program with every process that can be traced to it: by parent, by process group, or by the marker.
+ *
+ * It is stopped from the top down. A process is trusted to stop its own children, as a pre-forking server does, and
+ * whatever it leaves behind gets SIGTERM in turn. Shells are the exception: they forward no signals, and run a trap only
+ * after the current command, so their children are signaled along with them.
+ */
+export class ProcessTree {
+  readonly #root: TreeRoot;
+  readonly #isRootRunning: () => boolean;
+  /** Start times by pid. Undefined before the first scan. */
+  #known: ReadonlyMap<number, number> | undefined;
+  readonly #signaled = new Set<number>();
+  #hasKilled = false;
+  #terminated: Promise<void> | undefined;
+
+  /** `isRootRunning` says whether the root's pid still means the program. */
+  constructor(root: TreeRoot, isRootRunning: () => boolean) {
+    this.#root = root;
+    this.#isRootRunning = isRootRunning;
+  }
+
+  /** Asks the program to stop. `hasReceived` selects the processes that got the signal from its original sender. */
+  interrupt(signal: NodeJS.Signals, hasReceived: (info: ProcessInfo) => boolean): void {
+    const members = this.#scan().filter(isAlive);
+    const program = members.filter(({ pid }) => Math.abs(pid) === this.#root.pid);
+    const missed = withShellChildren(program, members).filter((one) => !hasReceived(one));
+    for (const one of missed) send(one, signal);
+    for (const one of [...missed, ...members.filter(hasReceived)]) {
+      // The background jobs of a script ignore SIGINT, so they still need SIGTERM.
+      if (dispositionOf(one, signal) !== 'ignored') this.#signaled.add(one.pid);
+    }
+  }
+
+  /** Resolves when no process is left. No process gets a second signal before SIGKILL. Later calls join the first. */
+  terminate(termination: Termination): Promise<void> {
+    this.#terminated ??= this.#terminate(termination);
+    return this.#terminated;
+  }
+
+  async #terminate({ graceMs, leavesFirst, onStuck }: Termination): Promise<void> {
+    const killAt = performance.now() + graceMs;
+    let reportStuck = onStuck;
+    for (let pollMs: number = limits.pollMsMin; ; pollMs *= 1.5) {
+      const members = this.#scan();
+      const alive = members.filter(isAlive);
+      if (alive.length === 0) return;
+      const leftMs = killAt - performance.now();
+      if (leftMs <= 0) this.#kill(alive);
+      else if (leavesFirst) killLeaves(members);
+      else this.#signalOrphans(alive);
+      if (leftMs < -limits.stuckMs) {
+        if (onStuck === undefined) return;
+        reportStuck?.(alive.map(({ pid }) => pid));
+        reportStuck = undefined;
+      }
+      await delay(Math.min(pollMs, limits.pollMsMax));
+    }
+  }
+
+  /** The program itself counts as one, because its parent is outside the tree. */
+  #signalOrphans(members: readonly ProcessInfo[]): void {
+    const pids = new Set(members.map(({ pid }) => pid));
+    const isNew = ({ pid }: ProcessInfo): boolean => !this.#signaled.has(pid);
+    const orphans = members.filter((one) => isNew(one) && !pids.has(one.parent));
+    for (const one of withShellChildren(orphans, members).filter(isNew)) {
+      this.#signaled.add(one.pid);
+      send(one, 'SIGTERM');
+    }
+  }
+
+  #kill(members: readonly ProcessInfo[]): void {
+    this.#hasKilled = true;
+    for (const one of members) send(one, 'SIGKILL');
+  }
+
+  /** Returns the members, with parents before their children. */
+  #scan(): ProcessInfo[] {
+    const table = listProcesses();
+    if (table === undefined) return this.#scanWithoutTable();
+    const { pid: rootPid, isGroupLeader, marker, startTimeMin } = this.#root;
+    const known = this.#known;
+    const isKnown = ({ pid, startTime }: ProcessInfo): boolean =>
+      known ? known.get(pid) === startTime : pid === rootPid && this.#isRootRunning();
+    const isPidReused = table.some((one) => one.pid === rootPid && !isKnown(one));
+    const isMember = (one: ProcessInfo): boolean =>
+      isKnown(one) ||
+      (isGroupLeader && !isPidReused && one.group === rootPid) ||
+      (one.startTime >= startTimeMin && environmentOf(one).includes(marker));
+    const children = Map.groupBy(table, ({ parent }) => parent);
+    const members = new Set(table.filter((one) => one.pid !== process.pid && isMember(one)));
+    for (const { pid } of members) for (const child of children.get(pid) ?? []) members.add(child);
+    this.#known = new Map([...members].map(({ pid, startTime }) => [pid, startTime]));
+    return [...members].sort((a, b) => a.startTime - b.startTime);
+  }
+
+  /** The whole group then acts as one process. Its zombies look alive, so the wait ends at SIGKILL. */
+  #scanWithoutTable(): ProcessInfo[] {
+    const { pid, isGroupLeader } = this.#root;
+    const isThere = isGroupLeader ? kill(-pid, 0) : this.#isRootRunning();
+    if (!isThere || this.#hasKilled) return [];
+    const target = isGroupLeader ? -pid : pid;
+    return [{ pid: target, parent: 0, group: 0, startTime: 0, state: 'running', executable: '' }];
+  }
+}
+
+function isAlive({ state }: ProcessInfo): boolean {
+  return state !== 'zombie';
+}
+
+function withShellChildren(
+  targets: readonly ProcessInfo[],
+  members: readonly ProcessInfo[],
+): ProcessInfo[] {
+  const found = new Set(targets);
+  for (const one of found) {
+    if (!isShell(one)) continue;
+    for (const child of members) if (child.parent === one.pid) found.add(child);
+  }
+  return [...found];
+}
+
+function killLeaves(members: readonly ProcessInfo[]): void {
+  const parents = new Set(members.map(({ parent }) => parent));
+  for (const one of members) if (!parents.has(one.pid)) send(one, 'SIGKILL');
+}
+
+function send({ pid, state }: ProcessInfo, signal: NodeJS.Signals): void {
+  kill(pid, signal);
+  if (state === 'stopped') kill(pid, 'SIGCONT');
+}
+
+/** Returns false if the process has exited or belongs to another user. 0 and ±1 would reach unrelated processes. */
+function kill(pid: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return Math.abs(pid) > 1 && process.kill(pid, signal);
+  } catch {
+    return false;
+  }
+}
