@@ -409,4 +409,10 @@ export const commandTable: readonly CommandEntry[] = [
       command: (await import('./command-line/completion.ts')).completeCommand,
     }),
   },
+  {
+    name: '__stop',
+    summary: 'Stop the programs of a mokv process that has died',
+    ownsTerminal: true,
+    load: async () => ({ command: (await import('./programs/watchdog.ts')).stopCommand }),
+  },
 ];

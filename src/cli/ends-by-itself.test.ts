@@ -19,7 +19,7 @@ const limits = { timeoutMs: 400, lateMs: 20_000, testMs: 30_000 } as const;
 
 /** Commands that call no server or are one. `bench` and `gossip events` run for as long as the user says. */
 const others =
-  /^(serve|dev|repl|bench|gossip events|snapshot (verify|inspect)|data |cert (?!expiry)|context (?!test)|completion|schema|__complete)/;
+  /^(serve|dev|repl|bench|gossip events|snapshot (verify|inspect)|data |cert (?!expiry)|context (?!test)|completion|schema|__complete|__stop)/;
 
 /** Arguments of the commands for which "a" is not a valid argument. */
 const words: Readonly<Record<string, string>> = {

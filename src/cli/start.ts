@@ -7,6 +7,7 @@ import { commandTable } from './command-table.ts';
 import { readEnvironment } from './environment.ts';
 import { exitCodeOfSignal } from './exit-codes.ts';
 import { reloadsOnSighup } from './nodes/sighup.ts';
+import { isUnderNohup } from './programs/nohup.ts';
 import { errorReport } from './report-error.ts';
 import { run } from './run.ts';
 
@@ -33,6 +34,7 @@ function processContext(interruption: AbortController): CommandContext {
   const sighup = reloadsOnSighup(argv) ? [] : (['SIGHUP'] as const);
   for (const signal of ['SIGINT', 'SIGTERM', ...sighup] as const) {
     process.on(signal, () => {
+      if (signal === 'SIGHUP' && isUnderNohup()) return;
       const sinceMs = performance.now() - interruptedAt;
       if (sinceMs > limits.sameWishMs) process.exit(exitCodeOfSignal(signal));
       if (interruption.signal.aborted) return;

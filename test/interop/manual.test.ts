@@ -17,6 +17,11 @@ const samples = pages
 /** The samples of a page are one run, unless `run=NAME` gives some of them a node of their own. */
 const runs = Map.groupBy(samples, ({ page, marks }) => [page, marks.run ?? ''].join(' ').trim());
 
+/** As root, nginx would change to a user that this machine lacks. */
+const withNginx = `
+  mkdir -p /var/{lib,log}/nginx
+  printf '#!/bin/sh\\nexec unshare --user %s "$@"' "$(type -P nginx)" > programs/nginx; chmod +x programs/nginx`;
+
 /** What a page takes for granted, beside a running node. */
 const situations: Readonly<Record<string, string>> = {
   'docs/from-etcd.md': `
@@ -30,10 +35,8 @@ const situations: Readonly<Record<string, string>> = {
   'docs/from-mokv.md': `
     mokv set greeting hello; mkdir -p /var/lib/old/raft
     printf '\\xa4Data\\xb2\\x00\\x0a\\x08greeting\\x12\\x05hello' > /var/lib/old/raft/log`,
-  // As root, nginx would change to a user that this machine lacks.
-  'docs/using/recipes.md nginx': `
-    mkdir -p /var/{lib,log}/nginx
-    printf '#!/bin/sh\\nexec unshare --user %s "$@"' "$(type -P nginx)" > programs/nginx; chmod +x programs/nginx`,
+  'docs/using/recipes.md nginx': withNginx,
+  'docs/using/recipes.md rolling': withNginx,
   'docs/running/monitoring.md': `cp ${resolve('deploy/prometheus/rules.yaml')} .`,
 };
 

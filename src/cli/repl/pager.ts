@@ -2,7 +2,8 @@ import { stripVTControlCharacters } from 'node:util';
 import { expandTabs, widthOf } from '../../terminal/terminal-text.ts';
 import { formatsOf } from '../arguments/argv.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
-import { runChild, takingCtrlC } from '../run-child.ts';
+import { runChild } from '../programs/run-child.ts';
+import { takingCtrlC } from '../programs/take-signal.ts';
 
 const pagedCommands = 'get list history ttl diff export events schema help'.split(' ');
 
@@ -33,7 +34,7 @@ export async function runPager(
   // As under git, less shows colours (R), and leaves its last page on the screen (X).
   const script = `trap : INT; export LESS="-R \${LESS--FX}"; ${pager}`;
   const exit = await takingCtrlC(() =>
-    runChild({ words: ['/bin/sh', '-c', script], input, interruption: signal }),
+    runChild({ words: ['/bin/sh', '-c', script], input }, signal),
   );
   return exit !== 126 && exit !== 127;
 }

@@ -1,7 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { variableNames } from '../../client/contexts/connection-environment.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
-import { runChild, takingCtrlC } from '../run-child.ts';
+import { Launcher } from '../programs/launcher.ts';
+import { runChild } from '../programs/run-child.ts';
+import { takingCtrlC } from '../programs/take-signal.ts';
 
 /** The program after a `|`, as the command before it sees it. */
 export interface Pipe {
@@ -42,13 +44,10 @@ export async function runPipe(
   // `| xargs mokv delete` must reach the cluster of this shell, and not the default one.
   const keys = Object.keys(variableNames) as (keyof typeof variableNames)[];
   const variables = Object.fromEntries(keys.map((key) => [variableNames[key], environment[key]]));
-  const program = runChild({
-    words: ['/bin/sh', '-c', script],
-    variables,
-    input,
-    interruption: signal,
-    ...(output && { output, end: signal }),
-  }).finally(() => {
+  const child = { words: ['/bin/sh', '-c', script], variables, input };
+  await using launcher = output && (await Launcher.open({ signal, stderr: output.stderr }));
+  const captured = output && launcher?.start({ ...child, output, end: signal }).exited;
+  const program = (captured ?? runChild(child, signal)).finally(() => {
     ended.abort('SIGINT');
     input.unpipe().resume();
   });

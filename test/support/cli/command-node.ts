@@ -23,6 +23,7 @@ export function nodeForEachTest() {
     run(line: string | readonly string[], options?: CommandRun) {
       return runAgainst(node, line, options);
     },
+    permitReading: (prefixes: readonly string[]) => permitReading(node, prefixes),
     /** Runs a command while its user may write every key, but read only these prefixes. */
     async runReading(
       prefixes: readonly string[],

@@ -8,7 +8,7 @@ import { flag, parseDuration, parseWholeNumber } from '../../arguments/flags.ts'
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote, write } from '../../output/output.ts';
-import { runChild } from '../../run-child.ts';
+import { Launcher } from '../../programs/launcher.ts';
 import { contactNotes } from '../contact-notes.ts';
 import {
   isAttended,
@@ -82,6 +82,7 @@ async function watchKeys(run: Run<WatchOptions>, argument: string | undefined): 
   const selection = selectionOf(argument, options);
   const range = watchedRange(selection);
   const printer = new ChangePrinter(run);
+  await using launcher = options.exec === undefined ? undefined : await Launcher.open(run);
   await withClient(run, async (client, call) => {
     // A watch has no deadline. This read has one, and fails if the cluster does not answer.
     const isUsed = await hasKey(client, range, call);
@@ -92,7 +93,7 @@ async function watchKeys(run: Run<WatchOptions>, argument: string | undefined): 
     });
     try {
       idle.restart();
-      await follow(run, client, { selection, idle, printer });
+      await follow(run, client, { selection, idle, printer, launcher });
     } catch (error) {
       if (!idle.signal.aborted || run.signal.aborted) throw error;
       if (idle.failure !== undefined) throw idle.failure;
@@ -115,12 +116,14 @@ interface Following {
   readonly selection: Selection;
   readonly idle: IdleLimit;
   readonly printer: ChangePrinter;
+  /** Only with --exec. */
+  readonly launcher: Launcher | undefined;
 }
 
 async function follow(
   run: Run<WatchOptions>,
   client: KvClient,
-  { selection, idle, printer }: Following,
+  { selection, idle, printer, launcher }: Following,
 ): Promise<void> {
   const { options } = run;
   const messages = client.watch(watchedRange(selection), {
@@ -141,7 +144,7 @@ async function follow(
     }
     for (const change of changesOf(message).filter((one) => isSelected(one.key))) {
       idle.stop();
-      await handleChange(run, change, printer);
+      await handleChange(run, change, printer, launcher);
       remaining -= 1;
       if (remaining === 0) return;
       idle.restart();
@@ -158,21 +161,22 @@ async function handleChange(
   run: Run<WatchOptions>,
   change: KeyChange,
   printer: ChangePrinter,
+  launcher: Launcher | undefined,
 ): Promise<void> {
   const { signal, options } = run;
-  if (options.exec === undefined) {
+  if (options.exec === undefined || launcher === undefined) {
     await printer.addChange(change);
     return printer.flush();
   }
   const why = whyNoArgument(change);
   const hint = 'no variable can hold it; -o json prints every key';
   if (why) return printer.leftOut.add(change.key, why, hint);
-  const code = await runChild({
+  const code = await launcher.start({
     words: ['sh', '-c', options.exec],
     variables: variablesOf(change),
     input: change.item?.value ?? new Uint8Array(0),
     interruption: signal,
-  });
+  }).exited;
   if (code !== 0) throw new ReportedExit(code);
 }
 

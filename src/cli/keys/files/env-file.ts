@@ -8,16 +8,26 @@ import { emptyKeyComments, isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { envAssignment, type FileOptions } from './file-format.ts';
 import { Interpolator } from './interpolation.ts';
-import { byVariableName, variableName } from './variable-names.ts';
+import { byVariableName, describeRenamed, variableName, verbatimName } from './variable-names.ts';
 
 /** `DB_HOST` does not tell whether it was `db/host` or `db-host`, so this comment above it does. */
 const keyComment = '# key: ';
 
 /** Writes keys as a .env file that a shell can read, too. */
-export function envOf(items: readonly Pick<Item, 'key' | 'value'>[], prefix: string): string {
+export function envOf(
+  items: readonly Pick<Item, 'key' | 'value'>[],
+  prefix: string,
+  {
+    keepNames,
+    onRenamed,
+  }: { keepNames?: boolean | undefined; onRenamed?: (notice: string) => void } = {},
+): string {
   const folders = items.filter((item) => isFolderKey(item, prefix));
   const variables = items.filter((item) => !isFolderKey(item, prefix));
-  const lines = [...byVariableName(variables, prefix)].map(([name, { key, value }]) => {
+  const named = byVariableName(variables, prefix, keepNames ? verbatimName : variableName);
+  const renamed = keepNames ? undefined : describeRenamed(named);
+  if (renamed !== undefined) onRenamed?.(renamed);
+  const lines = [...named].map(([name, { key, value }]) => {
     const text = Buffer.from(value).toString();
     if (!isUtf8(value) || /[\0\r\ufeff]/.test(text)) {
       throw new MokvError(
@@ -107,7 +117,11 @@ class EnvReader {
       if (this.#takeLineEnd() === undefined) throw new Error('text follows the closing quote');
       if (value !== undefined) this.#interpolator.define(name, value ?? '');
       const key = above.startsWith(keyComment) ? above.slice(keyComment.length) : '';
-      return { name, value, key: variableName(key) === name ? key : undefined };
+      return {
+        name,
+        value,
+        key: [variableName(key), verbatimName(key)].includes(name) ? key : undefined,
+      };
     } catch (error) {
       throw malformed(`line ${placeIn(this.#text, start).line}`, error);
     }

@@ -7,7 +7,7 @@ import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
-import { BufferedOutput, printWarning } from '../../output/output.ts';
+import { BufferedOutput, printNote, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { renderValue } from '../../output/value-output.ts';
 import {
@@ -25,10 +25,12 @@ import { warnIfRestricted } from '../restricted-reads.ts';
 import { envOf } from './env-file.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
 import { endsInName, expiring, warnOfKeys, withoutLeased } from './read-tree.ts';
+import { keepNamesHint } from './variable-names.ts';
 import { yamlOf } from './yaml-tree.ts';
 
 interface ExportOptions extends SelectionOptions {
   readonly keysFrom?: string;
+  readonly keepNames?: boolean;
 }
 
 export const command: Declaration = {
@@ -51,6 +53,7 @@ Keys of leases (locks, elections) are there with their lease_id, and import leav
       '--keys-from <file>',
       'for a server of mökv: its data directory, or a file with a key on each line',
     ),
+    flag('--keep-names', 'with -o env: do not change names to upper case; only / becomes _'),
   ],
   formats: ['json', 'ndjson', 'yaml', 'env'],
   connection: 'transfer',
@@ -112,7 +115,7 @@ function noFolder(prefix: string): MokvError {
 
 /** It is printed whole or not at all, because `apply --prune` would take a part for the whole. */
 async function treeDocument(
-  run: Run,
+  run: Run<ExportOptions>,
   all: readonly Item[],
   prefix: string,
 ): Promise<string | Uint8Array> {
@@ -123,7 +126,10 @@ async function treeDocument(
       hint: 'leave it out with --match',
     });
   }
-  const text = (run.options.output === 'yaml' ? yamlOf : envOf)(items, prefix);
+  const { output, keepNames } = run.options;
+  const onRenamed = (notice: string): void => void printNote(run, notice, keepNamesHint);
+  const text =
+    output === 'yaml' ? yamlOf(items, prefix) : envOf(items, prefix, { keepNames, onRenamed });
   await warnOfKeys(run, expiring(items), 'exported without the time to live');
   return renderValue(Buffer.from(text), run.options, run.stdout);
 }

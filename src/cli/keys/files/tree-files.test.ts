@@ -138,6 +138,19 @@ describe('an export gives the same keys again', () => {
 describe('with a cluster', () => {
   const cluster = commandsForEachTest();
 
+  it('export -o env reports a changed case, and keeps names on request', async () => {
+    cluster.setKeys({ 'p/TF_VAR_region': 'north', 'p/db/host': 'h' });
+    expect((await cluster.run('export p/ -o env')).stderr).toContain(
+      'TF_VAR_region is TF_VAR_REGION',
+    );
+    const { stdout, stderr } = await cluster.run('export p/ -o env --keep-names');
+    expect([stdout, stderr]).toEqual(['TF_VAR_region=north\n# key: db/host\ndb_host=h\n', '']);
+    await cluster.run('apply - --format env --prefix q/', { stdin: stdout });
+    expect([...cluster.store.items.keys()]).toEqual(
+      expect.arrayContaining(['q/TF_VAR_region', 'q/db/host']),
+    );
+  });
+
   it.each([
     [
       'p/ -o yaml',

@@ -8,27 +8,35 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
+import { exitCodeOfSignal, ReportedExit } from '../../exit-codes.ts';
 import { isJson, printJson, printNote, write } from '../../output/output.ts';
 import { renderValue, valueLine } from '../../output/value-output.ts';
 import { contactNotes } from '../contact-notes.ts';
+import { graceFlag, type HolderOptions, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 
 export const command: Declaration = {
-  sentence: 'Stand for an election, say so when it is won, and lead until Ctrl-C; or observe one.',
+  sentence:
+    'Campaign in an election, and lead until Ctrl-C or while a program runs; or observe one.',
   examples: [
     'mokv elect jobs/leader web-1',
+    'mokv elect jobs/leader web-1 -- ./scheduler',
     'mokv elect jobs/leader --observe',
     'mokv elect jobs/leader --observe --count 1 -j',
   ],
   exitCodes: [0, 1, 2, 5, 6, 7],
+  notes: `A program starts when this candidate is elected, and is supervised as under 'mokv lock'.
+It gets MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN, and mokv exits with its exit code.`,
   arguments: [
     argument('<election>', 'name of the election: the keys under ELECTION/ are its candidates'),
     argument('[value]', 'what observers see of this candidate (by default the name of this host)'),
+    argument('[words...]', 'the program to run while leading, after VALUE and --'),
   ],
   flags: [
     flag('--observe', 'print who leads, now and at each change'),
     flag('--count <n>', 'with --observe: end after so many lines', parseWholeNumber),
     queueTtlFlag,
+    graceFlag,
   ],
   // One document for each line: this candidate once it leads, or each leader under --observe.
   schema: ({ z, valueShape }) =>
@@ -44,29 +52,57 @@ export const command: Declaration = {
   action: elect,
 };
 
-interface ElectOptions {
+interface ElectOptions extends HolderOptions {
   readonly observe?: boolean;
-  /** Milliseconds. */
-  readonly ttl: number;
   readonly count?: number;
 }
 
-async function elect(run: Run<ElectOptions>, name: string, value?: string): Promise<void> {
+interface Candidate {
+  readonly value: string | undefined;
+  /** The program, if there is one. */
+  readonly words: readonly string[];
+}
+
+async function elect(
+  run: Run<ElectOptions>,
+  name: string,
+  value: string | undefined,
+  words: readonly string[],
+): Promise<void> {
   const { options } = run;
   checkKey(name);
+  const candidate = await candidateOf(run, { value, words });
   if (options.observe ? value !== undefined : options.count !== undefined) {
     const note = options.observe ? 'the value has no effect with' : '--count has no effect without';
     await printNote(run, `${note} --observe`);
   }
-  if (options.observe) return observeLeaders(run, name);
-  const shown = Buffer.from(checkText('the value', value ?? hostname()));
-  return lead(run, name, shown);
+  return options.observe ? observeLeaders(run, name) : lead(run, name, candidate);
 }
 
-/** Waits until this candidate is elected, and leads until a signal. */
-async function lead(run: Run<ElectOptions>, name: string, value: Uint8Array): Promise<void> {
+/** A program follows `--`. A single word there has always been the value, which may begin with a dash. */
+async function candidateOf(run: Run<ElectOptions>, given: Candidate): Promise<Candidate> {
+  const { value = '', words } = given;
+  const dashes = run.argv.indexOf('--');
+  const afterDashes = dashes === -1 ? 0 : run.argv.length - dashes - 1;
+  const hint = 'to run a program: mokv elect NAME VALUE -- PROGRAM';
+  if (words.length === 0) {
+    const isAmbiguous = afterDashes === 1 && given.value !== undefined && !value.startsWith('-');
+    if (isAmbiguous) await printNote(run, `${quoted(value)} is the value, and is not run`, hint);
+    return given;
+  }
+  if (run.options.observe) throw new MokvError('USAGE', '--observe cannot run a program');
+  if (run.clients) throw new MokvError('USAGE', 'elect cannot run a program inside the REPL');
+  if (afterDashes === words.length) return given;
+  if (afterDashes === words.length + 1) return { value: undefined, words: [value, ...words] };
+  throw new MokvError('USAGE', 'too many arguments', { hint });
+}
+
+/** Waits until this candidate is elected, and leads until a signal or the exit of its program. */
+async function lead(run: Run<ElectOptions>, name: string, candidate: Candidate): Promise<void> {
   const { campaign } = await import('../../../client/keys/election.ts');
-  await withClient(run, async (client, call) => {
+  const { words } = candidate;
+  const value = Buffer.from(checkText('the value', candidate.value ?? hostname()));
+  const exit = await withClient(run, async (client, call) => {
     await firstInQueue(client, name, call);
     const { signal } = run;
     await using leadership = await campaign(
@@ -74,12 +110,23 @@ async function lead(run: Run<ElectOptions>, name: string, value: Uint8Array): Pr
       { name, value },
       { ttlMs: run.options.ttl, signal, ...contactNotes(run) },
     );
-    await printLeader(run, { value, fencingToken: leadership.fencingToken });
-    const over = AbortSignal.any([leadership.lost, signal]);
-    if (!over.aborted) await once(over, 'abort');
-    if (!signal.aborted) throw lost(name, leadership.lost.reason);
+    const { fencingToken } = leadership;
+    await printLeader(run, { value, fencingToken });
+    const variables = { MOKV_ELECTION: name, MOKV_FENCING_TOKEN: `${fencingToken}` };
+    const code =
+      words.length > 0
+        ? await runWhileHeld(run, { words, variables, lost: leadership.lost })
+        : await untilInterrupted(run, leadership.lost);
+    if (leadership.lost.aborted && !signal.aborted) throw lost(name, leadership.lost.reason);
+    return code;
   });
-  throw new MokvError('CANCELLED', 'interrupted');
+  if (exit !== 0) throw new ReportedExit(exit);
+}
+
+async function untilInterrupted({ signal }: Run, lost: AbortSignal): Promise<number> {
+  const over = AbortSignal.any([lost, signal]);
+  if (!over.aborted) await once(over, 'abort');
+  return exitCodeOfSignal(signal.reason);
 }
 
 /** Prints who leads, now and at each change. */

@@ -1,8 +1,38 @@
+import { hostname } from 'node:os';
 import { expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
 const cluster = commandsForEachTest();
+
+it('stops the program and fails when the key of the lock is deleted', async () => {
+  const running = cluster.run('lock a -- sleep 100');
+  await expect.poll(() => cluster.calls).toContain('watch');
+  for (const key of [...cluster.store.items.keys()]) cluster.store.delete(key);
+  expect(await running).toMatchObject({ exit: 1, stderr: expect.stringContaining('was deleted') });
+});
+
+it.each([
+  [['v', '--'], 'v'],
+  [['--'], hostname()],
+])('runs a program as the leader: elect e %j', async (words, value) => {
+  const program = ['sh', '-c', 'test "$MOKV_ELECTION" = e && exit 9'];
+  const result = await cluster.run(['elect', 'e', ...words, ...program]);
+  expect(result).toMatchObject({ exit: 9, stdout: expect.stringContaining(`\t${value}\n`) });
+  expect(cluster.store.items.size).toBe(0);
+});
+
+it('still takes a single word after -- for the value of a candidate', async () => {
+  const ending = new AbortController();
+  const running = cluster.run('elect e -- false', { signal: ending.signal });
+  await expect.poll(() => cluster.calls).toContain('watch');
+  ending.abort('SIGTERM');
+  expect(await running).toMatchObject({
+    exit: 143,
+    stdout: expect.stringContaining('\tfalse\n'),
+    stderr: expect.stringContaining('is not run'),
+  });
+});
 
 it('names no holder when --wait is over because the cluster does not answer', async () => {
   const noLeader = new MokvError('NO_LEADER', 'no leader is known');

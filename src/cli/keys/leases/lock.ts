@@ -11,8 +11,8 @@ import { checkKey } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote } from '../../output/output.ts';
-import { runChild } from '../../run-child.ts';
 import { contactNotes } from '../contact-notes.ts';
+import { graceFlag, type HolderOptions, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 
 export const command: Declaration = {
@@ -25,8 +25,9 @@ export const command: Declaration = {
   exitCodes: [0, 1, 2, 4, 5, 6, 7],
   notes: `The program gets MOKV_LOCK (the name), MOKV_LOCK_KEY and MOKV_FENCING_TOKEN, a number that grows
 from one holder to the next: what it writes to should refuse a smaller one than it has seen.
-When the lock is lost the program gets SIGTERM, 5 seconds later SIGKILL, and the exit code is 1.
-A program that a signal ended counts as 128 + the number of the signal.`,
+If the lock is lost, the program gets SIGTERM, after --grace SIGKILL, and the exit code is 1.
+When the program is stopped, the lock is held until everything that it started has exited.
+A program that is killed by a signal counts as 128 + the number of the signal.`,
   arguments: [
     argument('<lock>', 'name of the lock: the keys under LOCK/ are its queue'),
     argument('[words...]', 'the program to run, after --'),
@@ -34,6 +35,7 @@ A program that a signal ended counts as 128 + the number of the signal.`,
   flags: [
     queueTtlFlag,
     flag('--wait <duration>', 'give up after this time; 0: unless it is free', parseWait),
+    graceFlag,
   ],
   formats: [],
   action: runUnderLock,
@@ -43,9 +45,7 @@ function parseWait(text: string): number {
   return text === '0' ? 0 : parseDuration(text);
 }
 
-interface LockOptions {
-  /** Milliseconds. */
-  readonly ttl: number;
+interface LockOptions extends HolderOptions {
   /** Milliseconds. 0: do not wait. Undefined: wait forever. */
   readonly wait?: number;
 }
@@ -70,7 +70,7 @@ async function runUnderLock(run: Run<LockOptions>, name: string, words: string[]
       MOKV_LOCK_KEY: held.key,
       MOKV_FENCING_TOKEN: `${held.fencingToken}`,
     };
-    const code = await runChild({ words, variables, interruption: run.signal, end: held.lost });
+    const code = await runWhileHeld(run, { words, variables, lost: held.lost });
     if (held.lost.aborted) throw lost(name, held.lost.reason);
     return code;
   });
@@ -118,6 +118,6 @@ function strayHint({ key }: Item): string {
 
 function lost(name: string, reason: unknown): MokvError {
   return new MokvError('CANCELLED', `the lock ${quoted(name)} was lost: ${messageOf(reason)}`, {
-    hint: 'the program was told to end, and what it started may still run; somebody else may hold the lock now',
+    hint: 'the program was stopped; another process may hold the lock now',
   });
 }

@@ -4,13 +4,16 @@ import { quoted } from '../../../shared/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { variablesOfChild } from '../../environment.ts';
 import { write } from '../../output/output.ts';
+import type { Launcher } from '../../programs/launcher.ts';
+import { keepNamesHint } from '../files/variable-names.ts';
+import { KeyDirectory } from './files/key-directory.ts';
+import { fillFiles, replaceFilled } from './files/output-files.ts';
+import { PendingReload } from './files/pending-reload.ts';
 import type { Entry } from './followed-keys.ts';
-import { KeyDirectory } from './key-directory.ts';
 import { Notes } from './notes.ts';
-import { fillFiles, replaceFilled } from './output-files.ts';
 import { givesVariables, type RunOptions } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
-import type { TemplateFile } from './template-files.ts';
+import type { TemplateFile } from './templates/template-files.ts';
 import { type Variables, variablesOf } from './variables.ts';
 
 /** Which of the two differ from before. */
@@ -19,45 +22,61 @@ export interface Changed {
   files: boolean;
 }
 
+interface DeliverOptions {
+  readonly signal: AbortSignal;
+  /** Skips --validate, for keys that have passed it before. */
+  readonly isValidated?: boolean;
+  /** Called after --validate, if anything is about to change. A rejection leaves everything as it is. */
+  readonly beforeChange?: () => Promise<void>;
+}
+
 /** Turns keys into variables and files: into all that the flags ask for, or into none. */
 export class Delivery {
   variables: Variables = {};
+  /** The number of deliveries that have changed something. */
+  changeCount = 0;
+  readonly pendingReload: PendingReload | undefined;
   readonly #run: Run<RunOptions>;
+  readonly #launcher: Launcher;
   readonly #templates: readonly TemplateFile[];
-  readonly #notes: Notes;
+  readonly #shadowedNotes: Notes;
+  readonly #renamedNotes: Notes;
+  #entries: readonly Entry[] = [];
 
-  constructor(run: Run<RunOptions>, templates: readonly TemplateFile[]) {
+  constructor(run: Run<RunOptions>, launcher: Launcher, templates: readonly TemplateFile[]) {
     this.#run = run;
+    this.#launcher = launcher;
     this.#templates = templates;
-    this.#notes = new Notes(run);
+    this.#shadowedNotes = new Notes(run);
+    this.#renamedNotes = new Notes(run);
+    this.pendingReload = PendingReload.of(run.options, templates);
   }
 
-  async deliver(entries: readonly Entry[], signal: AbortSignal): Promise<Changed> {
-    const { options, stdout, stderr } = this.#run;
-    const { prefix = [], dir, mode, validate } = options;
-    if (entries.length === 0 && !options.allowEmpty) {
-      throw new MokvError(
-        'NOT_FOUND',
-        `there are no keys under ${prefix.map(quoted).join(' or ')}`,
-        {
-          hint: 'if that is right, add --allow-empty',
-        },
-      );
-    }
-    const variables = givesVariables(options) ? this.#variablesOf(entries) : {};
+  /** Changes nothing. Throws for keys that cannot be delivered. */
+  async wouldChange(entries: readonly Entry[]): Promise<boolean> {
+    const { changed } = await this.#prepare(entries);
+    const isDirectoryOutdated =
+      this.#run.options.dir !== undefined && !haveSameContent(entries, this.#entries);
+    return changed.variables || changed.files || isDirectoryOutdated;
+  }
+
+  async deliver(entries: readonly Entry[], options: DeliverOptions): Promise<Changed> {
+    const { dir, mode, validate } = this.#run.options;
+    const { variables, files, changed } = await this.#prepare(entries);
     const printed = this.#templates.map(({ fill, target }) => (target ? '' : fill(entries)));
-    const files = await fillFiles(this.#templates, entries, mode);
-    const changed: Changed = {
-      variables: !isDeepStrictEqual(variables, this.variables),
-      files: files.some(({ isChanged }) => isChanged),
-    };
-    const replace = (...folder: readonly string[]): Promise<void> =>
-      replaceFilled(files, async (paths) => {
-        if (validate === undefined || !(changed.files || changed.variables)) return;
-        const parameters = [...paths, ...folder];
-        const output = { stdout: stderr, stderr };
-        await runShellCommand('--validate', validate, { variables, parameters, output, signal });
+    const replace = async (...folder: readonly string[]): Promise<void> => {
+      if (!changed.files && !changed.variables) return;
+      const commit = async (): Promise<void> => {
+        await options.beforeChange?.();
+        if (changed.files) this.pendingReload?.set();
+      };
+      const command = options.isValidated ? undefined : validate;
+      if (command === undefined) return commit().then(() => replaceFilled(files));
+      return replaceFilled(files, async (paths) => {
+        await this.#validate(command, variables, [...paths, ...folder], options.signal);
+        await commit();
       });
+    };
     if (dir === undefined) await replace();
     else {
       await new KeyDirectory(dir, mode).update(entries, (folder, isChanged) => {
@@ -65,16 +84,60 @@ export class Delivery {
         return replace(folder);
       });
     }
-    await write(stdout, printed.join(''));
+    await write(this.#run.stdout, printed.join(''));
     this.variables = variables;
+    this.#entries = entries;
+    if (changed.files || changed.variables) this.changeCount += 1;
     return changed;
   }
 
+  async #prepare(entries: readonly Entry[]) {
+    const { options } = this.#run;
+    if (entries.length === 0 && !options.allowEmpty) {
+      const prefixes = (options.prefix ?? []).map(quoted).join(' or ');
+      throw new MokvError('NOT_FOUND', `there are no keys under ${prefixes}`, {
+        hint: 'if that is right, add --allow-empty',
+      });
+    }
+    const variables = givesVariables(options) ? this.#variablesOf(entries) : {};
+    const files = await fillFiles(this.#templates, entries, options.mode);
+    const changed: Changed = {
+      variables: !isDeepStrictEqual(variables, this.variables),
+      files: files.some(({ isChanged }) => isChanged),
+    };
+    return { variables, files, changed };
+  }
+
+  async #validate(
+    command: string,
+    variables: Variables,
+    parameters: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { stderr } = this.#run;
+    await runShellCommand(this.#launcher, {
+      flag: '--validate',
+      command,
+      variables,
+      parameters,
+      output: { stdout: stderr, stderr },
+      signal,
+      isProbe: true,
+    });
+  }
+
   #variablesOf(entries: readonly Entry[]): Variables {
-    const { prefix = [] } = this.#run.options;
-    const { variables, shadowed } = variablesOf(entries, prefix, variablesOfChild({}));
+    const found = variablesOf(entries, this.#run.options, variablesOfChild({}));
+    const { variables, shadowed, renamed } = found;
     if (shadowed.length > 0)
-      this.#notes.tell(`inherited variables win over their keys: ${shadowed.join(', ')}`);
+      this.#shadowedNotes.tell(`inherited variables win over their keys: ${shadowed.join(', ')}`);
+    if (renamed !== undefined) this.#renamedNotes.tell(renamed, keepNamesHint);
     return variables;
   }
+}
+
+function haveSameContent(entries: readonly Entry[], others: readonly Entry[]): boolean {
+  const isSame = ({ name, value }: Entry, index: number): boolean =>
+    name === others[index]?.name && value.equals(others[index].value);
+  return entries.length === others.length && entries.every(isSame);
 }

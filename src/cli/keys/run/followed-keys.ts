@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { followRange } from '../../../client/keys/follow-range.ts';
 import type { RestrictionListener, WatchMessage } from '../../../client/kv-api.ts';
@@ -25,10 +26,28 @@ export interface Entry {
   readonly value: Buffer;
 }
 
+/** What one prefix holds, including the keys that a later prefix overrides. */
+export interface Section {
+  readonly prefix: string;
+  readonly keys: ReadonlySet<string>;
+  /** Of the keys and their values. */
+  readonly digest: string;
+  /** The user may read only a part of the prefix. */
+  readonly isRestricted: boolean;
+}
+
 /** The keys of all prefixes at one revision, in the order of their names. */
 export interface Keys {
   readonly revision: number;
   readonly entries: readonly Entry[];
+  /** Undefined for keys from the cache. */
+  readonly sections?: readonly Section[];
+}
+
+/** The prefixes to read as they were at an earlier revision. */
+interface Past {
+  readonly prefixes: readonly string[];
+  readonly revision: number;
 }
 
 export function refusedKey(key: string, why: string, hint = 'rename or delete it'): MokvError {
@@ -67,26 +86,33 @@ export class FollowedKeys {
   }
 
   /** The read is linearizable, so a cluster without a leader gives an error, and never fewer keys. */
-  async read(signal: AbortSignal): Promise<Keys> {
+  async read(signal: AbortSignal, past?: Past): Promise<Keys> {
     const { timeout } = this.#run.options;
     this.#readRevision = Math.max(this.#readRevision, this.#changedRevision);
     const range = { prefix: this.#prefixes[0] };
     const { revision } = await peek(this.#client, range, { timeoutMs: timeout, signal });
-    // Nothing was ever written, and a read at revision 0 would be one of the present.
-    if (revision === 0) return { revision, entries: [] };
     const entries = new Map<string, Entry>();
+    const sections: Section[] = [];
     for (const prefix of this.#prefixes) {
-      for await (const entry of this.#entries(prefix, revision, signal))
-        entries.set(entry.name, entry);
+      const at = past?.prefixes.includes(prefix) ? past.revision : revision;
+      const [section, own] = await this.#readSection(prefix, at, signal);
+      sections.push(section);
+      for (const entry of own) entries.set(entry.name, entry);
     }
     this.#readRevision = revision;
-    return { revision, entries: [...entries.values()].sort((a, b) => (a.name < b.name ? -1 : 1)) };
+    const sorted = [...entries.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+    return { revision: past?.revision ?? revision, entries: sorted, sections };
   }
 
   /** Watches until the signal. No failure ends it: a right that was taken away may be given back. */
   watch(signal: AbortSignal): void {
     signal.addEventListener('abort', () => this.#wake?.(), { once: true });
     for (const prefix of this.#prefixes) void this.#watch(prefix, signal);
+  }
+
+  /** Also treats a change under this prefix as a reason to read, while `isRelevant` holds. */
+  watchAlso(prefix: string, isRelevant: () => boolean, signal: AbortSignal): void {
+    void this.#watch(prefix, signal, isRelevant);
   }
 
   /** Resolves after a burst of changes that no read has seen, after `retryMs` without any, or at the signal. */
@@ -102,24 +128,38 @@ export class FollowedKeys {
     while (leftMs() > 0 && !signal.aborted) await pause(Math.max(leftMs(), 1), signal);
   }
 
-  async *#entries(prefix: string, revision: number, signal: AbortSignal): AsyncGenerator<Entry> {
-    const read = {
-      revision,
-      signal,
-      patienceMs: this.#run.options.timeout,
-      ...this.#restrictions.get(prefix),
+  async #readSection(
+    prefix: string,
+    revision: number,
+    signal: AbortSignal,
+  ): Promise<[Section, Entry[]]> {
+    let isRestricted = false;
+    const onRestricted = (): void => {
+      isRestricted = true;
+      this.#restrictions.get(prefix)?.onRestricted?.();
     };
-    for await (const item of this.#client.rangeAll({ prefix }, read)) {
+    const read = { revision, signal, patienceMs: this.#run.options.timeout, onRestricted };
+    const entries: Entry[] = [];
+    const hash = createHash('sha256');
+    // At revision 0 nothing was ever written, and a read would be one of the present.
+    for await (const item of revision === 0 ? [] : this.#client.rangeAll({ prefix }, read)) {
       if (item.type !== 'item') continue;
       const { key, rawKey, value } = item;
       if (rawKey) throw refusedKey(key, 'is not UTF-8', "delete it through etcd's API");
       // Consul marks a folder with such a key, and its exports have them.
       if (key.endsWith('/') && value.length === 0) continue;
-      yield { key, name: key.slice(prefix.length), value: Buffer.from(value) };
+      entries.push({ key, name: key.slice(prefix.length), value: Buffer.from(value) });
+      hash.update(JSON.stringify([key, value.length])).update(value);
     }
+    const keys = new Set(entries.map(({ key }) => key));
+    return [{ prefix, keys, digest: hash.digest('hex').slice(0, 16), isRestricted }, entries];
   }
 
-  async #watch(prefix: string, signal: AbortSignal): Promise<void> {
+  async #watch(
+    prefix: string,
+    signal: AbortSignal,
+    isRelevant = (): boolean => true,
+  ): Promise<void> {
     const contact = prefix === this.#prefixes[0] ? contactNotes(this.#run) : {};
     const options = { ...contact, signal, keysOnly: true };
     let notes = new Notes(this.#run);
@@ -127,7 +167,7 @@ export class FollowedKeys {
       try {
         for await (const message of followRange(this.#client, { prefix }, options)) {
           if (message.type === 'created') notes = new Notes(this.#run);
-          this.#take(message);
+          if (isRelevant()) this.#take(message);
         }
       } catch (error) {
         if (!signal.aborted) notes.failed(`cannot follow ${quoted(prefix)}, trying again`, error);

@@ -1,16 +1,15 @@
 import { hostname } from 'node:os';
-import { Writable } from 'node:stream';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure, unreachableCodes } from '../../errors.ts';
+import { orFailure } from '../../errors.ts';
 import { pause } from './followed-keys.ts';
+import type { CheckFailure, HealthCheck } from './health-check.ts';
 import { Notes } from './notes.ts';
 import type { RunOptions } from './run-options.ts';
-import { runShellCommand } from './shell-command.ts';
-import type { Variables } from './variables.ts';
+import { checkWritePermission } from './write-permission.ts';
 
 const limits = {
   checksPerTtl: 3,
@@ -18,7 +17,6 @@ const limits = {
   unregisteredMsMax: 1000,
   /** A cluster that is away must not hold up the end of the program. */
   revokeMs: 2000,
-  outputCharsMax: 200,
 } as const;
 
 interface Lease {
@@ -28,6 +26,13 @@ interface Lease {
   hasKey: boolean;
 }
 
+/** The loop that keeps the key. */
+interface Keeper {
+  readonly stopping: AbortController;
+  readonly registered: Promise<void>;
+  readonly stopped: Promise<void>;
+}
+
 /** The key of --register. Unlike a lock, it is simply made again when it was lost. */
 export class Registration {
   readonly #run: Run<RunOptions>;
@@ -35,6 +40,9 @@ export class Registration {
   readonly #key: string;
   readonly #notes: Notes;
   #lease: Lease | undefined;
+  #keeper: Keeper | undefined;
+  /** Resolves when the previous keeper has removed the key. */
+  #stopped: Promise<unknown> = Promise.resolve();
 
   constructor(run: Run<RunOptions>, client: KvClient, key: string) {
     this.#run = run;
@@ -47,7 +55,7 @@ export class Registration {
   async check(): Promise<void> {
     const { options, signal } = this.#run;
     const found = orFailure(this.#client.find(this.#key, { timeoutMs: options.timeout, signal }));
-    await this.#checkRight();
+    await checkWritePermission(this.#run, this.#client, [this.#key]);
     const item = await found;
     if (item instanceof MokvError || item?.leaseId !== 0 || item.expiresAtMs) return;
     throw new MokvError(
@@ -57,61 +65,59 @@ export class Registration {
     );
   }
 
-  /** A server checks the rights also for the branch that it does not take. */
-  async #checkRight(): Promise<void> {
-    const { options, signal } = this.#run;
-    const failure = [{ type: 'set', key: this.#key, value: '' }] as const;
-    const tried = this.#client.txn(
-      { compares: [], success: [], failure },
-      { timeoutMs: options.timeout, signal },
-    );
-    await orFailure(tried, [...unreachableCodes, 'OUTCOME_UNKNOWN', 'RESOURCE_EXHAUSTED']);
+  /** Keeps the key while the check succeeds. Resolves when the key is first written, or after `stop`. */
+  start(check: HealthCheck): Promise<void> {
+    if (this.#keeper === undefined) {
+      const stopping = new AbortController();
+      const { promise: registered, resolve } = Promise.withResolvers<void>();
+      const kept = this.#stopped.then(() => this.#keep(check, stopping.signal, resolve));
+      this.#keeper = { stopping, registered, stopped: kept.then(resolve) };
+    }
+    return this.#keeper.registered;
   }
 
-  /** Keeps the key while the check succeeds, and removes it at the signal. It never rejects. */
-  async keep(variables: Variables, signal: AbortSignal): Promise<void> {
+  /** Removes the key. Resolves with whether it was there. */
+  async stop(): Promise<boolean> {
+    const wasRegistered = this.#lease !== undefined;
+    this.#keeper?.stopping.abort();
+    this.#stopped = this.#keeper?.stopped ?? this.#stopped;
+    this.#keeper = undefined;
+    await this.#stopped;
+    return wasRegistered;
+  }
+
+  async #keep(check: HealthCheck, signal: AbortSignal, onRegistered: () => void): Promise<void> {
     const intervalMs = this.#run.options.ttl / limits.checksPerTtl;
-    while (!signal.aborted) {
-      let pauseMs = Math.min(intervalMs, limits.unregisteredMsMax);
-      try {
-        if (await this.#isHealthy(variables, signal)) {
-          await this.#register(signal);
-          pauseMs = intervalMs;
-        } else await this.#withdraw();
-      } catch (error) {
-        if (!signal.aborted)
-          this.#notes.failed(`cannot register ${quoted(this.#key)}, trying again`, error);
-      }
-      await pause(pauseMs, signal);
+    for (let failures = 0; !signal.aborted; ) {
+      const failure = await check(signal);
+      if (signal.aborted) break;
+      failures = failure ? failures + 1 : 0;
+      if (failure) await this.#noteFailure(failure, failures);
+      else await this.#register(signal).then(onRegistered, this.#toldUnless(signal));
+      const soonMs = Math.min(intervalMs, limits.unregisteredMsMax);
+      await pause(this.#lease?.hasKey ? intervalMs : soonMs, signal);
     }
     await this.#withdraw();
   }
 
-  async #isHealthy(variables: Variables, signal: AbortSignal): Promise<boolean> {
-    const { check, ttl } = this.#run.options;
-    if (check === undefined) return true;
-    let said = '';
-    const stderr = new Writable({
-      write: (chunk: Buffer, _encoding, done) => {
-        said = `${said}${chunk}`.slice(-limits.outputCharsMax);
-        done();
-      },
-    });
-    try {
-      await runShellCommand('--check', check, {
-        variables,
-        signal,
-        timeoutMs: ttl,
-        output: { stdout: stderr, stderr },
-      });
-      return true;
-    } catch (error) {
-      const state = `${quoted(this.#key)} is not registered: ${messageOf(error)}`;
-      const lastLine = said.trim().split('\n').at(-1);
+  #toldUnless(signal: AbortSignal): (error: unknown) => void {
+    return (error) => {
       if (!signal.aborted)
-        this.#notes.tell(lastLine ? `${state}: ${lastLine}` : state, undefined, state);
-      return false;
+        this.#notes.failed(`cannot register ${quoted(this.#key)}, trying again`, error);
+    };
+  }
+
+  async #noteFailure({ summary, message }: CheckFailure, failures: number): Promise<void> {
+    const { checkFailures = 1 } = this.#run.options;
+    const key = quoted(this.#key);
+    if (this.#lease?.hasKey && failures < checkFailures) {
+      this.#notes.tell(
+        `${key} stays registered after failure ${failures} of ${checkFailures}: ${message}`,
+      );
+      return;
     }
+    this.#notes.tell(`${key} is not registered: ${message}`, undefined, summary);
+    await this.#withdraw();
   }
 
   async #register(signal: AbortSignal): Promise<void> {

@@ -1,8 +1,9 @@
 import { constants } from 'node:os';
+import { dirname } from 'node:path/posix';
 import { InvalidArgumentError, type Option } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { durationOption, flag, repeatable } from '../../arguments/flags.ts';
+import { durationOption, flag, parseWholeNumber, repeatable } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 
 /** Durations are in milliseconds. */
@@ -13,6 +14,10 @@ export interface RunOptions {
   readonly dir?: string;
   readonly template?: readonly string[];
   readonly env?: boolean;
+  readonly keepNames?: boolean;
+  readonly allowVar?: readonly string[];
+  readonly skipVar?: readonly string[];
+  readonly withholdCredentials?: boolean;
   readonly mode?: number;
   readonly validate?: string;
   readonly signal?: NodeJS.Signals;
@@ -23,13 +28,18 @@ export interface RunOptions {
   readonly register?: string;
   readonly value?: string;
   readonly check?: string;
+  readonly checkFailures?: number;
   readonly ttl: number;
+  readonly rolling?: string;
+  readonly drain: number;
+  readonly minUptime: number;
+  readonly startTimeout: number;
 }
 
 export const runFlags: readonly Option[] = Object.entries({
   'Keys:': [
     flag('--prefix <prefix>', 'the keys; of several prefixes the last one wins', repeatable),
-    flag('--allow-empty', 'go on although there are no keys'),
+    flag('--allow-empty', 'continue if there are no keys, or a prefix loses all of them'),
     flag('--cache <file>', 'keep a copy here, for a start without the cluster'),
     flag('--dir <dir>', 'write a file for each key, and give no variables'),
     flag(
@@ -40,6 +50,20 @@ export const runFlags: readonly Option[] = Object.entries({
     flag('--env', 'give variables beside the files'),
     flag('--mode <octal>', 'of the files; otherwise 600, or what OUT has', parseMode),
   ],
+  'Variables:': [
+    flag('--keep-names', 'do not change names to upper case; only / becomes _'),
+    flag(
+      '--allow-var <name>',
+      'allow a protected name such as JAVA_OPTS; may be repeated',
+      repeatable,
+    ),
+    flag(
+      '--skip-var <name>',
+      'leave out a variable or key; may be repeated, and contain *',
+      repeatable,
+    ),
+    flag('--withhold-credentials', "remove mokv's credentials from the program's environment"),
+  ],
   'Changes:': [
     flag('--validate <command>', 'must succeed first; the new files are $1, $2, ...'),
     flag('--signal <signal>', 'send this for new files, and do not restart', parseSignal).conflicts(
@@ -48,13 +72,26 @@ export const runFlags: readonly Option[] = Object.entries({
     flag('--reload <command>', 'run this for new files, and do not restart'),
     flag('--once', 'read the keys once, and follow no changes'),
     durationOption('--settle', 'the quiet time that ends a burst', '1s'),
-    durationOption('--grace', 'from SIGTERM to SIGKILL at a restart', '5s'),
+    durationOption('--grace', 'time between SIGTERM and SIGKILL', '5s'),
   ],
   'Registration:': [
     flag('--register <key>', 'keep this key while the program is healthy'),
     flag('--value <text>', 'its value; otherwise the name of this machine'),
     flag('--check <command>', 'succeeds while the program is healthy'),
+    flag(
+      '--check-failures <n>',
+      'deregister after n failed checks in a row (default: 1)',
+      parseWholeNumber,
+    ),
     durationOption('--ttl', 'how long the key outlasts this machine', '10s'),
+  ],
+  'Rolling restarts:': [
+    flag('--rolling <name>', 'take turns with the instances that share this name').conflicts(
+      'once',
+    ),
+    durationOption('--drain', 'time between deregistering and restarting', '5s'),
+    durationOption('--min-uptime', 'how long the program must stay up with new values', '5s'),
+    durationOption('--start-timeout', 'how long --check may take to pass', '1m'),
   ],
 }).flatMap(([heading, flags]) => flags.map((one) => one.helpGroup(heading)));
 
@@ -75,7 +112,7 @@ export function givesVariables({ env, dir, template }: RunOptions): boolean {
 
 /** Throws USAGE for flags that would have no effect, or not the one that was meant. */
 export function checkOptions(options: RunOptions, words: readonly string[]): void {
-  const { prefix, register, value = '', ttl } = options;
+  const { prefix, register, rolling, value = '', ttl } = options;
   // An unset variable of a script gives these.
   const empty = Object.entries(options).find(([name, given]) => given === '' && name !== 'value');
   if (empty) throw usage(`--${empty[0]} is empty`);
@@ -87,15 +124,34 @@ export function checkOptions(options: RunOptions, words: readonly string[]): voi
     if (/[^\p{L}\p{N}*]$/u.test(checkText('the prefix', one))) continue;
     throw usage(`the prefix ${quoted(one)} does not end with a separator, such as /`);
   }
+  if ((register ?? rolling) && ttl < 1000) throw usage('--ttl must be 1s or more');
+  if (rolling !== undefined) checkRolling(rolling, options);
   if (register === undefined) return;
   checkKey(register);
   checkText('the value', value);
-  if (ttl < 1000) throw usage('--ttl must be 1s or more');
   if (words.length > 0 && restartsFor(register, options)) {
     throw usage(
       `${quoted(register)} is under --prefix, so each start of the program would cause the next`,
       'register it elsewhere, or use files with --signal or --reload',
     );
+  }
+}
+
+/** The keys of `--rolling NAME`: the record of the latest attempt, and the lock. */
+export function rolloutKeys(name: string): { readonly status: string; readonly turn: string } {
+  const folder = name.replace(/\/$/, '');
+  return { status: `${folder}/status`, turn: `${folder}/turn` };
+}
+
+function checkRolling(name: string, { prefix = [], register }: RunOptions): void {
+  checkKey(name);
+  const { status, turn } = rolloutKeys(name);
+  const hint = 'give --rolling a name of its own, such as rollout/api';
+  if (prefix.some((one) => status.startsWith(one) || `${turn}/`.startsWith(one))) {
+    throw usage(`${quoted(name)} is under --prefix, so each turn would be a change`, hint);
+  }
+  if (register !== undefined && dirname(register) === dirname(status)) {
+    throw usage(`the keys under ${quoted(name)} would be mistaken for registered instances`, hint);
   }
 }
 
@@ -106,20 +162,31 @@ function restartsFor(key: string, options: RunOptions): boolean {
 }
 
 function checkNeeds(options: RunOptions, hasProgram: boolean): void {
-  const { prefix, dir, template, register, once } = options;
+  const { prefix, dir, template, register, once, rolling, check, reload } = options;
   const needs: readonly [(keyof RunOptions)[], what: string, isThere: unknown][] = [
-    [['dir', 'template', 'env', 'cache', 'validate', 'once'], '--prefix', prefix],
-    [['value'], '--register', register],
-    [['check'], '--register; files are checked by --validate', register],
+    [['dir', 'template', 'env', 'cache', 'validate', 'once', 'rolling'], '--prefix', prefix],
+    [['value', 'checkFailures'], '--register', register],
+    [['check'], '--register or --rolling; files are checked by --validate', register ?? rolling],
+    [['checkFailures'], '--check', check],
+    [['rolling'], 'a program after --, or --reload', hasProgram || reload],
+    [
+      ['keepNames', 'allowVar', 'skipVar'],
+      '--prefix, and with files --env',
+      prefix && givesVariables(options),
+    ],
     [['signal', 'reload', 'mode'], '--dir or --template', dir ?? template],
-    [['signal', 'env'], 'a program after --', hasProgram],
+    [['signal', 'env', 'withholdCredentials'], 'a program after --', hasProgram],
     [['prefix'], 'a program after --, --dir or --template', hasProgram || (dir ?? template)],
     [['register'], 'a program after --, or no --once', hasProgram || !once],
   ];
   for (const [names, what, isThere] of needs) {
     const given = names.find((name) => options[name] !== undefined);
-    if (given && !isThere) throw usage(`--${given} needs ${what}`);
+    if (given && !isThere) throw usage(`${flagOf(given)} needs ${what}`);
   }
+}
+
+function flagOf(option: string): string {
+  return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
 function usage(message: string, hint = "run 'mokv run --help' for examples"): MokvError {

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -85,6 +85,11 @@ it.each([
   ['--prefix c/ --cache ~/in -- true', 'not written by --cache'],
   ['--prefix c/ --dir ~', 'has other files'],
   ['--prefix c/ --dir ~/in', 'new or empty directory'],
+  ['--prefix c/ --rolling c/r -- true', 'each turn would be a change'],
+  ['--prefix c/ --rolling web --register web/a -- true', 'mistaken for registered instances'],
+  ['--prefix c/ --rolling r --dir ~/d', '--rolling needs a program after --, or --reload'],
+  ['--register s/a --check-failures 2 -- true', '--check-failures needs --check'],
+  ['--prefix c/ --dir ~/d --keep-names -- true', 'with files --env'],
   ['--prefix c/ -- ~/in/none', 'no such program'],
   ['--prefix c/ -- ~/in', 'not executable'],
 ])('refuses %s, and changes nothing', async (line, message) => {
@@ -123,6 +128,47 @@ describe('variables', () => {
     await expectRefusal('--prefix c/ -- true', 2, message);
   });
 
+  it('keep their names on request, and never lose a mixed case silently', async () => {
+    cluster.setKeys({ 'c/TF_VAR_region': 'north', 'c/db/host': 'h' });
+    const print = `sh -c 'echo $TF_VAR_region,$TF_VAR_REGION,$db_host,$ftp_proxy,$FTP_PROXY > ~/log'`;
+    await expectRefusal(
+      `--prefix c/ -- ${print}`,
+      0,
+      'upper case: TF_VAR_region is TF_VAR_REGION\n',
+    );
+    expect(read('log')).toBe(',north,,,\n');
+    cluster.setKeys({ 'c/ftp_proxy': 'lower', 'c/FTP_PROXY': 'upper' });
+    await expectRefusal('--prefix c/ -- true', 2, '--keep-names');
+    expect(await run(`--prefix c/ --keep-names -- ${print}`)).toMatchObject({
+      exit: 0,
+      stderr: '',
+    });
+    expect(read('log')).toBe('north,,h,lower,upper\n');
+  });
+
+  it('can be allowed or skipped, as the hints say', async () => {
+    cluster.setKeys({ 'c/$schema': 'x', 'c/env': 'prod', 'c/LD_SDK_KEY': 'k', 'c/ld/audit': 'x' });
+    await expectRefusal('--prefix c/ -- true', 2, '--skip-var KEY');
+    const line = '--prefix c/ --skip-var $schema';
+    await expectRefusal(`${line} -- true`, 2, '--allow-var LD_SDK_KEY --allow-var ENV');
+    const flags = '--allow-var LD_SDK_* --allow-var ENV --skip-var c/ld/*';
+    await run(`${line} ${flags} -- sh -c 'echo $ENV,$LD_SDK_KEY,$LD_AUDIT > ~/log'`);
+    expect(read('log')).toBe('prod,k,\n');
+  });
+
+  it('cannot configure npm in lower case', async () => {
+    cluster.setKeys({ 'c/npm_config_mokv_test': 'x' });
+    await expectRefusal('--prefix c/ --keep-names -- true', 2, 'take over');
+  });
+
+  it('include the credentials of mokv unless those are withheld', async () => {
+    vi.stubEnv('MOKV_TOKEN', 'secret');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    for (const flag of ['', '--withhold-credentials'])
+      await run(`--prefix c/ ${flag} -- sh -c 'echo "[$MOKV_TOKEN]" >> ~/log'`);
+    expect(read('log')).toBe('[secret]\n[]\n');
+  });
+
   it('are none only if that is allowed', async () => {
     await expectRefusal('--prefix none/ -- true', 3, '--allow-empty');
     expect((await run('--prefix none/ --allow-empty -- true')).exit).toBe(0);
@@ -150,6 +196,30 @@ describe('a program', () => {
     await told('nothing is held back');
     cluster.setKeys({ 'c/a': '4' });
     await holds('log', '14');
+  });
+
+  it('keeps its values when a whole prefix disappears, but may start without it', async () => {
+    const told = start(`--prefix c/ --prefix live/ -- ${logging}`);
+    await told('there are no keys under "live/"; starting without them');
+    await holds('log', '1');
+    cluster.setKeys({ 'live/a': '2' });
+    await holds('log', '12');
+    cluster.store.delete('live/a');
+    await told('held back: there are no keys under "live/" any more');
+    cluster.setKeys({ 'live/a': '3' });
+    await holds('log', '123');
+  });
+
+  it.each([
+    ['with --allow-empty', '--prefix live/ --allow-empty', 'live/a', '21'],
+    ['if it used none of its keys', '--prefix live/', 'c/a', '23'],
+  ])('may lose a prefix %s', async (_name, flags, key, log) => {
+    cluster.setKeys({ 'live/a': '2' });
+    start(`--prefix c/ ${flags} -- ${logging}`);
+    await holds('log', '2');
+    cluster.store.delete(key);
+    if (key === 'c/a') cluster.setKeys({ 'live/a': '3' });
+    await holds('log', log);
   });
 
   it('is killed for a restart if it ignores SIGTERM', async () => {
@@ -197,6 +267,17 @@ describe('files', () => {
     save('up', '');
     await holds('log', '1');
   });
+
+  it.each(['--template ~/in:~/out', '--dir ~/d'])(
+    'are reloaded by the next run after a failure, and only once: %s',
+    async (files) => {
+      const line = `--prefix c/ --once ${files} --reload 'test -e ~/up && printf x >> ~/log'`;
+      expect([(await run(line)).exit, (await run(line)).exit]).toEqual([8, 8]);
+      save('up', '');
+      expect([(await run(line)).exit, (await run(line)).exit]).toEqual([0, 0]);
+      expect(read('log')).toBe('x');
+    },
+  );
 
   it('keep their mode and their link, and come from templates in any encoding', async () => {
     save('in', Buffer.from('\uFEFF{% if key.a -%}\r\n{{ key.a }}\r\n{% endif %}', 'utf16le'));
@@ -268,6 +349,15 @@ it('keeps a key while the check succeeds, whatever becomes of it or its lease', 
   await isRegistered(true);
   rmSync(at('up'));
   await isRegistered(false);
+});
+
+it('tolerates failed checks below the threshold', async () => {
+  const check = 'printf x >> ~/log; case $(cat ~/log) in x | xxxx) ;; *) false ;; esac';
+  const told = start(`--register s/a --ttl 1s --check-failures 3 --check '${check}' -- sleep 100`);
+  await told('is not registered');
+  expect(read('log').length).toBeGreaterThanOrEqual(7);
+  await isRegistered(false);
+  expect(cluster.calls.filter((call) => call === 'grantLease')).toHaveLength(1);
 });
 
 it('does not register in the place of a key that is meant to last', async () => {

@@ -3,11 +3,12 @@ import { argument } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { messageLines } from '../../output/output.ts';
-import { CacheFile } from './cache-file.ts';
+import { Launcher } from '../../programs/launcher.ts';
 import { Delivery } from './delivery.ts';
+import { CacheFile } from './files/cache-file.ts';
 import { checkOptions, type RunOptions, runFlags } from './run-options.ts';
 import { Supervisor } from './supervisor.ts';
-import { readTemplates } from './template-files.ts';
+import { readTemplates } from './templates/template-files.ts';
 
 export const command: Declaration = {
   sentence: 'Give a program its keys as variables or files, and keep them current.',
@@ -17,13 +18,16 @@ export const command: Declaration = {
     "mokv run --prefix web/ --template web.in:web.conf --reload 'nginx -s reload'",
     'mokv run --prefix web/ --template web.in --once',
     'mokv run --register web/a --value 10.0.0.5:80 --check ./healthy -- ./app',
+    'mokv run --prefix config/api/ --rolling rollout/api --check ./healthy -- ./app',
   ],
   exitCodes: [0, 1, 2, 3, 5, 6, 8],
   notes: `The key db/host under the prefix is the variable DB_HOST, the file db/host, and
-{{ key["db/host"] }} in a template. A list is
+{{ data.db.host }} in a template, where key["db/host"] is the untyped text. A list is
 {% for one in folder["web"].keys %}{{ one.name }} {{ one.value }}{% endfor %}.
-A change restarts the program. When it ends, mokv ends with its exit code.
-Whoever may write under the prefix steers the program.`,
+A change restarts the program. When the program exits, mokv exits with its code.
+With --rolling, instances restart one at a time, and values that fail on one are
+rolled back and not tried on the others. The key NAME/status has the reason.
+Anyone with write access to the prefix controls the program.`,
   arguments: [argument('[words...]', 'the program to run, after --')],
   flags: runFlags,
   formats: [],
@@ -38,10 +42,11 @@ async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void>
   const templates = await readTemplates(options, (message, hint) => {
     run.stderr.write(messageLines(message, hint));
   });
-  const delivery = new Delivery(run, templates);
   const cache = options.cache ? await CacheFile.open(run, options.cache) : undefined;
+  await using launcher = await Launcher.open(run);
+  const delivery = new Delivery(run, launcher, templates);
   const exit = await withClient(run, (client) =>
-    new Supervisor(run, client, { words, delivery, cache }).run(),
+    new Supervisor(run, client, { words, launcher, delivery, cache }).run(),
   );
   if (exit !== 0) throw new ReportedExit(exit);
 }

@@ -1,49 +1,62 @@
-import { once } from 'node:events';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure, unreachableCodes } from '../../errors.ts';
 import { exitCodeOfSignal } from '../../exit-codes.ts';
-import type { CacheFile } from './cache-file.ts';
+import type { Launcher } from '../../programs/launcher.ts';
 import type { Changed, Delivery } from './delivery.ts';
-import { FollowedKeys, type Keys } from './followed-keys.ts';
+import type { CacheFile } from './files/cache-file.ts';
+import { FollowedKeys, type Keys, pause } from './followed-keys.ts';
+import { checkNoSectionIsLost, isEmpty } from './lost-sections.ts';
 import { Notes } from './notes.ts';
 import { Registration } from './registration.ts';
+import { Rollout } from './rollout.ts';
 import type { RunOptions } from './run-options.ts';
-import { runShellCommand } from './shell-command.ts';
-import { SupervisedProgram } from './supervised-program.ts';
+import { Service } from './service.ts';
 
-/** What has failed is tried again without a further change: the cause may be a full disk or a daemon that was starting. */
+/** A failure is retried without a further change: the cause may be a full disk or a daemon that was starting. */
 const limits = { retryMsMin: 2000, retryMsMax: 60_000 } as const;
 
 interface Parts {
   readonly words: readonly string[];
+  readonly launcher: Launcher;
   readonly delivery: Delivery;
   readonly cache: CacheFile | undefined;
 }
 
-/** The course of `mokv run`. A failure before the start of the program ends it; later ones are only told. */
+/** The main loop of `mokv run`. A failure before the program starts is fatal; later ones are only reported. */
 export class Supervisor {
   readonly #run: Run<RunOptions>;
+  readonly #client: KvClient;
   readonly #delivery: Delivery;
   readonly #cache: CacheFile | undefined;
   readonly #keys: FollowedKeys;
   readonly #registration: Registration | undefined;
-  readonly #program: SupervisedProgram | undefined;
+  readonly #service: Service;
+  readonly #rollout: Rollout | undefined;
   readonly #notes: Notes;
-  #isReloadDue = false;
+  /** The keys that the service has. */
+  #accepted: Keys = { revision: 0, entries: [] };
+  /** Under --rolling, the keys of the start are cached only once the service has been healthy with them. */
+  #isProven: boolean;
   #isHeldBack = false;
 
-  constructor(run: Run<RunOptions>, client: KvClient, { words, delivery, cache }: Parts) {
-    const { register } = run.options;
+  constructor(run: Run<RunOptions>, client: KvClient, { words, launcher, delivery, cache }: Parts) {
+    const { register, rolling: name } = run.options;
+    const registration = register ? new Registration(run, client, register) : undefined;
+    const service = new Service(run, { words, launcher, delivery, registration });
+    const notes = new Notes(run);
     this.#run = run;
+    this.#client = client;
     this.#delivery = delivery;
     this.#cache = cache;
     this.#keys = new FollowedKeys(run, client);
-    this.#registration = register ? new Registration(run, client, register) : undefined;
-    this.#program =
-      words.length > 0 ? new SupervisedProgram(run, words, this.#registration) : undefined;
-    this.#notes = new Notes(run);
+    this.#registration = registration;
+    this.#service = service;
+    this.#rollout = name ? new Rollout(run, { name, client, delivery, service, notes }) : undefined;
+    this.#notes = notes;
+    this.#isProven = name === undefined;
   }
 
   /** Resolves with the exit code. */
@@ -51,36 +64,53 @@ export class Supervisor {
     const { options, signal } = this.#run;
     await this.#start();
     if (signal.aborted) return exitCodeOfSignal(signal.reason);
-    if (options.once && !this.#program) {
-      await this.#reload(signal);
+    if (options.once && !this.#service.hasProgram) {
+      await this.#service.reload(signal);
       return 0;
     }
-    const ended = new AbortController();
+    const exited = new AbortController();
+    const active = AbortSignal.any([signal, exited.signal]);
+    const exit = this.#service.run().finally(() => exited.abort());
     const isFollowing = options.prefix !== undefined && !options.once;
-    const following = isFollowing && this.#follow(AbortSignal.any([signal, ended.signal]));
-    try {
-      if (this.#program) return await this.#program.run(() => this.#delivery.variables);
-      await (this.#registration?.keep({}, signal) ?? once(signal, 'abort'));
-      return exitCodeOfSignal(signal.reason);
-    } finally {
-      ended.abort();
-      await following;
-    }
+    await Promise.allSettled([exit, isFollowing && this.#follow(active), this.#prove(active)]);
+    return exit;
   }
 
   async #start(): Promise<void> {
     const { options, signal } = this.#run;
     const [read] = await Promise.all([
-      options.prefix && orFailure(this.#keys.read(signal), unreachableCodes),
+      options.prefix && orFailure(this.#readAtStart(), unreachableCodes),
       this.#registration?.check(),
+      this.#rollout?.checkPermission(),
     ]);
     if (read === undefined) return;
     const keys = read instanceof MokvError ? await this.#fromCache(read) : read;
-    const changed = await this.#delivery.deliver(keys.entries, signal);
-    if (keys === read) await this.#cache?.save(keys);
-    if (this.#program) return;
-    this.#isReloadDue = changed.files;
+    const changed = await this.#delivery.deliver(keys.entries, { signal });
+    this.#accepted = keys;
+    for (const { prefix } of options.allowEmpty ? [] : (keys.sections?.filter(isEmpty) ?? [])) {
+      this.#notes.tell(`there are no keys under ${quoted(prefix)}; starting without them`);
+    }
+    if (keys === read && this.#isProven) await this.#cache?.save(keys);
+    if (this.#service.hasProgram) return;
+    this.#service.isReloadDue = changed.files || (this.#delivery.pendingReload?.isSet ?? false);
     if (!options.once) this.#notes.tell(`revision ${keys.revision}: the files are written`);
+  }
+
+  /** Avoids values that another instance has failed with. Without a cache, the cluster may still have the earlier ones. */
+  async #readAtStart(): Promise<Keys> {
+    const { signal } = this.#run;
+    const keys = await this.#keys.read(signal);
+    const attempt = await this.#rollout?.unprovenAttempt(keys, signal);
+    if (!attempt || !this.#rollout) return keys;
+    const halted = this.#rollout.haltedError(attempt);
+    const cached = await orFailure(this.#fromCache(halted));
+    this.#isHeldBack = true;
+    if (!(cached instanceof MokvError)) return cached;
+    const past = { prefixes: attempt.changed, revision: attempt.good_revision };
+    const earlier = await orFailure(this.#keys.read(signal, past), ['COMPACTED']);
+    if (earlier instanceof MokvError) throw halted;
+    this.#notes.tell(`using the keys of revision ${past.revision}: ${halted.message}`);
+    return earlier;
   }
 
   async #fromCache(failure: MokvError): Promise<Keys> {
@@ -90,12 +120,26 @@ export class Supervisor {
     return keys;
   }
 
+  async #prove(signal: AbortSignal): Promise<void> {
+    if (this.#isProven || this.#cache === undefined) return;
+    await this.#service.whileRunning(signal, async (running) => {
+      await pause(this.#run.options.minUptime, running);
+      await this.#service.untilCheckPasses(running);
+    });
+    this.#isProven = true;
+    await this.#saveCache(signal);
+  }
+
   async #follow(signal: AbortSignal): Promise<void> {
+    const service = this.#service;
     this.#keys.watch(signal);
+    // Deleting the status retries a halted rollout.
+    if (this.#rollout)
+      this.#keys.watchAlso(this.#rollout.status.key, () => this.#isHeldBack, signal);
     let retryMs: number = limits.retryMsMin;
     while (!signal.aborted) {
-      await this.#reload(signal).catch(this.#told('the new files are not loaded yet', signal));
-      const hasFailed = this.#isReloadDue || this.#isHeldBack;
+      await service.reload(signal).catch(this.#told('the new files are not loaded yet', signal));
+      const hasFailed = service.isReloadDue || this.#isHeldBack;
       await this.#keys.nextBurst(signal, hasFailed ? retryMs : undefined);
       retryMs = hasFailed ? Math.min(2 * retryMs, limits.retryMsMax) : limits.retryMsMin;
       await this.#update(signal).catch(this.#told('the change is held back', signal));
@@ -110,36 +154,48 @@ export class Supervisor {
 
   async #update(signal: AbortSignal): Promise<void> {
     const wasHeldBack = this.#isHeldBack;
+    const { changeCount } = this.#delivery;
     this.#isHeldBack = true;
-    const keys = await this.#keys.read(signal);
-    const changed = await this.#delivery.deliver(keys.entries, signal);
+    const keys = await (this.#rollout?.update(this.#accepted, () => this.#read(signal), signal) ??
+      this.#applyNow(signal));
     this.#isHeldBack = false;
-    if (changed.files || changed.variables)
-      this.#notes.tell(`revision ${keys.revision}: ${this.#announce(changed)}`);
+    this.#accepted = keys;
+    if (this.#delivery.changeCount > changeCount) this.#isProven = true;
     else if (wasHeldBack)
       this.#notes.tell(`revision ${keys.revision}: nothing is held back any more`);
-    await this.#cache?.save(keys).catch(this.#told('the copy is outdated', signal));
+    if (this.#isProven) await this.#saveCache(signal);
   }
 
-  /** Lets whoever uses the keys know, and returns how. */
+  async #read(signal: AbortSignal): Promise<Keys> {
+    const { allowEmpty, timeout } = this.#run.options;
+    const change = { before: this.#accepted, after: await this.#keys.read(signal) };
+    if (!allowEmpty)
+      await checkNoSectionIsLost(this.#client, change, { timeoutMs: timeout, signal });
+    return change.after;
+  }
+
+  async #applyNow(signal: AbortSignal): Promise<Keys> {
+    const keys = await this.#read(signal);
+    const changed = await this.#delivery.deliver(keys.entries, { signal });
+    if (changed.files || changed.variables)
+      this.#notes.tell(`revision ${keys.revision}: ${this.#announce(changed)}`);
+    return keys;
+  }
+
+  /** Lets the service know, and returns how. */
   #announce(changed: Changed): string {
     const { signal, reload } = this.#run.options;
-    if (this.#program && (changed.variables || !(signal || reload))) {
-      this.#isReloadDue = false;
-      this.#program.restart();
+    const isRestart = this.#service.needsRestart(changed);
+    this.#service.isReloadDue = !isRestart;
+    if (isRestart) {
+      void this.#service.restart();
       return 'restarting the program';
     }
-    this.#isReloadDue = true;
     if (signal) return `sending ${signal}`;
     return reload ? 'reloading' : 'the files are written';
   }
 
-  async #reload(signal: AbortSignal): Promise<void> {
-    if (!this.#isReloadDue) return;
-    const { options } = this.#run;
-    const { variables } = this.#delivery;
-    if (options.signal) await this.#program?.signal(options.signal);
-    if (options.reload) await runShellCommand('--reload', options.reload, { variables, signal });
-    this.#isReloadDue = false;
+  async #saveCache(signal: AbortSignal): Promise<void> {
+    await this.#cache?.save(this.#accepted).catch(this.#told('the copy is outdated', signal));
   }
 }

@@ -1,7 +1,15 @@
 import { isUtf8 } from 'node:buffer';
 import { MokvError } from '../../../shared/errors.ts';
-import { byVariableName } from '../files/variable-names.ts';
+import { compilePattern } from '../../../shared/key-pattern.ts';
+import { reworded } from '../../errors.ts';
+import {
+  byVariableName,
+  describeRenamed,
+  variableName,
+  verbatimName,
+} from '../files/variable-names.ts';
 import { type Entry, refusedKey } from './followed-keys.ts';
+import type { RunOptions } from './run-options.ts';
 
 /** With more, the system might refuse to start the program after its predecessor was stopped. */
 const limits = {
@@ -18,7 +26,7 @@ const takingOver = new RegExp(
     'LD_.*|DYLD_.*|GCONV_PATH|GLIBC_TUNABLES|LOCPATH|NLSPATH|HOSTALIASES|RES_OPTIONS',
     'PATH|HOME|XDG_CONFIG_(HOME|DIRS)|SHELL|IFS|ENV|CDPATH|FPATH|ZDOTDIR|PS[0-4]|PROMPT_COMMAND',
     'BASH_.*|BASHOPTS|SHELLOPTS|EDITOR|VISUAL|PAGER|LESSOPEN|LESSCLOSE|(SSH|SUDO)_ASKPASS',
-    'NODE_(OPTIONS|PATH|EXTRA_CA_CERTS|TLS_REJECT_UNAUTHORIZED)|NPM_CONFIG_.*|BUN_OPTIONS',
+    'NODE_(OPTIONS|PATH|EXTRA_CA_CERTS|TLS_REJECT_UNAUTHORIZED)|BUN_OPTIONS',
     'PYTHON(PATH|HOME|STARTUP|INSPECT|WARNINGS|USERBASE|BREAKPOINT)|PERL5?(OPT|LIB|DB)',
     'RUBY(OPT|LIB)|GEM_(HOME|PATH)|BUNDLE_GEMFILE|PHPRC|PHP_INI_SCAN_DIR|LUA_(INIT|C?PATH).*',
     'CLASSPATH|JAVA_(HOME|OPTS|TOOL_OPTIONS)|(JDK)?_JAVA_OPTIONS|ERL_([AZ]?FLAGS|LIBS)',
@@ -28,31 +36,85 @@ const takingOver = new RegExp(
   ].join('|')})$`,
 );
 
-const filesHint = 'give the keys as files, with --dir';
+const filesHint = 'deliver the keys as files with --dir, or leave keys out with --skip-var';
 
 export type Variables = Readonly<Record<string, string>>;
 
-/** Returns the variables to add, and the names that are left out because they are inherited. */
+interface Found {
+  readonly variables: Variables;
+  /** The names that are left out because they are inherited. */
+  readonly shadowed: readonly string[];
+  /** A notice about names that have lost their case. */
+  readonly renamed: string | undefined;
+}
+
+type Naming = Pick<RunOptions, 'prefix' | 'keepNames' | 'allowVar' | 'skipVar'>;
+
 export function variablesOf(
   entries: readonly Entry[],
-  prefixes: readonly string[],
+  naming: Naming,
   inherited: NodeJS.ProcessEnv,
-): { readonly variables: Variables; readonly shadowed: readonly string[] } {
-  const named = new Map(
-    prefixes.flatMap((prefix) => {
-      const own = entries.filter(({ key, name }) => key === prefix + name);
-      return [...byVariableName(own, prefix)];
-    }),
-  );
-  const shadowed = [...named.keys()].filter((name) => inherited[name] !== undefined);
+): Found {
+  const named = byName(entries, naming);
+  const renamed = naming.keepNames ? undefined : describeRenamed(named);
+  const shadowed = [...named.keys()].filter((name) => Object.hasOwn(inherited, name));
   for (const name of shadowed) named.delete(name);
+  checkProtectedNames(named, matcherOf(naming.allowVar));
+  return { variables: valuesOf(named), shadowed, renamed };
+}
+
+function byName(
+  entries: readonly Entry[],
+  { prefix: prefixes = [], keepNames, skipVar }: Naming,
+): Map<string, Entry> {
+  const nameOf = keepNames ? verbatimName : variableName;
+  const isSkipped = matcherOf(skipVar);
+  const wanted = entries.filter((entry) => !isSkipped(nameOf(entry.name) ?? entry.name, entry));
+  try {
+    return new Map(
+      prefixes.flatMap((prefix) => {
+        const own = wanted.filter(({ key, name }) => key === prefix + name);
+        return [...byVariableName(own, prefix, nameOf)];
+      }),
+    );
+  } catch (error) {
+    if (!(error instanceof MokvError)) throw error;
+    throw reworded(error, { hint: `${error.hint}; --skip-var KEY leaves a key out` });
+  }
+}
+
+type Matcher = (variable: string, entry: Entry) => boolean;
+
+/** A pattern may name the variable, or the key with or without its prefix. */
+function matcherOf(patterns: readonly string[] = []): Matcher {
+  const tests = patterns.flatMap((pattern) => [
+    compilePattern(pattern),
+    (text: string): boolean => text === pattern,
+  ]);
+  return (variable, { key, name }) => tests.some((test) => [variable, name, key].some(test));
+}
+
+/** The hint lists all of them, so that the operator does not have to find them one run at a time. */
+function checkProtectedNames(named: ReadonlyMap<string, Entry>, isAllowed: Matcher): void {
+  const refused = [...named].filter(
+    ([name, entry]) => isProtected(name) && !isAllowed(name, entry),
+  );
+  const [name, entry] = refused[0] ?? [];
+  if (entry === undefined) return;
+  const flags = (flag: string): string => refused.map(([one]) => `${flag} ${one}`).join(' ');
+  const hint = `add ${flags('--allow-var')} if you trust the writers of the prefix, or else ${flags('--skip-var')}`;
+  throw refusedKey(entry.key, `would be ${name}, which can take over a process`, hint);
+}
+
+/** npm reads its variables in any case. */
+function isProtected(name: string): boolean {
+  return takingOver.test(name) || /^npm_config_/i.test(name);
+}
+
+function valuesOf(named: ReadonlyMap<string, Entry>): Variables {
   const variables: Record<string, string> = {};
   let totalBytes = 0;
   for (const [name, { key, value }] of named) {
-    if (takingOver.test(name)) {
-      const hint = `rename or delete it, or set ${name} yourself: inherited variables win`;
-      throw refusedKey(key, `would be ${name}, which can take over a process`, hint);
-    }
     if (!isUtf8(value) || value.includes(0))
       throw refusedKey(key, 'has bytes that no variable can hold', filesHint);
     const sizeBytes = `${name}=\0`.length + value.length;
@@ -61,7 +123,7 @@ export function variablesOf(
     totalBytes += sizeBytes + limits.pointerBytes;
     variables[name] = value.toString();
   }
-  if (totalBytes <= limits.totalBytesMax) return { variables, shadowed };
+  if (totalBytes <= limits.totalBytesMax) return variables;
   const message = `the variables would have ${totalBytes} bytes, and ${limits.totalBytesMax} are allowed`;
   throw new MokvError('INVALID_ARGUMENT', message, { hint: filesHint });
 }

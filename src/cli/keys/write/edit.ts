@@ -15,7 +15,8 @@ import { doneText, noteFlag } from '../../arguments/write-options.ts';
 import type { CommandContext, Declaration, Run } from '../../command-context.ts';
 import { reworded } from '../../errors.ts';
 import { messageLines, printNote, printResult, printWarning, write } from '../../output/output.ts';
-import { runChild, takingCtrlC } from '../../run-child.ts';
+import { runChild } from '../../programs/run-child.ts';
+import { takingCtrlC } from '../../programs/take-signal.ts';
 
 export const command: Declaration = {
   sentence: 'Change a value in an editor; saved only when nobody else changed it meanwhile.',
@@ -125,7 +126,7 @@ function readBefore(run: Run, key: string): Promise<Before> {
 async function editFile({ environment, signal }: CommandContext, path: string): Promise<void> {
   const editor = environment.visual ?? environment.editor ?? 'vi';
   const sh = (script: string): Promise<number> =>
-    runChild({ words: ['/bin/sh', '-c', script, 'sh', path], interruption: signal });
+    runChild({ words: ['/bin/sh', '-c', script, 'sh', path] }, signal);
   const code = isatty(0)
     ? await takingCtrlC(() => sh(`trap : INT TERM; ${editor} "$1"`))
     : await sh(`${editor} "$1"`);

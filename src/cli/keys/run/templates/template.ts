@@ -1,13 +1,13 @@
 import { AssignTag, Liquid, LiquidError, type Template as Node } from 'liquidjs';
-import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { variablesOfChild } from '../../environment.ts';
-import type { Entry } from './followed-keys.ts';
-import { Budget, MeteredContext, meterEngine } from './template-budget.ts';
-import { adaptEngineToData, createData, WrappedValue } from './template-data.ts';
-import { walk } from './template-hooks.ts';
-import { keepExactNumbersInCase, registerJsonFilters } from './template-json.ts';
-import { createView } from './template-view.ts';
-import { type Warn, Warnings } from './template-warnings.ts';
+import { MokvError, messageOf } from '../../../../shared/errors.ts';
+import { variablesOfChild } from '../../../environment.ts';
+import type { Entry } from '../followed-keys.ts';
+import { Budget, MeteredContext, meterEngine } from './budget.ts';
+import { adaptEngineToData, createData, WrappedValue } from './data.ts';
+import { walk } from './hooks.ts';
+import { keepExactNumbersInCase, registerJsonFilters } from './json.ts';
+import { createView } from './view.ts';
+import { type Warn, Warnings } from './warnings.ts';
 
 /** A key can be the bound of a range. The unit is characters or list items. */
 const limits = { memoryLimit: 50_000_000 } as const;

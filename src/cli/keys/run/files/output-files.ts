@@ -1,14 +1,14 @@
 import { rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { MokvError } from '../../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf, isMissingFile } from '../../../shared/file-error.ts';
-import { privateMode, syncPath } from '../../../shared/replace-files.ts';
-import { readSmallFile } from '../../../shared/small-file.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { errnoCodeOf, fileErrorOf, isMissingFile } from '../../../../shared/file-error.ts';
+import { privateMode, syncPath } from '../../../../shared/replace-files.ts';
+import { readSmallFile } from '../../../../shared/small-file.ts';
+import type { Entry } from '../followed-keys.ts';
+import type { TemplateFile } from '../templates/template-files.ts';
 import { followLinks } from './follow-links.ts';
-import type { Entry } from './followed-keys.ts';
 import { writeInPlace } from './in-place.ts';
 import { type OutputFile, type StagedFile, stageFile, writeErrorOf } from './staged-file.ts';
-import type { TemplateFile } from './template-files.ts';
 
 const limits = { bytesMax: 256 * 1024 * 1024 } as const;
 

@@ -24,16 +24,16 @@ export async function copyAttributes(
   } catch {
     return false;
   }
-  // Elsewhere, ACLs apply regardless of the mode.
-  if (process.platform !== 'linux') return false;
   // The group bits are the mask of a POSIX ACL, so without them no ACL has any effect.
   const ignoresAcl = (mode & 0o070) === 0;
   try {
+    if (process.platform !== 'linux') return !(await hasAcl(path, copy));
     // Node has no API for ACLs or extended attributes. BusyBox rejects these options.
     await runTool('cp', ['--attributes-only', '--preserve=mode,xattr', path, copyPath], copy);
     return ignoresAcl || (await hasAcl(path, copy)) === (await hasAcl(copyPath, copy));
   } catch {
-    return ignoresAcl;
+    // With a mode such as 644, an unnoticed mask would give the group nothing that everyone does not already have.
+    return ((mode >> 3) & ~mode & 0o007) === 0;
   }
 }
 

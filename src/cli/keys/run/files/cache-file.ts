@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import { privateMode } from '../../../shared/replace-files.ts';
-import type { SmallFile } from '../../../shared/small-file.ts';
-import type { Run } from '../../command-context.ts';
-import { reworded } from '../../errors.ts';
-import type { Keys } from './followed-keys.ts';
+import { resolveConnection } from '../../../../client/contexts/resolve-connection.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { privateMode } from '../../../../shared/replace-files.ts';
+import type { SmallFile } from '../../../../shared/small-file.ts';
+import type { Run } from '../../../command-context.ts';
+import { reworded } from '../../../errors.ts';
+import type { Keys } from '../followed-keys.ts';
+import type { RunOptions } from '../run-options.ts';
 import { readOutput, replaceFilled } from './output-files.ts';
-import type { RunOptions } from './run-options.ts';
 
 /** How the file begins. A mistyped path must not cost the user another file. */
 const beginning = '{"mokv_run_cache":';

@@ -1,6 +1,6 @@
 import { Context, type Liquid } from 'liquidjs';
-import { MokvError } from '../../../shared/errors.ts';
-import { wrapFilters, wrapOperators } from './template-hooks.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { wrapFilters, wrapOperators } from './hooks.ts';
 
 // A key can be the bound of a loop, and signals and the registration wait during a render. The limit counts work
 // instead of time, so that a template gives the same result on a busy machine.

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { CaseTag, Drop, type Liquid, type Template as Node, toValue } from 'liquidjs';
-import { endOfString } from '../../../shared/json.ts';
-import { WrappedValue } from './template-data.ts';
-import { wrapFilters, wrapValue } from './template-hooks.ts';
+import { endOfString } from '../../../../shared/json.ts';
+import { WrappedValue } from './data.ts';
+import { wrapFilters, wrapValue } from './hooks.ts';
 
 /** Node 20 has neither `JSON.rawJSON` nor source text in revivers, so exact numbers travel as strings with this prefix. */
 const marker = randomUUID();

@@ -14,14 +14,14 @@ import {
   UnlessTag,
   Value,
 } from 'liquidjs';
-import { wrapFilters, wrapOperators, wrapValue } from './template-hooks.ts';
+import { wrapFilters, wrapOperators, wrapValue } from './hooks.ts';
 import {
   findEqualityTrap,
   findOrderTrap,
   findTruthTrap,
   replacedFalse,
   type Trap,
-} from './template-traps.ts';
+} from './traps.ts';
 
 export type Warn = (message: string, hint?: string) => void;
 

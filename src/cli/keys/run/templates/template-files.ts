@@ -1,11 +1,11 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { readSmallFile } from '../../../shared/small-file.ts';
-import { decodeText } from '../../../shared/text.ts';
-import { absolutePath, followLinks } from './follow-links.ts';
-import type { RunOptions } from './run-options.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { quoted } from '../../../../shared/quoted.ts';
+import { readSmallFile } from '../../../../shared/small-file.ts';
+import { decodeText } from '../../../../shared/text.ts';
+import { absolutePath, followLinks } from '../files/follow-links.ts';
+import type { RunOptions } from '../run-options.ts';
 import type { Template } from './template.ts';
 
 export interface TemplateFile {

@@ -1,5 +1,5 @@
-import { isExportedTyped, yamlPathOf } from '../files/yaml-tree.ts';
-import { unwrapFalse } from './template-data.ts';
+import { isExportedTyped, yamlPathOf } from '../../files/yaml-tree.ts';
+import { unwrapFalse } from './data.ts';
 
 /** A result that Liquid computes correctly but that the author is unlikely to intend. */
 export interface Trap {

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Entry } from './followed-keys.ts';
+import type { Entry } from '../followed-keys.ts';
+import { Budget } from './budget.ts';
 import { parseTemplate } from './template.ts';
-import { Budget } from './template-budget.ts';
 
 const entries = Object.entries({
   ['__proto__']: 'p',

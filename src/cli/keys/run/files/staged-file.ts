@@ -12,11 +12,11 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname } from 'node:path';
-import { MokvError } from '../../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../../shared/file-error.ts';
-import { privateMode } from '../../../shared/replace-files.ts';
-import type { SmallFile } from '../../../shared/small-file.ts';
-import { reworded } from '../../errors.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { errnoCodeOf, fileErrorOf } from '../../../../shared/file-error.ts';
+import { privateMode } from '../../../../shared/replace-files.ts';
+import type { SmallFile } from '../../../../shared/small-file.ts';
+import { reworded } from '../../../errors.ts';
 import { copyAttributes } from './file-attributes.ts';
 
 const stickyBit = 0o1000;

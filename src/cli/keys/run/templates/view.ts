@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { Drop } from 'liquidjs';
-import { type Entry, refusedKey } from './followed-keys.ts';
-import type { Budget } from './template-budget.ts';
+import { type Entry, refusedKey } from '../followed-keys.ts';
+import type { Budget } from './budget.ts';
 
 /** Creates the typed view of the entries of a folder, which is `depth` levels below the root. */
 type CreateData = (entries: readonly Entry[], depth: number) => object;

@@ -10,12 +10,12 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/file-error.ts';
-import { privateMode, syncPath } from '../../../shared/replace-files.ts';
-import { readSmallFile } from '../../../shared/small-file.ts';
-import { reworded } from '../../errors.ts';
-import { type Entry, refusedKey } from './followed-keys.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { fileErrorOf } from '../../../../shared/file-error.ts';
+import { privateMode, syncPath } from '../../../../shared/replace-files.ts';
+import { readSmallFile } from '../../../../shared/small-file.ts';
+import { reworded } from '../../../errors.ts';
+import { type Entry, refusedKey } from '../followed-keys.ts';
 
 const limits = {
   nameBytesMax: 255,

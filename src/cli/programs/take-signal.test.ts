@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { takingCtrlC } from './run-child.ts';
+import { takingCtrlC } from './take-signal.ts';
 
 it('takes a Ctrl-C that arrives after the end of the program that it stopped', async () => {
   const [ending, taking] = [vi.fn(), vi.fn()];

@@ -16,8 +16,8 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
-import { asOwnerOf } from '../../../../test/support/processes/unprivileged.ts';
+import { commandsForEachTest } from '../../../../../test/support/cli/command-cluster.ts';
+import { asOwnerOf } from '../../../../../test/support/processes/unprivileged.ts';
 import { fillFiles, replaceFilled } from './output-files.ts';
 
 let home: string;
@@ -179,12 +179,16 @@ it.each([
   { old: '600', mode: '600', isAtomic: true },
   { old: '640', mode: '600', isAtomic: true },
   { old: '640', mode: '640', isAtomic: false },
-  { old: '600', mode: '644', isAtomic: false },
-])('without cp, renames only if no ACL can apply: %j', async ({ old, mode, isAtomic }) => {
-  save('out', Number.parseInt(old, 8));
-  const { ino } = statSync(at('out'));
-  vi.stubEnv('PATH', home);
-  await deliver(['out'], { mode: Number.parseInt(mode, 8) });
-  expect([read('out'), modeOf(at('out')).toString(8)]).toEqual(['new', mode]);
-  expect([statSync(at('out')).ino !== ino, readdirSync(home)]).toEqual([isAtomic, ['out']]);
-});
+  { old: '644', mode: '644', isAtomic: true },
+  { old: '664', mode: '664', isAtomic: false },
+])(
+  'without cp, renames only if the group cannot gain access: %j',
+  async ({ old, mode, isAtomic }) => {
+    save('out', Number.parseInt(old, 8));
+    const { ino } = statSync(at('out'));
+    vi.stubEnv('PATH', home);
+    await deliver(['out'], { mode: Number.parseInt(mode, 8) });
+    expect([read('out'), modeOf(at('out')).toString(8)]).toEqual(['new', mode]);
+    expect([statSync(at('out')).ino !== ino, readdirSync(home)]).toEqual([isAtomic, ['out']]);
+  },
+);

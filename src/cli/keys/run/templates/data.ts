@@ -1,9 +1,9 @@
 import { Drop, type Liquid, toValue } from 'liquidjs';
-import { isExportedTyped, yamlPathOf } from '../files/yaml-tree.ts';
-import { type Entry, refusedKey } from './followed-keys.ts';
-import type { Budget } from './template-budget.ts';
-import { wrapFilters, wrapOperators } from './template-hooks.ts';
-import { createMap, decodeValue, lazyProperty } from './template-view.ts';
+import { isExportedTyped, yamlPathOf } from '../../files/yaml-tree.ts';
+import { type Entry, refusedKey } from '../followed-keys.ts';
+import type { Budget } from './budget.ts';
+import { wrapFilters, wrapOperators } from './hooks.ts';
+import { createMap, decodeValue, lazyProperty } from './view.ts';
 
 interface Leaf {
   readonly entry: Entry;

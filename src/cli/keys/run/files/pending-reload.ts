@@ -1,0 +1,61 @@
+import { createHash } from 'node:crypto';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { fileErrorOf } from '../../../../shared/file-error.ts';
+import type { RunOptions } from '../run-options.ts';
+import type { TemplateFile } from '../templates/template-files.ts';
+
+/**
+ * An empty file that exists from just before the files are replaced until --reload has succeeded. Without it, the run
+ * after a failed reload or a crash would find the files current, and leave the daemon on the old ones.
+ */
+export class PendingReload {
+  /** Next to the output. The second is for an output whose directory is read-only. */
+  readonly #paths: readonly [string, string];
+
+  private constructor(path: string) {
+    const id = createHash('sha256').update(`${process.getuid?.()} ${path}`).digest('hex');
+    this.#paths = [path, join(tmpdir(), `mokv-reload-pending-${id.slice(0, 16)}`)];
+  }
+
+  /** Undefined if there is nothing to reload. */
+  static of(
+    { reload, dir }: RunOptions,
+    templates: readonly TemplateFile[],
+  ): PendingReload | undefined {
+    if (reload === undefined) return undefined;
+    if (dir !== undefined) return new PendingReload(resolve(dir, '..reload-pending'));
+    const output = templates.find(({ target }) => target !== undefined)?.target;
+    if (output === undefined) return undefined;
+    return new PendingReload(resolve(dirname(output), `.${basename(output)}.reload-pending`));
+  }
+
+  get isSet(): boolean {
+    return this.#paths.some((path) => existsSync(path));
+  }
+
+  set(): void {
+    if (this.isSet) return;
+    let failure: unknown;
+    for (const path of this.#paths) {
+      try {
+        writeFileSync(path, '', { flag: 'wx' });
+        return;
+      } catch (error) {
+        failure ??= error;
+      }
+    }
+    throw fileErrorOf(failure, 'write', this.#paths[0]);
+  }
+
+  clear(): void {
+    for (const path of this.#paths) {
+      try {
+        rmSync(path);
+      } catch {
+        // If it exists and cannot be removed, the next run merely reloads again.
+      }
+    }
+  }
+}

@@ -1,0 +1,51 @@
+import { Writable } from 'node:stream';
+import { messageOf } from '../../../shared/errors.ts';
+import type { Launcher } from '../../programs/launcher.ts';
+import type { RunOptions } from './run-options.ts';
+import { runShellCommand } from './shell-command.ts';
+import type { Variables } from './variables.ts';
+
+const limits = { outputCharsMax: 200 } as const;
+
+export interface CheckFailure {
+  /** The same for each repetition of a failure. */
+  readonly summary: string;
+  /** The summary, and the last line that the command printed. */
+  readonly message: string;
+}
+
+/** Resolves with undefined if the service is healthy. */
+export type HealthCheck = (signal: AbortSignal) => Promise<CheckFailure | undefined>;
+
+/** Runs --check once. Without that flag every service counts as healthy. */
+export async function runCheck(
+  launcher: Launcher,
+  { check, ttl }: RunOptions,
+  variables: Variables,
+  signal: AbortSignal,
+): Promise<CheckFailure | undefined> {
+  if (check === undefined) return undefined;
+  let printed = '';
+  const sink = new Writable({
+    write: (chunk: Buffer, _encoding, done) => {
+      printed = `${printed}${chunk}`.slice(-limits.outputCharsMax);
+      done();
+    },
+  });
+  try {
+    await runShellCommand(launcher, {
+      flag: '--check',
+      command: check,
+      variables,
+      signal,
+      timeoutMs: ttl,
+      output: { stdout: sink, stderr: sink },
+      isProbe: true,
+    });
+    return undefined;
+  } catch (error) {
+    const summary = messageOf(error);
+    const lastLine = printed.trim().split('\n').at(-1);
+    return { summary, message: lastLine ? `${summary}: ${lastLine}` : summary };
+  }
+}

@@ -1,0 +1,206 @@
+import { hostname } from 'node:os';
+import { lock } from '../../../client/keys/lock.ts';
+import type { CallOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { wordToPaste } from '../../../shared/shell-word.ts';
+import type { Run } from '../../command-context.ts';
+import { orFailure, unreachableCodes } from '../../errors.ts';
+import type { Delivery } from './delivery.ts';
+import { type Keys, pause } from './followed-keys.ts';
+import type { Notes } from './notes.ts';
+import {
+  type Attempt,
+  digestsOf,
+  RolloutStatus,
+  relationOf,
+  type StoredAttempt,
+} from './rollout-status.ts';
+import { type RunOptions, rolloutKeys } from './run-options.ts';
+import type { Service } from './service.ts';
+import { Trial } from './trial.ts';
+import { checkWritePermission } from './write-permission.ts';
+
+const limits = {
+  recordAgainMs: 1000,
+  /** An unreachable cluster must not delay the exit of mokv for long. */
+  lastRecordMs: 2000,
+} as const;
+
+interface Parts {
+  readonly name: string;
+  readonly client: KvClient;
+  readonly delivery: Delivery;
+  readonly service: Service;
+  readonly notes: Notes;
+}
+
+/** Decides when this instance may apply a change under --rolling: one at a time, and never values that have failed. */
+export class Rollout {
+  readonly status: RolloutStatus;
+  readonly #run: Run<RunOptions>;
+  readonly #parts: Parts;
+  readonly #turn: string;
+  readonly #instance: string;
+  /** Another instance's attempt with its own overlay may replace the record, and must not cause a retry here. */
+  #ownFailure: StoredAttempt | undefined;
+
+  constructor(run: Run<RunOptions>, parts: Parts) {
+    const { status, turn } = rolloutKeys(parts.name);
+    this.#run = run;
+    this.#parts = parts;
+    this.status = new RolloutStatus(parts.client, status);
+    this.#turn = turn;
+    this.#instance = run.options.register ?? `${hostname()} (pid ${process.pid})`;
+  }
+
+  checkPermission(): Promise<void> {
+    const keys = [this.status.key, `${this.#turn}/0`];
+    return checkWritePermission(this.#run, this.#parts.client, keys);
+  }
+
+  /** For a start: the attempt that has failed with these keys, or is still trying them. */
+  async unprovenAttempt(keys: Keys, signal: AbortSignal): Promise<Attempt | undefined> {
+    const last = await this.status.read(this.#call(signal));
+    return last && last.state !== 'ok' && relationOf(last, keys) === 'same' ? last : undefined;
+  }
+
+  /** Resolves with the keys that the service has afterwards. Rejects, with the service on `good`, if they are held back. */
+  async update(good: Keys, read: () => Promise<Keys>, signal: AbortSignal): Promise<Keys> {
+    const { client, notes } = this.#parts;
+    const seen = await read();
+    const step = await this.#nextStep(seen, await this.status.read(this.#call(signal)));
+    if (step === 'none') return seen;
+    if (step === 'try') notes.tell(`revision ${seen.revision}: waiting for this instance's turn`);
+    await using _turn = await lock(client, this.#turn, { ttlMs: this.#run.options.ttl, signal });
+    const keys = await read();
+    const last = await this.#readInTurn(signal);
+    const stepInTurn = await this.#nextStep(keys, last);
+    if (stepInTurn === 'try') await this.#attempt({ good, keys, last }, signal);
+    if (stepInTurn === 'resume' && last) {
+      const reason = `the failed change was undone by revision ${keys.revision}`;
+      await this.status.replace(last, { ...last, state: 'ok', reason }, this.#call(signal));
+    }
+    return keys;
+  }
+
+  haltedError({ state, revision, instance, reason, changed, good_revision }: Attempt): MokvError {
+    const message =
+      state === 'halted'
+        ? `the rollout of revision ${revision} has halted at ${instance}: ${reason}`
+        : `${instance} has not finished trying revision ${revision}`;
+    const retry = `mokv delete ${wordToPaste(this.status.key, 'KEY')}`;
+    const revert = changed
+      .map(
+        (prefix) => `mokv revert --prefix ${wordToPaste(prefix, 'PREFIX')} --to ${good_revision}`,
+      )
+      .join(' && ');
+    const hint = `fix the keys, undo the change (${revert}), or retry it (${retry})`;
+    return new MokvError('UNHEALTHY', message, { hint });
+  }
+
+  /** Throws if the keys must be held back. */
+  async #nextStep(keys: Keys, last: StoredAttempt | undefined): Promise<'none' | 'try' | 'resume'> {
+    const own = this.#ownFailure;
+    const isOwnCurrent =
+      own && own.createRevision === last?.createRevision && relationOf(own, keys) === 'same';
+    if (!isOwnCurrent) this.#ownFailure = undefined;
+    const relation = last && last.state !== 'ok' ? relationOf(last, keys) : 'unrelated';
+    if (!(await this.#parts.delivery.wouldChange(keys.entries))) {
+      return relation === 'superseded' ? 'resume' : 'none';
+    }
+    if (relation === 'same' && last?.state === 'halted') throw this.haltedError(last);
+    if (this.#ownFailure) throw this.haltedError(this.#ownFailure);
+    return 'try';
+  }
+
+  /** An instance records its result before it gives up its turn, so an open attempt means that it has died. */
+  async #readInTurn(signal: AbortSignal): Promise<StoredAttempt | undefined> {
+    const call = this.#call(signal);
+    const last = await this.status.read(call);
+    if (last?.state !== 'trying') return last;
+    const reason = 'the instance died or lost contact during its attempt';
+    return this.status.replace(last, { ...last, state: 'halted', reason }, call);
+  }
+
+  async #attempt(
+    { good, keys, last }: { good: Keys; keys: Keys; last: StoredAttempt | undefined },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const trial = new Trial(this.#run, this.#parts, signal);
+    const attempt = this.#attemptOf(good, keys);
+    let recording: Promise<StoredAttempt> | undefined;
+    try {
+      await trial.apply(keys, async () => {
+        recording = this.status.replace(last, attempt, this.#call(signal));
+        await recording;
+      });
+    } catch (error) {
+      // Nothing has been touched, as after a failed --validate.
+      if (recording === undefined) throw error;
+      const recorded = await recording.catch(() => undefined);
+      const isAborted = recorded === undefined || (signal.aborted && !trial.hasDelivered);
+      if (!isAborted) throw await this.#fail(recorded, { trial, good, error }, signal);
+      // The values are not to blame, and a write that has failed may still have been applied.
+      const reason = 'the attempt was canceled before it changed anything';
+      await this.#recordResult({ ...attempt, state: 'ok', reason }, signal);
+      throw error;
+    }
+    if (recording !== undefined) await this.#recordResult({ ...attempt, state: 'ok' }, signal);
+  }
+
+  /** Halts the rollout and rolls back. Returns the error that holds the keys back from now on. */
+  async #fail(
+    recorded: StoredAttempt,
+    { trial, good, error }: { trial: Trial; good: Keys; error: unknown },
+    signal: AbortSignal,
+  ): Promise<MokvError> {
+    const reason = signal.aborted ? 'mokv was stopped during the attempt' : messageOf(error);
+    const failure = { ...recorded, state: 'halted', reason } as const;
+    this.#ownFailure = failure;
+    await Promise.all([
+      this.#recordResult(failure, signal),
+      trial.rollBack(good, `revision ${recorded.revision} has failed: ${reason}`),
+    ]);
+    return this.haltedError(failure);
+  }
+
+  #attemptOf(good: Keys, keys: Keys): Attempt {
+    const [before, digests] = [digestsOf(good), digestsOf(keys)];
+    const prefixes = Object.keys(digests);
+    const changed = prefixes.filter((prefix) => before[prefix] !== digests[prefix]);
+    return {
+      state: 'trying',
+      instance: this.#instance,
+      revision: keys.revision,
+      good_revision: good.revision,
+      // Only a file that someone has edited differs although the keys do not.
+      changed: changed.length > 0 ? changed : prefixes,
+      digests,
+    };
+  }
+
+  /** Retries while the cluster is unreachable. A late success also corrects the verdict of those who took us for dead. */
+  async #recordResult(result: Attempt, signal: AbortSignal): Promise<void> {
+    const retried = [...unreachableCodes, 'OUTCOME_UNKNOWN', 'CONDITION_FAILED'] as const;
+    for (;;) {
+      const isLast = signal.aborted;
+      const recording = this.#overwriteOwn(result, { timeoutMs: limits.lastRecordMs });
+      const failure = await orFailure(recording);
+      if (!(failure instanceof MokvError) || isLast) return;
+      this.#parts.notes.failed('cannot record the result of the attempt', failure);
+      if (!retried.includes(failure.code)) return;
+      await pause(limits.recordAgainMs, signal);
+    }
+  }
+
+  async #overwriteOwn(result: Attempt, call: CallOptions): Promise<void> {
+    const last = await this.status.read(call);
+    const isOwn = last?.instance === result.instance && last.revision === result.revision;
+    if (isOwn || last === undefined) await this.status.replace(last, result, call);
+  }
+
+  #call(signal: AbortSignal): CallOptions {
+    return { timeoutMs: this.#run.options.timeout, signal };
+  }
+}

@@ -1,0 +1,191 @@
+import { addAbortListener } from 'node:events';
+import { variableNames } from '../../../client/contexts/connection-environment.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { formatTtl } from '../../../shared/quantity.ts';
+import type { Run } from '../../command-context.ts';
+import { exitCodeOfSignal } from '../../exit-codes.ts';
+import type { Launcher } from '../../programs/launcher.ts';
+import type { Program } from '../../programs/program.ts';
+import type { Changed, Delivery } from './delivery.ts';
+import { pause } from './followed-keys.ts';
+import { type HealthCheck, runCheck } from './health-check.ts';
+import type { Registration } from './registration.ts';
+import type { RunOptions } from './run-options.ts';
+import { runShellCommand } from './shell-command.ts';
+
+const limits = {
+  /** A signal would kill a program that has not yet installed its handler. */
+  startMs: 1000,
+  checkIntervalMs: 500,
+} as const;
+
+const credentialKeys = ['token', 'tokenFile', 'access', 'cert', 'key', 'context'] as const;
+const withoutCredentials = Object.fromEntries(
+  credentialKeys.map((key) => [variableNames[key], undefined]),
+);
+
+interface Parts {
+  readonly words: readonly string[];
+  readonly launcher: Launcher;
+  readonly delivery: Delivery;
+  readonly registration: Registration | undefined;
+}
+
+/** What consumes the keys: the program after `--` through all its restarts, or a daemon that runs by itself. */
+export class Service {
+  /** The files have changed since the service last loaded them. */
+  isReloadDue = false;
+  readonly #run: Run<RunOptions>;
+  readonly #parts: Parts;
+  readonly #exit = Promise.withResolvers<number>();
+  #program: Program | undefined;
+  /** Aborted, with the error as its reason, when that program has exited. */
+  #running = new AbortController();
+  #restarting: Promise<void> | undefined;
+  #isOnTrial = false;
+  #hasExited = false;
+
+  constructor(run: Run<RunOptions>, parts: Parts) {
+    this.#run = run;
+    this.#parts = parts;
+  }
+
+  get hasProgram(): boolean {
+    return this.#parts.words.length > 0;
+  }
+
+  /** Starts and registers the service. Resolves with mokv's exit code when the program exits, or after a signal. */
+  async run(): Promise<number> {
+    const { signal } = this.#run;
+    if (this.hasProgram) this.#launch();
+    void this.register();
+    using _ = addAbortListener(signal, () => {
+      void this.deregister();
+      this.#exit.resolve(this.#program?.exited ?? exitCodeOfSignal(signal.reason));
+    });
+    try {
+      return await this.#exit.promise;
+    } finally {
+      this.#hasExited = true;
+      await this.deregister();
+    }
+  }
+
+  /** Resolves when the key is written, or after `deregister`. */
+  async register(): Promise<void> {
+    if (!this.#isEnding) await this.#parts.registration?.start(this.#check);
+  }
+
+  /** Resolves with whether the service was registered. */
+  async deregister(): Promise<boolean> {
+    return (await this.#parts.registration?.stop()) ?? false;
+  }
+
+  needsRestart(changed: Changed): boolean {
+    const { signal, reload } = this.#run.options;
+    if (!this.hasProgram) return false;
+    const hasCrashed = this.#isOnTrial && this.#running.signal.aborted;
+    return hasCrashed || changed.variables || (changed.files && !(signal || reload));
+  }
+
+  /** Calls during a restart join it, since the new program gets the latest keys. It never rejects. */
+  restart(): Promise<void> {
+    this.#restarting ??= this.#restart().catch(this.#exit.reject);
+    return this.#restarting;
+  }
+
+  /** Tells the service about new files, if that is due. */
+  async reload(signal: AbortSignal): Promise<void> {
+    if (!this.isReloadDue) return;
+    const { options } = this.#run;
+    const { launcher, delivery } = this.#parts;
+    const program = this.#program;
+    if (options.signal && program) {
+      await pause(Math.max(program.startedAt + limits.startMs - performance.now(), 0), signal);
+      if (!signal.aborted && !this.#restarting) program.signal(options.signal);
+    }
+    if (options.reload) {
+      const { variables } = delivery;
+      const hook = { flag: '--reload', command: options.reload, variables, signal };
+      await runShellCommand(launcher, hook);
+    }
+    this.#markLoaded();
+  }
+
+  /** During a trial, a restart does not register the service, and an exit of the program does not end mokv. */
+  beginTrial(): void {
+    this.#isOnTrial = true;
+  }
+
+  endTrial(): void {
+    this.#isOnTrial = false;
+    if (this.#program && this.#running.signal.aborted) this.#exit.resolve(this.#program.exited);
+    else void this.register();
+  }
+
+  /** Waits for `work`, but rejects with UNHEALTHY as soon as the program exits. */
+  async whileRunning(
+    signal: AbortSignal,
+    work: (signal: AbortSignal) => Promise<void>,
+  ): Promise<void> {
+    const either = AbortSignal.any([signal, this.#running.signal]);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    using _ = addAbortListener(either, () => resolve());
+    await Promise.race([work(either), promise]);
+    either.throwIfAborted();
+  }
+
+  /** Rejects with UNHEALTHY if --check does not pass within --start-timeout. */
+  async untilCheckPasses(signal: AbortSignal): Promise<void> {
+    const { startTimeout } = this.#run.options;
+    const deadline = performance.now() + startTimeout;
+    while (!signal.aborted) {
+      const failure = await this.#check(signal);
+      if (failure === undefined) return;
+      if (performance.now() > deadline) {
+        const message = `not healthy within ${formatTtl(startTimeout)}: ${failure.message}`;
+        throw new MokvError('UNHEALTHY', message);
+      }
+      await pause(limits.checkIntervalMs, signal);
+    }
+  }
+
+  get #isEnding(): boolean {
+    return this.#hasExited || this.#run.signal.aborted;
+  }
+
+  readonly #check: HealthCheck = (signal) =>
+    runCheck(this.#parts.launcher, this.#run.options, this.#parts.delivery.variables, signal);
+
+  #markLoaded(): void {
+    this.isReloadDue = false;
+    this.#parts.delivery.pendingReload?.clear();
+  }
+
+  async #restart(): Promise<void> {
+    // The key goes first, so that nobody is sent to a program that is stopping.
+    await this.deregister();
+    if (this.#isEnding) return;
+    await this.#program?.stop();
+    await this.#program?.exited;
+    if (this.#isEnding) return;
+    this.#restarting = undefined;
+    this.#launch();
+    if (!this.#isOnTrial) void this.register();
+  }
+
+  #launch(): void {
+    const { grace, withholdCredentials } = this.#run.options;
+    const { launcher, words, delivery } = this.#parts;
+    const variables = { ...(withholdCredentials && withoutCredentials), ...delivery.variables };
+    const program = launcher.startMain({ words, variables, graceMs: grace });
+    const running = new AbortController();
+    this.#program = program;
+    this.#running = running;
+    this.#markLoaded();
+    program.exited.then((code) => {
+      running.abort(new MokvError('UNHEALTHY', `the program exited with code ${code}`));
+      if (!this.#restarting && !this.#isOnTrial) this.#exit.resolve(code);
+    }, this.#exit.reject);
+  }
+}

@@ -1,0 +1,109 @@
+import { closeSync, constants, openSync } from 'node:fs';
+import { dispositionOf } from '../../shared/processes/process-table.ts';
+import type { CommandContext } from '../command-context.ts';
+import { messageLines } from '../output/output.ts';
+import { isUnderNohup } from './nohup.ts';
+import { Program, type ProgramOptions } from './program.ts';
+import { SignalWitness } from './signal-witness.ts';
+import { type TakenSignal, takeSignal } from './take-signal.ts';
+import { Watchdog } from './watchdog.ts';
+
+/** Programs give these their own meaning, such as a reload, and keep running. So does mokv. */
+const relayedSignals = ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'SIGWINCH'] as const;
+/** Gunicorn and Unicorn scale by these. At a terminal they must suspend mokv instead. */
+const jobControlSignals = ['SIGTTIN', 'SIGTTOU'] as const;
+
+type Context = Pick<CommandContext, 'signal' | 'stderr'>;
+
+/**
+ * Starts and supervises the programs of one command.
+ *
+ * Without a terminal, a program gets a process group of its own, so its signals come only from mokv. Node can create a
+ * group only together with a session, which loses the terminal. So at a terminal the program stays in mokv's group, and
+ * mokv forwards only the signals that did not go to the whole group.
+ */
+export class Launcher {
+  readonly #context: Context;
+  readonly #isUnderNohup = isUnderNohup();
+  readonly #sharesTerminal = !this.#isUnderNohup && hasControllingTerminal();
+  readonly #watchdog = new Watchdog();
+  readonly #witness = new SignalWitness({
+    isInOwnGroup: this.#sharesTerminal || this.#isUnderNohup,
+  });
+  readonly #taken = new Map<NodeJS.Signals, TakenSignal>();
+  #main: Program | undefined;
+
+  private constructor(context: Context) {
+    this.#context = context;
+  }
+
+  static async open(context: Context): Promise<Launcher> {
+    const launcher = new Launcher(context);
+    await launcher.#witness.sync();
+    return launcher;
+  }
+
+  /** Starts a hook. One whose output is captured never gets the terminal. */
+  start(options: ProgramOptions): Program {
+    return new Program(options, {
+      sharesTerminal: this.#sharesTerminal && options.output === undefined,
+      witness: this.#witness,
+      watchdog: this.#watchdog,
+      onCtrlC: () => this.#taken.get('SIGINT')?.passOn(),
+      onStuck: (pids) => {
+        const message = `waiting for processes that survived SIGKILL: ${pids.join(', ')}`;
+        const hint = 'they may belong to another user, or be blocked on a disk';
+        this.#context.stderr.write(messageLines(message, hint));
+      },
+    });
+  }
+
+  /** Starts the program that mokv stands in for. From then on, signals to mokv are meant for it or its successor. */
+  startMain(options: Omit<ProgramOptions, 'interruption'>): Program {
+    if (this.#taken.size === 0) this.#takeSignals();
+    this.#main = this.start({ ...options, interruption: this.#context.signal });
+    return this.#main;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const taken of this.#taken.values()) taken.giveBack();
+    await Promise.all([this.#witness.close(), this.#watchdog.close()]);
+  }
+
+  #takeSignals(): void {
+    const take = (name: NodeJS.Signals, handle: () => Promise<void>): void =>
+      void this.#taken.set(
+        name,
+        takeSignal(name, () => void handle()),
+      );
+    for (const name of [...relayedSignals, ...(this.#sharesTerminal ? [] : jobControlSignals)]) {
+      take(name, () => this.#relay(name));
+    }
+    if (!this.#sharesTerminal) return;
+    take('SIGINT', async () => {
+      const isCtrlC = await this.#witness.hasSeen('SIGINT');
+      if (!(isCtrlC && this.#main?.isRunning)) this.#taken.get('SIGINT')?.passOn();
+    });
+  }
+
+  async #relay(name: NodeJS.Signals): Promise<void> {
+    const program = this.#main;
+    if (name === 'SIGHUP' || name === 'SIGQUIT') program?.expectExit();
+    const wentToOthers = await this.#witness.hasSeen(name);
+    const info = program?.info;
+    if (name === 'SIGHUP' && this.#isUnderNohup) {
+      // A hangup goes to the whole group. A signal to mokv alone is a reload, if the program handles that.
+      if (wentToOthers || dispositionOf(info, name) === 'default') return;
+    } else if (wentToOthers && this.#witness.recipients()(info)) return;
+    program?.signal(name);
+  }
+}
+
+function hasControllingTerminal(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', constants.O_RDONLY | constants.O_NONBLOCK));
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,83 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { findProcess, type ProcessInfo } from '../../shared/processes/process-table.ts';
+import { within } from '../../shared/within.ts';
+import { HelperShell } from './helper-shell.ts';
+
+const limits = {
+  /** systemd and `timeout` signal mokv first, and the other processes a moment later. */
+  othersMs: 30,
+  /** A signal that the witness got earlier than this has nothing to do with mokv's. */
+  sameSignalMs: 500,
+  answerMs: 2000,
+} as const;
+
+const terminalSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT', 'SIGWINCH'];
+
+/** Prints the name of each signal, and answers each line with a dot. A signal makes `read` fail, as EOF does. */
+const script = `trap '' TSTP
+for name in HUP INT QUIT TERM USR1 USR2 ALRM WINCH TTIN TTOU; do trap "echo SIG$name; signaled=1" $name; done
+while signaled=; do if read -r line; then echo .; elif [ -z "$signaled" ]; then exit; fi; done`;
+
+/**
+ * Tells whether a signal was sent to mokv alone, and so must be forwarded. Node does not report a signal's sender, but
+ * a bystander gets the signal only if it went to many processes. In mokv's process group it notices the terminal and
+ * `kill -- -PGID`. In a session of its own it notices a service manager that signals every process.
+ */
+export class SignalWitness {
+  readonly #shell: HelperShell;
+  readonly #isInOwnGroup: boolean;
+  readonly #seenAt = new Map<string, number>();
+  readonly #waiting: (() => void)[] = [];
+  #isRunning = true;
+
+  constructor({ isInOwnGroup }: { readonly isInOwnGroup: boolean }) {
+    this.#isInOwnGroup = isInOwnGroup;
+    this.#shell = new HelperShell(script, {
+      detached: !isInOwnGroup,
+      onLine: (line) => {
+        if (line === '.') this.#waiting.shift()?.();
+        else this.#seenAt.set(line, performance.now());
+      },
+    });
+    void this.#shell.exited.then(() => {
+      this.#isRunning = false;
+      for (const resolve of this.#waiting) resolve();
+    });
+  }
+
+  /** Resolves when the witness has set its traps, and has reported every signal so far. */
+  async sync(): Promise<void> {
+    if (!this.#isRunning) return;
+    const answer = new Promise<void>((resolve) => this.#waiting.push(resolve));
+    this.#shell.writeLine('');
+    await within(limits.answerMs, answer);
+  }
+
+  /** Whether the signal that mokv has just received went to other processes too. */
+  async hasSeen(signal: NodeJS.Signals): Promise<boolean> {
+    const receivedAt = performance.now();
+    await delay(limits.othersMs);
+    await this.sync();
+    if (!this.#isRunning) return this.#isInOwnGroup && terminalSignals.includes(signal);
+    const isSeen = this.lastSeenAt(signal) > receivedAt - limits.sameSignalMs;
+    // One Ctrl-C reaches mokv twice if npm has started it. Other signals count one by one.
+    if (signal !== 'SIGINT') this.#seenAt.delete(signal);
+    return isSeen;
+  }
+
+  lastSeenAt(signal: NodeJS.Signals): number {
+    return this.#seenAt.get(signal) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** Selects the processes that got a signal if the witness did. */
+  recipients(): (info: ProcessInfo | undefined) => boolean {
+    if (!this.#isInOwnGroup) return () => true;
+    // Without a process table every group is reported as 0.
+    const ownGroup = findProcess(process.pid)?.group ?? 0;
+    return (info) => (info?.group ?? 0) === ownGroup;
+  }
+
+  close(): Promise<void> {
+    return this.#shell.close();
+  }
+}
