@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 import { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
 
 const node = nodeForEachTest();
 const stored = async () => (await node.run('list --values')).stdout;
@@ -51,6 +52,24 @@ it.each([
     exit: 2,
     stderr: expect.stringContaining('a new request ID'),
   });
+  expect(await stored()).toBe('m\tfull\n');
+});
+
+it('keeps a value that is written just before a batch marks its key on an older cluster', async () => {
+  const { set } = KvClient.prototype;
+  let isRacing = false;
+  using _spy = vi.spyOn(KvClient.prototype, 'set').mockImplementation(async function (
+    this: KvClient,
+    ...call
+  ) {
+    if (call[2]?.ifEmpty) throw new MokvError('INVALID_ARGUMENT', 'unknown condition');
+    if (isRacing) await set.call(node.kv, 'm', 'full');
+    return set.apply(this, call);
+  });
+  for (const _ of [1, 2])
+    expect(await node.run('batch', { stdin: marker })).toMatchObject({ exit: 0 });
+  isRacing = true;
+  expect(await node.run('batch', { stdin: marker })).toMatchObject({ exit: 2 });
   expect(await stored()).toBe('m\tfull\n');
 });
 

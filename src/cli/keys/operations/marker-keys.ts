@@ -52,8 +52,26 @@ export async function setMarker(
     client,
     { compares: [], success, failure: [] },
     { requestId, signal, deadline },
-    (ifEmpty) => client.set(key, value, { ...options, ifEmpty }),
+    (ifEmpty) =>
+      ifEmpty || requestId || condition
+        ? client.set(key, value, { ...options, ifEmpty })
+        : setWithOlderConditions(client, key, options),
   );
+}
+
+/** Is atomic on older clusters too. It takes two writes, so it cannot be used with a request ID. */
+async function setWithOlderConditions(
+  client: KvClient,
+  key: string,
+  options: SetOptions,
+): Promise<SetResult> {
+  const value = new Uint8Array(0);
+  for (const condition of [{ type: 'absent' }, { type: 'value', value }] as const) {
+    const written = client.set(key, value, { ...options, ifEmpty: false, condition });
+    const result = await orFailure(written, ['CONDITION_FAILED']);
+    if (!(result instanceof MokvError)) return result;
+  }
+  throw missingValueError(key);
 }
 
 /** Rejects with USAGE, and writes nothing, if a marker in the executed branch would erase a value. */
