@@ -28,6 +28,10 @@ export function parseDuration(text: string): number {
   throw new InvalidArgumentError('It must be a duration such as 500ms, 5s or 1m, at most 24h.');
 }
 
+export function parseDurationOrZero(text: string): number {
+  return millisecondsOf(text) === 0 || text === '0' ? 0 : parseDuration(text);
+}
+
 /** Parses a TTL to whole milliseconds. It may be longer than other durations: up to ten years. */
 export function parseTtl(text: string): number {
   const ttlMs = millisecondsOf(text);

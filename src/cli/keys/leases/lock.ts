@@ -6,7 +6,7 @@ import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { wordToPaste } from '../../../shared/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument, flag, parseDuration } from '../../arguments/flags.ts';
+import { argument, flag, parseDurationOrZero } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
@@ -34,16 +34,12 @@ A program that is killed by a signal counts as 128 + the number of the signal.`,
   ],
   flags: [
     queueTtlFlag,
-    flag('--wait <duration>', 'give up after this time; 0: unless it is free', parseWait),
+    flag('--wait <duration>', 'give up after this time; 0: unless it is free', parseDurationOrZero),
     graceFlag,
   ],
   formats: [],
   action: runUnderLock,
 };
-
-function parseWait(text: string): number {
-  return text === '0' ? 0 : parseDuration(text);
-}
 
 interface LockOptions extends HolderOptions {
   /** Milliseconds. 0: do not wait. Undefined: wait forever. */

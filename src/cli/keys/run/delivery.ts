@@ -7,13 +7,12 @@ import { write } from '../../output/output.ts';
 import type { Launcher } from '../../programs/launcher.ts';
 import { keepNamesHint } from '../files/variable-names.ts';
 import { KeyDirectory } from './files/key-directory.ts';
-import { fillFiles, replaceFilled } from './files/output-files.ts';
+import { fillFiles, replaceFilled, type TemplateFile } from './files/output-files.ts';
 import { PendingReload } from './files/pending-reload.ts';
 import type { Entry } from './followed-keys.ts';
 import { Notes } from './notes.ts';
 import { givesVariables, type RunOptions } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
-import type { TemplateFile } from './templates/template-files.ts';
 import { type Variables, variablesOf } from './variables.ts';
 
 /** Which of the two differ from before. */
@@ -49,7 +48,10 @@ export class Delivery {
     this.#templates = templates;
     this.#shadowedNotes = new Notes(run);
     this.#renamedNotes = new Notes(run);
-    this.pendingReload = PendingReload.of(run.options, templates);
+    this.pendingReload = PendingReload.of(
+      run.options,
+      templates.find(({ target }) => target)?.target,
+    );
   }
 
   /** Changes nothing. Throws for keys that cannot be delivered. */
@@ -63,7 +65,9 @@ export class Delivery {
   async deliver(entries: readonly Entry[], options: DeliverOptions): Promise<Changed> {
     const { dir, mode, validate } = this.#run.options;
     const { variables, files, changed } = await this.#prepare(entries);
-    const printed = this.#templates.map(({ fill, target }) => (target ? '' : fill(entries)));
+    const printed = await Promise.all(
+      this.#templates.map(({ fill, target }) => (target ? '' : fill(entries))),
+    );
     const replace = async (...folder: readonly string[]): Promise<void> => {
       if (!changed.files && !changed.variables) return;
       const commit = async (): Promise<void> => {

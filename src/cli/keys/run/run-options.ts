@@ -3,7 +3,14 @@ import { dirname } from 'node:path/posix';
 import { InvalidArgumentError, type Option } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { durationOption, flag, parseWholeNumber, repeatable } from '../../arguments/flags.ts';
+import {
+  durationOption,
+  flag,
+  parseDuration,
+  parseDurationOrZero,
+  parseWholeNumber,
+  repeatable,
+} from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 
 /** Durations are in milliseconds. */
@@ -31,9 +38,22 @@ export interface RunOptions {
   readonly checkFailures?: number;
   readonly ttl: number;
   readonly rolling?: string;
+  readonly drain?: number;
+  readonly minUptime?: number;
+  readonly startTimeout?: number;
+}
+
+/** Not defaults of the flags, so that a flag without --rolling can be rejected. */
+export function rolloutTimes({
+  drain = 5000,
+  minUptime = 5000,
+  startTimeout = 60_000,
+}: RunOptions): {
   readonly drain: number;
   readonly minUptime: number;
   readonly startTimeout: number;
+} {
+  return { drain, minUptime, startTimeout };
 }
 
 export const runFlags: readonly Option[] = Object.entries({
@@ -89,9 +109,21 @@ export const runFlags: readonly Option[] = Object.entries({
     flag('--rolling <name>', 'take turns with the instances that share this name').conflicts(
       'once',
     ),
-    durationOption('--drain', 'time between deregistering and restarting', '5s'),
-    durationOption('--min-uptime', 'how long the program must stay up with new values', '5s'),
-    durationOption('--start-timeout', 'how long --check may take to pass', '1m'),
+    flag(
+      '--drain <duration>',
+      'time between deregistering and restarting (default: 5s)',
+      parseDurationOrZero,
+    ),
+    flag(
+      '--min-uptime <duration>',
+      'how long the program must stay up with new values (default: 5s)',
+      parseDurationOrZero,
+    ),
+    flag(
+      '--start-timeout <duration>',
+      'how long --check may take to pass (default: 1m)',
+      parseDuration,
+    ),
   ],
 }).flatMap(([heading, flags]) => flags.map((one) => one.helpGroup(heading)));
 
@@ -165,9 +197,10 @@ function checkNeeds(options: RunOptions, hasProgram: boolean): void {
   const { prefix, dir, template, register, once, rolling, check, reload } = options;
   const needs: readonly [(keyof RunOptions)[], what: string, isThere: unknown][] = [
     [['dir', 'template', 'env', 'cache', 'validate', 'once', 'rolling'], '--prefix', prefix],
-    [['value', 'checkFailures'], '--register', register],
+    [['value', 'checkFailures', 'drain'], '--register', register],
     [['check'], '--register or --rolling; files are checked by --validate', register ?? rolling],
-    [['checkFailures'], '--check', check],
+    [['drain', 'minUptime', 'startTimeout'], '--rolling', rolling],
+    [['checkFailures', 'startTimeout'], '--check', check],
     [['rolling'], 'a program after --, or --reload', hasProgram || reload],
     [
       ['keepNames', 'allowVar', 'skipVar'],

@@ -85,6 +85,7 @@ it.each([
   ['--prefix c/ --cache ~/in -- true', 'not written by --cache'],
   ['--prefix c/ --dir ~', 'has other files'],
   ['--prefix c/ --dir ~/in', 'new or empty directory'],
+  ['--prefix c/ --min-uptime 0 -- true', '--min-uptime needs --rolling'],
   ['--prefix c/ --rolling c/r -- true', 'each turn would be a change'],
   ['--prefix c/ --rolling web --register web/a -- true', 'mistaken for registered instances'],
   ['--prefix c/ --rolling r --dir ~/d', '--rolling needs a program after --, or --reload'],

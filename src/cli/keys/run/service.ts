@@ -10,7 +10,7 @@ import type { Changed, Delivery } from './delivery.ts';
 import { pause } from './followed-keys.ts';
 import { type HealthCheck, runCheck } from './health-check.ts';
 import type { Registration } from './registration.ts';
-import type { RunOptions } from './run-options.ts';
+import { type RunOptions, rolloutTimes } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
 
 const limits = {
@@ -137,7 +137,7 @@ export class Service {
 
   /** Rejects with UNHEALTHY if --check does not pass within --start-timeout. */
   async untilCheckPasses(signal: AbortSignal): Promise<void> {
-    const { startTimeout } = this.#run.options;
+    const { startTimeout } = rolloutTimes(this.#run.options);
     const deadline = performance.now() + startTimeout;
     while (!signal.aborted) {
       const failure = await this.#check(signal);

@@ -12,7 +12,7 @@ import { checkNoSectionIsLost, isEmpty } from './lost-sections.ts';
 import { Notes } from './notes.ts';
 import { Registration } from './registration.ts';
 import { Rollout } from './rollout.ts';
-import type { RunOptions } from './run-options.ts';
+import { type RunOptions, rolloutTimes } from './run-options.ts';
 import { Service } from './service.ts';
 
 /** A failure is retried without a further change: the cause may be a full disk or a daemon that was starting. */
@@ -123,7 +123,7 @@ export class Supervisor {
   async #prove(signal: AbortSignal): Promise<void> {
     if (this.#isProven || this.#cache === undefined) return;
     await this.#service.whileRunning(signal, async (running) => {
-      await pause(this.#run.options.minUptime, running);
+      await pause(rolloutTimes(this.#run.options).minUptime, running);
       await this.#service.untilCheckPasses(running);
     });
     this.#isProven = true;

@@ -2,7 +2,7 @@ import type { Run } from '../../command-context.ts';
 import type { Changed, Delivery } from './delivery.ts';
 import { type Keys, pause } from './followed-keys.ts';
 import type { Notes } from './notes.ts';
-import type { RunOptions } from './run-options.ts';
+import { type RunOptions, rolloutTimes } from './run-options.ts';
 import type { Service } from './service.ts';
 
 interface Parts {
@@ -36,7 +36,7 @@ export class Trial {
         await begin();
         service.beginTrial();
         notes.tell(`revision ${keys.revision}: trying it`);
-        if (await service.deregister()) await pause(this.#options.drain, signal);
+        if (await service.deregister()) await pause(rolloutTimes(this.#options).drain, signal);
         signal.throwIfAborted();
       },
     });
@@ -65,7 +65,8 @@ export class Trial {
   /** Restarts or reloads the service, and registers it once it is healthy. */
   async #load(changed: Changed): Promise<void> {
     const { service } = this.#parts;
-    const { check, minUptime } = this.#options;
+    const { check } = this.#options;
+    const { minUptime } = rolloutTimes(this.#options);
     const isRestart = service.needsRestart(changed);
     service.isReloadDue ||= changed.files;
     await (isRestart ? service.restart() : service.reload(this.#signal));

@@ -48,7 +48,7 @@ interface Delivery {
 }
 
 async function deliver(names: string[], { text = 'new', mode, validate }: Delivery = {}) {
-  const templates = names.map((name) => ({ fill: () => text, target: at(name) }));
+  const templates = names.map((name) => ({ fill: async () => text, target: at(name) }));
   await replaceFilled(await fillFiles(templates, [], mode), async (paths) => validate?.(paths));
 }
 

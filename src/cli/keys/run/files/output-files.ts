@@ -5,12 +5,17 @@ import { errnoCodeOf, fileErrorOf, isMissingFile } from '../../../../shared/file
 import { privateMode, syncPath } from '../../../../shared/replace-files.ts';
 import { readSmallFile } from '../../../../shared/small-file.ts';
 import type { Entry } from '../followed-keys.ts';
-import type { TemplateFile } from '../templates/template-files.ts';
 import { followLinks } from './follow-links.ts';
 import { writeInPlace } from './in-place.ts';
 import { type OutputFile, type StagedFile, stageFile, writeErrorOf } from './staged-file.ts';
 
 const limits = { bytesMax: 256 * 1024 * 1024 } as const;
+
+export interface TemplateFile {
+  readonly fill: (entries: readonly Entry[]) => Promise<string>;
+  /** Absolute, with links not yet resolved. Undefined: the result is printed. */
+  readonly target: string | undefined;
+}
 
 interface FilledFile extends OutputFile {
   readonly isChanged: boolean;
@@ -25,7 +30,7 @@ export async function fillFiles(
   const files: FilledFile[] = [];
   for (const { fill, target } of templates) {
     if (target === undefined) continue;
-    const bytes = Buffer.from(fill(entries));
+    const bytes = Buffer.from(await fill(entries));
     const { path, old } = await readOutput(target);
     // The check at startup does not cover a link that was retargeted since.
     if (files.some((file) => file.path === path)) {

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileErrorOf } from '../../../../shared/file-error.ts';
 import type { RunOptions } from '../run-options.ts';
-import type { TemplateFile } from '../templates/template-files.ts';
 
 /**
  * An empty file that exists from just before the files are replaced until --reload has succeeded. Without it, the run
@@ -19,14 +18,10 @@ export class PendingReload {
     this.#paths = [path, join(tmpdir(), `mokv-reload-pending-${id.slice(0, 16)}`)];
   }
 
-  /** Undefined if there is nothing to reload. */
-  static of(
-    { reload, dir }: RunOptions,
-    templates: readonly TemplateFile[],
-  ): PendingReload | undefined {
+  /** `output` is that of the first template. Undefined if there is nothing to reload. */
+  static of({ reload, dir }: RunOptions, output: string | undefined): PendingReload | undefined {
     if (reload === undefined) return undefined;
     if (dir !== undefined) return new PendingReload(resolve(dir, '..reload-pending'));
-    const output = templates.find(({ target }) => target !== undefined)?.target;
     if (output === undefined) return undefined;
     return new PendingReload(resolve(dirname(output), `.${basename(output)}.reload-pending`));
   }

@@ -2,8 +2,8 @@ import { Context, type Liquid } from 'liquidjs';
 import { MokvError } from '../../../../shared/errors.ts';
 import { wrapFilters, wrapOperators } from './hooks.ts';
 
-// A key can be the bound of a loop, and signals and the registration wait during a render. The limit counts work
-// instead of time, so that a template gives the same result on a busy machine.
+// A key can be the bound of a loop. The limit counts work instead of time, so that a template gives the same result
+// on a busy machine.
 
 const limits = {
   /** A step took 400 to 1,000 ns on a small cloud VM, so a machine three times as fast still gets five seconds. */

@@ -6,7 +6,7 @@ import {
   type Value,
 } from 'liquidjs';
 
-// LiquidJS has no hooks for observing a render, so these functions wrap its parts. All rendering is synchronous.
+// LiquidJS has no hooks for observing a render, so these functions wrap its parts. An expression is evaluated synchronously.
 
 /** `run` calls the original, by default with the same operands, and returns its result. */
 type Wrapper = (

@@ -5,14 +5,8 @@ import { quoted } from '../../../../shared/quoted.ts';
 import { readSmallFile } from '../../../../shared/small-file.ts';
 import { decodeText } from '../../../../shared/text.ts';
 import { absolutePath, followLinks } from '../files/follow-links.ts';
+import type { TemplateFile } from '../files/output-files.ts';
 import type { RunOptions } from '../run-options.ts';
-import type { Template } from './template.ts';
-
-export interface TemplateFile {
-  readonly fill: Template;
-  /** The absolute path of OUT, whose links are resolved at each write. If undefined, the result is printed. */
-  readonly target: string | undefined;
-}
 
 /** Reads and parses each IN of `--template IN:OUT`. */
 export async function readTemplates(

@@ -12,7 +12,7 @@ const entries = Object.entries({
   'web/b': '2',
 }).map(([name, value]) => ({ key: `c/${name}`, name, value: Buffer.from(value, 'latin1') }));
 
-const fill = (text: string): string => parseTemplate(text, 'in', () => undefined)(entries);
+const fill = (text: string) => parseTemplate(text, 'in', () => undefined)(entries);
 
 it.each([
   ['{{ key["db/host"] }} {{ key.__proto__ }}', '<a & "b">{{ env.PATH }} p'],
@@ -30,8 +30,8 @@ it.each([
   ['{% increment key %}{% increment key %}', '01'],
   ['{{ folder.none | json }}', '{"name":"none","key":{},"keys":[],"folder":{},"folders":[]}'],
   ['{{ env.PATH }}', process.env.PATH],
-])('fills in %j', (text, result) => {
-  expect(fill(text)).toBe(result);
+])('fills in %j', async (text, result) => {
+  expect(await fill(text)).toBe(result);
 });
 
 it.each([
@@ -45,8 +45,8 @@ it.each([
   ['{{ key.db | nothing }}', 'undefined filter'],
   ['{% include "package.json" %}', 'tag "include" not found'],
   ['{% for n in (1..9999999999) %}{% endfor %}', 'limit exceeded'],
-])('refuses %j', (text, message) => {
-  expect(() => fill(text)).toThrow(message);
+])('refuses %j', async (text, message) => {
+  await expect(async () => fill(text)).rejects.toThrow(message);
 });
 
 type Values = Readonly<Record<string, string>>;
@@ -57,14 +57,10 @@ function entriesOf(values: Values): Entry[] {
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function render(
-  text: string,
-  values: Values,
-  budget?: Budget,
-): { output: string; warnings: string[] } {
+async function render(text: string, values: Values, budget?: Budget) {
   const warnings: string[] = [];
   const warn = (message: string, hint?: string): void => void warnings.push(`${message} (${hint})`);
-  return { output: parseTemplate(text, 'in', warn, budget)(entriesOf(values)), warnings };
+  return { output: await parseTemplate(text, 'in', warn, budget)(entriesOf(values)), warnings };
 }
 
 const ifElse = (condition: string): string => `{% if ${condition} %}y{% else %}n{% endif %}`;
@@ -105,7 +101,7 @@ const settings: Values = {
   json: '{"tls":false}',
 };
 
-describe('data', () => {
+describe('data', async () => {
   it.each([
     [ifElse('data.debug'), 'n'],
     [ifElse('data.debug != false'), 'n'],
@@ -145,8 +141,8 @@ describe('data', () => {
     ['{{ data.files.name }}', 'logo'],
     [`${ifElse('data')}{% assign data = key.json | parse_json %}{{ data.tls }}`, 'nfalse'],
     ['{% for data in (1..2) %}{{ data }}{% endfor %}{{ data.nine }}', '129'],
-  ])('renders %j', (text, output) => {
-    expect(render(text, settings)).toEqual({ output, warnings: [] });
+  ])('renders %j', async (text, output) => {
+    expect(await render(text, settings)).toEqual({ output, warnings: [] });
   });
 
   it.each([
@@ -161,12 +157,12 @@ describe('data', () => {
     ['{{ data.both | size }}', 'is both'],
     [ifElse('data.both'), 'is both'],
     ['{{ data.files | json }}', '"c/files/binary" has a value that is not UTF-8'],
-  ])('rejects %j', (text, message) => {
-    expect(() => render(text, settings)).toThrow(message);
+  ])('rejects %j', async (text, message) => {
+    await expect(render(text, settings)).rejects.toThrow(message);
   });
 });
 
-describe('warnings', () => {
+describe('warnings', async () => {
   it.each([
     [
       ifElse('key["db/tls"]'),
@@ -198,8 +194,8 @@ describe('warnings', () => {
     ['{{ folder.db.keys | has: "value", 5432 }}', 'false', 'never equals'],
     ['{{ data.prices | sort | join }}', '10.50 9.50', 'ordered as text'],
     ['{% assign j = key.json | parse_json %}{{ j.tls | default: true }}', 'true', 'allow_false'],
-  ])('warns about %j, and keeps its output', (text, output, warning) => {
-    const result = render(text, settings);
+  ])('warns about %j, and keeps its output', async (text, output, warning) => {
+    const result = await render(text, settings);
     expect(result).toEqual({ output, warnings: [expect.stringContaining(warning)] });
     expect(result.warnings[0]).not.toMatch(/5432|\.50|1\.10/);
   });
@@ -216,34 +212,35 @@ describe('warnings', () => {
     '{% case key.tls %}{% when true, "true", key["files/binary"] %}{% endcase %}',
     '{{ keys | has: "value", "false" }}',
     '{{ folder.text.keys | sort: "value" | size }}',
-  ])('does not warn about %j', (text) => {
-    expect(render(text, settings).warnings).toEqual([]);
+  ])('does not warn about %j', async (text) => {
+    expect((await render(text, settings)).warnings).toEqual([]);
   });
 
-  it('warns once per place, when a value first triggers it', () => {
+  it('warns once per place, when a value first triggers it', async () => {
     const warn = vi.fn();
     const text = `{% for n in (1..3) %}${ifElse('key.a')}\n${ifElse('key.a')}{% endfor %}`;
     const template = parseTemplate(text, 'in', warn);
-    const counts = ['true', 'false', 'no'].map((a) => {
-      template(entriesOf({ a }));
-      return warn.mock.calls.length;
-    });
+    const counts: number[] = [];
+    for (const a of ['true', 'false', 'no']) {
+      await template(entriesOf({ a }));
+      counts.push(warn.mock.calls.length);
+    }
     expect(counts).toEqual([0, 2, 2]);
   });
 });
 
-describe('parse_json', () => {
+describe('parse_json', async () => {
   it.each([
     '9007199254740993',
     '-1000000000000000000000',
     '1e400',
     '1E-400',
     '0.12345678901234567890',
-  ])('prints %s exactly', (n) => {
+  ])('prints %s exactly', async (n) => {
     const a = `{"n":${n},"list":[${n},"\\"${n}"]}`;
     const text =
       '{% assign j = key.a | parse_json %}{{ j.n }} {{ j.n | append: "" }} {{ j.list | first }} {{ j | json }}';
-    expect(render(text, { a }).output).toBe(`${n} ${n} ${n} ${a}`);
+    expect((await render(text, { a })).output).toBe(`${n} ${n} ${n} ${a}`);
   });
 
   it.each([
@@ -252,42 +249,44 @@ describe('parse_json', () => {
     ['{% case j[0] %}{% when j[1] %}n{% when 9007199254740993 %}y{% endcase %}', 'y'],
     ['{{ j | uniq | sort | join }}', '1.5 9007199254740992 9007199254740993 10000000000000000001'],
     ['{{ j[2] | divided_by: 1000000000000000000 }}', '10'],
-  ])('treats exact numbers as numbers in %j', (text, output) => {
+  ])('treats exact numbers as numbers in %j', async (text, output) => {
     const a = '[9007199254740993,9007199254740992,10000000000000000001,9007199254740993,1.50]';
-    expect(render(`{% assign j = key.a | parse_json %}${text}`, { a })).toEqual({
+    expect(await render(`{% assign j = key.a | parse_json %}${text}`, { a })).toEqual({
       output,
       warnings: [],
     });
   });
 });
 
-describe('order', () => {
+describe('order', async () => {
   const indexes = Array.from({ length: 12 }, (_, index) => `${index}`);
-  const namesOf = (list: string, names: readonly string[]): string[] =>
-    render(
-      `{{ ${list} | map: "name" | join }}`,
-      Object.fromEntries(names.map((name) => [name, 'x'])),
+  const namesOf = async (list: string, names: readonly string[]) =>
+    (
+      await render(
+        `{{ ${list} | map: "name" | join }}`,
+        Object.fromEntries(names.map((name) => [name, 'x'])),
+      )
     ).output.split(' ');
 
   it.each(['#', 'rules/#', 'rules/#/x', 'a/0/b/#', 'hosts[#]', 'hosts[#].name'])(
     'is numeric for %s',
-    (pattern) => {
+    async (pattern) => {
       const names = indexes.map((index) => pattern.replace('#', index));
-      expect(namesOf('keys', names)).toEqual(names);
+      expect(await namesOf('keys', names)).toEqual(names);
     },
   );
 
-  it('is numeric for folders, and for a list with gaps', () => {
+  it('is numeric for folders, and for a list with gaps', async () => {
     expect(
-      namesOf(
+      await namesOf(
         'folder.a.folders',
         indexes.map((index) => `a/${index}/x`),
       ),
     ).toEqual(indexes);
-    expect(namesOf('keys', ['1', '3', '10', 'default'])).toEqual(['1', '3', '10', 'default']);
+    expect(await namesOf('keys', ['1', '3', '10', 'default'])).toEqual(['1', '3', '10', 'default']);
   });
 
-  it('is by text for other names', () => {
+  it('is by text for other names', async () => {
     const names = [
       '10-a',
       '9-a',
@@ -301,24 +300,24 @@ describe('order', () => {
       'port/443',
       'port/80',
     ];
-    expect(namesOf('keys', names)).toEqual(names);
+    expect(await namesOf('keys', names)).toEqual(names);
   });
 });
 
-describe('work', () => {
+describe('work', async () => {
   it.each([10_000, 100_000])(
     'looks up folders among %i keys without scanning them',
-    (count) => {
+    async (count) => {
       const ids = Array.from({ length: count / 4 }, (_, id) => id);
       const values = Object.fromEntries(
         ids.flatMap((id) =>
           ['host', 'port', 'zone', 'weight'].map((name) => [`svc/s${id}/${name}`, `${id}`]),
         ),
       );
-      const loop = (body: string): string =>
-        render(`{% for one in folder.svc.folders %}${body} {% endfor %}`, values).output;
-      expect(loop('{{ folder.svc.folder[one.name].key.host }}')).toBe(
-        loop('{{ data.svc[one.name].host }}'),
+      const loop = async (body: string) =>
+        (await render(`{% for one in folder.svc.folders %}${body} {% endfor %}`, values)).output;
+      expect(await loop('{{ folder.svc.folder[one.name].key.host }}')).toBe(
+        await loop('{{ data.svc[one.name].host }}'),
       );
     },
     60_000,
@@ -332,22 +331,30 @@ describe('work', () => {
     '{{ keys | has: "name", "none" }}',
     '{{ key.long.size }}',
     '{{ key.long | parse_json | json | size }}',
-  ])('stops a loop around %j', (body) => {
+  ])('stops a loop around %j', async (body) => {
     const values = {
       ...Object.fromEntries(Array.from({ length: 500 }, (_, id) => [`k${id}`, 'x'])),
       long: JSON.stringify('x'.repeat(50_000)),
     };
-    const loop = (inner: string): unknown =>
+    const loop = (inner: string) =>
       render(
         `{% assign list = (1..1000) %}\n{% for i in list %}${inner}{% endfor %}`,
         values,
         new Budget(20_000),
       );
-    loop('{{ i }}');
-    expect(() => loop(body)).toThrow('in:2: render limit of 20,000 steps exceeded');
+    await loop('{{ i }}');
+    await expect(loop(body)).rejects.toThrow('in:2: render limit of 20,000 steps exceeded');
   });
 
-  it('gives each render a full budget, however slow the machine is', ({ onTestFinished }) => {
+  it('lets signals and timers through during a long render', async () => {
+    const rendered = render('{% for n in (1..50000) %}{% endfor %}', {});
+    expect(
+      await Promise.race([rendered, new Promise((resolve) => setImmediate(resolve, 'turn'))]),
+    ).toBe('turn');
+    await rendered;
+  });
+
+  it('gives each render a full budget, however slow the machine is', async ({ onTestFinished }) => {
     let now = 0;
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
       now += 60_000;
@@ -360,6 +367,6 @@ describe('work', () => {
       vi.fn(),
       new Budget(100),
     );
-    expect([template([]), template([])]).toEqual(['x', 'x']);
+    expect([await template([]), await template([])]).toEqual(['x', 'x']);
   });
 });

@@ -6,13 +6,14 @@ import { Budget, MeteredContext, meterEngine } from './budget.ts';
 import { adaptEngineToData, createData, WrappedValue } from './data.ts';
 import { walk } from './hooks.ts';
 import { keepExactNumbersInCase, registerJsonFilters } from './json.ts';
+import { runInSlices } from './run-in-slices.ts';
 import { createView } from './view.ts';
 import { type Warn, Warnings } from './warnings.ts';
 
 /** A key can be the bound of a range. The unit is characters or list items. */
 const limits = { memoryLimit: 50_000_000 } as const;
 
-export type Template = (entries: readonly Entry[]) => string;
+export type Template = (entries: readonly Entry[]) => Promise<string>;
 
 /** Both parsing and rendering throw CONFIG with the place in the file. */
 export function parseTemplate(
@@ -23,7 +24,7 @@ export function parseTemplate(
 ): Template {
   const liquid = createEngine(budget);
   const warnings = new Warnings(liquid, path, warn);
-  const parsed = withPlace(path, () => liquid.parse(text));
+  const parsed = parse(liquid, text, path);
   const nodes = [...walk(parsed)];
   for (const node of nodes) {
     warnings.observe(node);
@@ -31,13 +32,16 @@ export function parseTemplate(
   }
   const hasOwnData = nodes.some(assignsData);
   const env = variablesOfChild({});
-  return (entries) => {
+  return async (entries) => {
     budget.reset();
     const view = createView(entries, budget, (below, depth) => createData(below, depth, budget));
     // The template may test its own variable before it assigns it, and expects nil then.
     if (hasOwnData) Reflect.deleteProperty(view, 'data');
     const context = new MeteredContext(Object.assign(view, { env }), liquid, budget);
-    return withPlace(path, () => liquid.renderSync(parsed, context));
+    const steps = liquid.renderer.renderTemplates(parsed, context) as Generator;
+    return runInSlices(steps).then(String, (cause: unknown) => {
+      throw templateError(path, cause);
+    });
   };
 }
 
@@ -79,9 +83,9 @@ function printValue(value: unknown): string {
   throw new Error('{{ }} can only print text, a number or a boolean');
 }
 
-function withPlace<Result>(path: string, work: () => Result): Result {
+function parse(liquid: Liquid, text: string, path: string): Node[] {
   try {
-    return work();
+    return liquid.parse(text);
   } catch (cause) {
     throw templateError(path, cause);
   }
