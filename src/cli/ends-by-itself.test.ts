@@ -32,6 +32,7 @@ const words: Readonly<Record<string, string>> = {
   copy: 'a b',
   rename: 'a b',
   incr: 'a',
+  elect: 'a',
   'user grant': 'a --admin',
   'user revoke': 'a --admin',
   'role grant': 'a --admin',

@@ -42,9 +42,11 @@ describe('readSmallFile', () => {
     expect(
       others.filter((file) => !/^src\/(cli\/bundle|node\/storage)\//.test(file)).sort(),
     ).toEqual([
+      'src/cli/keys/run/files/staged-file.ts',
       'src/node/config/advertised-addresses.ts',
       'src/node/server/grpc/file-descriptors.ts',
       'src/shared/open-files.ts',
+      'src/shared/processes/process-table.ts',
     ]);
   });
 });
