@@ -192,6 +192,27 @@ describe('without a terminal', () => {
     expect([await exited, events()]).toEqual([9, [...signals, 'exit']]);
   });
 
+  it.each(['sh', 'bash'])(
+    'a %s script that forwards SIGTERM itself decides when',
+    async (shell) => {
+      const trap = 'sleep 0.2; echo deregistered >> log; kill $server; wait $server; exit';
+      save('entry.sh', `trap '${trap}' TERM\nnode logger.cjs & server=$!\nwait\n`);
+      const { pid, exited } = start(`${commands.run()} ${shell} entry.sh`);
+      await untilStarted();
+      process.kill(pid, 'SIGTERM');
+      await exited;
+      expect(events()).toEqual(['deregistered', 'TERM', 'exit']);
+    },
+  );
+
+  it('a script with a trap does not wait for its foreground command forever', async () => {
+    const script = `bash -c 'trap "echo trap >> log; exit 3" TERM; node logger.cjs; echo next >> log'`;
+    const { pid, exited } = start(`${commands.lock()} ${script}`);
+    await untilStarted();
+    process.kill(pid, 'SIGTERM');
+    expect([await exited, events()]).toEqual([3, ['TERM', 'exit', 'trap']]);
+  });
+
   it('a reload signal goes only to the program itself', async () => {
     const script = `sh -c 'trap "echo reload >> log" HUP; node logger.cjs & while :; do wait; done'`;
     const { pid, exited } = start(`${commands.run()} ${script}`);
@@ -258,6 +279,27 @@ describe.runIf(hasProgram('tmux', 'programs at a terminal', '-V'))('at a termina
     process.kill(-mokv, 'SIGTERM');
     await terminal.shows('exit 9');
     expect(events()).toEqual([...expected, 'TERM', 'exit']);
+  });
+
+  it('Ctrl-C also ends the calling script', async () => {
+    const terminal = await openShell();
+    save('step.sh', '#!/bin/sh\necho pid $$ >> log; exec sleep 100');
+    await enter(terminal, `bash -c '${commands.lock()} ./step.sh; echo next >> log'`);
+    await untilStarted();
+    await terminal.keys('C-c');
+    await enter(terminal, 'echo "exit $?"');
+    await terminal.shows('exit 130');
+    expect(events()).toEqual([]);
+  });
+
+  it('a restarted program finds the terminal as its predecessor did', async () => {
+    const terminal = await openShell();
+    save('raw.sh', '#!/bin/sh\nstty -g >> log; stty -echo; echo pid $$ >> log; exec sleep 100');
+    await enter(terminal, `./mokv run --prefix ${name}/ --settle 50ms -- ./raw.sh`);
+    await untilStarted();
+    await set('2');
+    await untilStarted(2);
+    expect(events()).toEqual([events()[0], events()[0]]);
   });
 
   it('SIGINT to mokv alone is forwarded', async () => {

@@ -1,11 +1,13 @@
 import { closeSync, constants, openSync } from 'node:fs';
 import { dispositionOf } from '../../shared/processes/process-table.ts';
 import type { CommandContext } from '../command-context.ts';
+import { exitCodeOfSignal } from '../exit-codes.ts';
 import { messageLines } from '../output/output.ts';
 import { isUnderNohup } from './nohup.ts';
 import { Program, type ProgramOptions } from './program.ts';
 import { SignalWitness } from './signal-witness.ts';
 import { type TakenSignal, takeSignal } from './take-signal.ts';
+import { saveTerminalModes } from './terminal-modes.ts';
 import { Watchdog } from './watchdog.ts';
 
 /** Programs give these their own meaning, such as a reload, and keep running. So does mokv. */
@@ -32,6 +34,7 @@ export class Launcher {
   });
   readonly #taken = new Map<NodeJS.Signals, TakenSignal>();
   #main: Program | undefined;
+  #restoreTerminal: (() => void) | undefined;
 
   private constructor(context: Context) {
     this.#context = context;
@@ -49,18 +52,19 @@ export class Launcher {
       sharesTerminal: this.#sharesTerminal && options.output === undefined,
       witness: this.#witness,
       watchdog: this.#watchdog,
-      onCtrlC: () => this.#taken.get('SIGINT')?.passOn(),
-      onStuck: (pids) => {
-        const message = `waiting for processes that survived SIGKILL: ${pids.join(', ')}`;
-        const hint = 'they may belong to another user, or be blocked on a disk';
-        this.#context.stderr.write(messageLines(message, hint));
+      onCtrlC: (wasKilledByIt) => {
+        this.#taken.get('SIGINT')?.passOn();
+        if (wasKilledByIt && this.#main) process.once('exit', dieOfCtrlC);
       },
+      report: (message, hint) => this.#context.stderr.write(messageLines(message, hint)),
     });
   }
 
   /** Starts the program that mokv stands in for. From then on, signals to mokv are meant for it or its successor. */
   startMain(options: Omit<ProgramOptions, 'interruption'>): Program {
     if (this.#taken.size === 0) this.#takeSignals();
+    this.#restoreTerminal?.();
+    this.#restoreTerminal ??= saveTerminalModes();
     this.#main = this.start({ ...options, interruption: this.#context.signal });
     return this.#main;
   }
@@ -97,6 +101,13 @@ export class Launcher {
     } else if (wentToOthers && this.#witness.recipients()(info)) return;
     program?.signal(name);
   }
+}
+
+/** A calling script stops at Ctrl-C only if its command dies of the signal. Its `$?` is 130 either way. */
+function dieOfCtrlC(exitCode: number): void {
+  if (exitCode !== exitCodeOfSignal('SIGINT')) return;
+  process.removeAllListeners('SIGINT');
+  process.kill(process.pid, 'SIGINT');
 }
 
 function hasControllingTerminal(): boolean {

@@ -18,9 +18,13 @@ export function isUnderNohup(): boolean {
   );
 }
 
+export function isStdinNull(): boolean {
+  return fstatSync(0).rdev === statSync('/dev/null', { throwIfNoEntry: false })?.rdev;
+}
+
 function isStdinUnreadable(): boolean {
   try {
-    if (fstatSync(0).rdev === statSync('/dev/null').rdev) readSync(0, new Uint8Array(1));
+    if (isStdinNull()) readSync(0, new Uint8Array(1));
     return false;
   } catch (error) {
     return errnoCodeOf(error) === 'EBADF';

@@ -1,6 +1,7 @@
 import { addAbortListener } from 'node:events';
 import { findProcess, type ProcessInfo } from '../../shared/processes/process-table.ts';
 import { markEnvironment, ProcessTree } from '../../shared/processes/process-tree.ts';
+import { formatTtl } from '../../shared/quantity.ts';
 import { variablesOfChild } from '../environment.ts';
 import { type Child, type ChildOptions, signalOf, startChild } from './run-child.ts';
 import type { SignalWitness } from './signal-witness.ts';
@@ -27,8 +28,8 @@ export interface Supervision {
   readonly witness: SignalWitness;
   readonly watchdog: Watchdog;
   /** Called when the program has exited after a Ctrl-C. */
-  readonly onCtrlC: () => void;
-  readonly onStuck: (pids: readonly number[]) => void;
+  readonly onCtrlC: (wasKilledByIt: boolean) => void;
+  readonly report: (message: string, hint?: string) => void;
 }
 
 /** One run of a program, with its descendants. `Launcher` starts it. */
@@ -95,10 +96,22 @@ export class Program {
   async stop(): Promise<void> {
     this.#stoppedAt ??= performance.now();
     await this.#forwarded;
+    const { isProbe } = this.#options;
+    const { report } = this.#supervision;
     await this.#tree?.terminate({
       graceMs: this.#graceMs,
-      leavesFirst: this.#options.isProbe && process.pid === 1,
-      onStuck: this.#supervision.onStuck,
+      leavesFirst: isProbe && process.pid === 1,
+      onKill: (pids) => {
+        if (isProbe) return;
+        report(
+          `sending SIGKILL after the grace period of ${formatTtl(this.#graceMs)}: pid ${pids.join(', ')}`,
+        );
+      },
+      onStuck: (pids) =>
+        report(
+          `waiting for processes that survived SIGKILL: pid ${pids.join(', ')}`,
+          'they may belong to another user, or be blocked on a disk',
+        ),
     });
     // A daemon that has escaped may hold them open.
     this.#child.process.stdout?.destroy();
@@ -138,6 +151,6 @@ export class Program {
     if (!sharesTerminal || this.#forwarded || witness.lastSeenAt('SIGINT') < since) return;
     this.#tree?.interrupt('SIGINT', witness.recipients());
     this.expectExit();
-    onCtrlC();
+    onCtrlC(this.#child.process.signalCode === 'SIGINT');
   }
 }

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { addAbortListener, once } from 'node:events';
+import { existsSync, openSync } from 'node:fs';
 import { constants } from 'node:os';
 import { Readable, type Writable } from 'node:stream';
 import { isatty } from 'node:tty';
@@ -7,6 +8,7 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { variablesOfChild } from '../environment.ts';
+import { isStdinNull } from './nohup.ts';
 
 export interface ChildOptions {
   /** The program and its arguments. */
@@ -53,7 +55,7 @@ export function startChild(options: ChildOptions, detached = false): Child {
   try {
     const child = spawn(program, args, {
       env: variablesOfChild(variables),
-      stdio: [input === undefined ? 'inherit' : 'pipe', printed, printed],
+      stdio: [input === undefined ? sharedStdin() : 'pipe', printed, printed],
       detached,
     });
     connectStreams(child, options);
@@ -61,6 +63,15 @@ export function startChild(options: ChildOptions, detached = false): Child {
   } catch (error) {
     throw cannotRun(program, error);
   }
+}
+
+let writableNull: number | undefined;
+
+/** A read-only /dev/null would make every command of a script look like a background job; see `isBackgroundJob`. */
+function sharedStdin(): 'inherit' | number {
+  if (!isStdinNull()) return 'inherit';
+  writableNull ??= openSync('/dev/null', 'r+');
+  return writableNull;
 }
 
 function connectStreams(
@@ -91,6 +102,10 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 function cannotRun(program: string, error: unknown): MokvError {
-  const why = reasons[errnoCodeOf(error) ?? ''] ?? messageOf(error);
+  const code = errnoCodeOf(error) ?? '';
+  const why =
+    code === 'ENOENT' && program.includes('/') && existsSync(program)
+      ? 'its interpreter was not found; check its #! line, which must not end in CRLF'
+      : (reasons[code] ?? messageOf(error));
   return new MokvError('USAGE', `cannot run ${quoted(program)}: ${why}`, { cause: error });
 }

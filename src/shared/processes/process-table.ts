@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { basename } from 'node:path';
 
@@ -10,6 +10,8 @@ export interface ProcessInfo {
   /** In a unit that depends on the system. It distinguishes processes that had the same pid. */
   readonly startTime: number;
   readonly state: 'running' | 'stopped' | 'zombie';
+  /** Whether its group has the terminal. Only on Linux. */
+  readonly isForeground?: boolean;
   /** Only from ps. On Linux it is looked up when needed. */
   readonly executable?: string;
   /** Bit masks of the signals 1 to 31. Only on Linux. */
@@ -45,6 +47,23 @@ export function isShell({ pid, executable }: ProcessInfo): boolean {
   return /^-?((a|ba|da|k|mk|z|c|tc|fi)?sh[\d.]*|busybox)( \(deleted\))?$/.test(basename(path));
 }
 
+/**
+ * Whether a script has started `child` with `&`. The shell then makes it ignore SIGINT, which some programs undo, and
+ * opens /dev/null for its stdin. Without /proc the answer is false.
+ */
+export function isBackgroundJob(child: ProcessInfo, shell: ProcessInfo): boolean {
+  const ignoresInterrupt = (one: ProcessInfo): boolean =>
+    dispositionOf(one, 'SIGINT') === 'ignored';
+  return [ignoresInterrupt, readsNull].some((hasMark) => hasMark(child) && !hasMark(shell));
+}
+
+/** Whether stdin is /dev/null, opened read-only. The permissions of the link show how a descriptor was opened. */
+function readsNull({ pid }: ProcessInfo): boolean {
+  const stdin = `/proc/${pid}/fd/0`;
+  const isNull = attempt(() => readlinkSync(stdin)) === '/dev/null';
+  return isNull && attempt(() => lstatSync(stdin).mode & 0o200) === 0;
+}
+
 /** The environment that the process started with. Empty for another user's process, and without /proc. */
 export function environmentOf({ pid }: ProcessInfo): string {
   return attempt(() => readFileSync(`/proc/${pid}/environ`, 'latin1')) ?? '';
@@ -64,7 +83,9 @@ function readStat(pid: number): ProcessInfo | undefined {
   // The main thread is reported as a zombie while other threads still hold the files and sockets.
   const state = field(20) > 1 && fields[0] === 'Z' ? 'running' : stateOf(fields[0]);
   const signals = { ignored: field(33), caught: field(34) };
-  return { pid, parent: field(4), group: field(5), startTime: field(22), state, signals };
+  const [parent, group] = [field(4), field(5)];
+  const isForeground = field(8) === group;
+  return { pid, parent, group, startTime: field(22), state, isForeground, signals };
 }
 
 /** For macOS and the BSDs. */

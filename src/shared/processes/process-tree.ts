@@ -4,6 +4,7 @@ import {
   dispositionOf,
   environmentOf,
   findProcess,
+  isBackgroundJob,
   isShell,
   listProcesses,
   type ProcessInfo,
@@ -39,6 +40,8 @@ interface Termination {
    * A script may run further steps meanwhile, so this suits only commands without side effects.
    */
   readonly leavesFirst?: boolean | undefined;
+  /** Called when the grace period is over, with the processes that get SIGKILL. */
+  readonly onKill?: ((pids: readonly number[]) => void) | undefined;
   /** Called once if processes survive SIGKILL, and the wait continues. Without it, such processes are abandoned. */
   readonly onStuck?: ((pids: readonly number[]) => void) | undefined;
 }
@@ -61,8 +64,8 @@ export function markEnvironment(env: NodeJS.ProcessEnv): {
  * A program with every process that can be traced to it: by parent, by process group, or by the marker.
  *
  * It is stopped from the top down. A process is trusted to stop its own children, as a pre-forking server does, and
- * whatever it leaves behind gets SIGTERM in turn. Shells are the exception: they forward no signals, and run a trap only
- * after the current command, so their children are signaled along with them.
+ * whatever it leaves behind gets SIGTERM in turn. The exception is the foreground command of a shell, which is
+ * signaled along with it, because the shell runs its trap only after that command has finished.
  */
 export class ProcessTree {
   readonly #root: TreeRoot;
@@ -83,7 +86,7 @@ export class ProcessTree {
   interrupt(signal: NodeJS.Signals, hasReceived: (info: ProcessInfo) => boolean): void {
     const members = this.#scan().filter(isAlive);
     const program = members.filter(({ pid }) => Math.abs(pid) === this.#root.pid);
-    const missed = withShellChildren(program, members).filter((one) => !hasReceived(one));
+    const missed = withForegroundCommands(program, members).filter((one) => !hasReceived(one));
     for (const one of missed) send(one, signal);
     for (const one of [...missed, ...members.filter(hasReceived)]) {
       // The background jobs of a script ignore SIGINT, so they still need SIGTERM.
@@ -97,7 +100,7 @@ export class ProcessTree {
     return this.#terminated;
   }
 
-  async #terminate({ graceMs, leavesFirst, onStuck }: Termination): Promise<void> {
+  async #terminate({ graceMs, leavesFirst, onKill, onStuck }: Termination): Promise<void> {
     const killAt = performance.now() + graceMs;
     let reportStuck = onStuck;
     for (let pollMs: number = limits.pollMsMin; ; pollMs *= 1.5) {
@@ -105,7 +108,7 @@ export class ProcessTree {
       const alive = members.filter(isAlive);
       if (alive.length === 0) return;
       const leftMs = killAt - performance.now();
-      if (leftMs <= 0) this.#kill(alive);
+      if (leftMs <= 0) this.#kill(alive, onKill);
       else if (leavesFirst) killLeaves(members);
       else this.#signalOrphans(alive);
       if (leftMs < -limits.stuckMs) {
@@ -122,13 +125,14 @@ export class ProcessTree {
     const pids = new Set(members.map(({ pid }) => pid));
     const isNew = ({ pid }: ProcessInfo): boolean => !this.#signaled.has(pid);
     const orphans = members.filter((one) => isNew(one) && !pids.has(one.parent));
-    for (const one of withShellChildren(orphans, members).filter(isNew)) {
+    for (const one of withForegroundCommands(orphans, members).filter(isNew)) {
       this.#signaled.add(one.pid);
       send(one, 'SIGTERM');
     }
   }
 
-  #kill(members: readonly ProcessInfo[]): void {
+  #kill(members: readonly ProcessInfo[], onKill: Termination['onKill']): void {
+    if (!this.#hasKilled) onKill?.(members.map(({ pid }) => pid));
     this.#hasKilled = true;
     for (const one of members) send(one, 'SIGKILL');
   }
@@ -167,14 +171,15 @@ function isAlive({ state }: ProcessInfo): boolean {
   return state !== 'zombie';
 }
 
-function withShellChildren(
+function withForegroundCommands(
   targets: readonly ProcessInfo[],
   members: readonly ProcessInfo[],
 ): ProcessInfo[] {
   const found = new Set(targets);
   for (const one of found) {
     if (!isShell(one)) continue;
-    for (const child of members) if (child.parent === one.pid) found.add(child);
+    const children = members.filter(({ parent }) => parent === one.pid);
+    for (const child of children) if (!isBackgroundJob(child, one)) found.add(child);
   }
   return [...found];
 }

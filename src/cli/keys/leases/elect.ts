@@ -111,7 +111,9 @@ async function lead(run: Run<ElectOptions>, name: string, candidate: Candidate):
       { ttlMs: run.options.ttl, signal, ...contactNotes(run) },
     );
     const { fencingToken } = leadership;
-    await printLeader(run, { value, fencingToken });
+    // The program owns stdout.
+    if (words.length > 0) await printNote(run, `elected leader with token ${fencingToken}`);
+    else await printLeader(run, { value, fencingToken });
     const variables = { MOKV_ELECTION: name, MOKV_FENCING_TOKEN: `${fencingToken}` };
     const code =
       words.length > 0

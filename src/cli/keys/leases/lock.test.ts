@@ -17,8 +17,12 @@ it.each([
   [['--'], hostname()],
 ])('runs a program as the leader: elect e %j', async (words, value) => {
   const program = ['sh', '-c', 'test "$MOKV_ELECTION" = e && exit 9'];
+  const values = new Set<string>();
+  cluster.beforeEachCall(() => {
+    for (const item of cluster.store.items.values()) values.add(Buffer.from(item.value).toString());
+  });
   const result = await cluster.run(['elect', 'e', ...words, ...program]);
-  expect(result).toMatchObject({ exit: 9, stdout: expect.stringContaining(`\t${value}\n`) });
+  expect([result, [...values]]).toMatchObject([{ exit: 9, stdout: '' }, [value]]);
   expect(cluster.store.items.size).toBe(0);
 });
 
@@ -32,6 +36,11 @@ it('still takes a single word after -- for the value of a candidate', async () =
     stdout: expect.stringContaining('\tfalse\n'),
     stderr: expect.stringContaining('is not run'),
   });
+});
+
+it('points out a flag that was probably meant for the program', async () => {
+  expect((await cluster.run('lock a true --wait 1s')).stderr).toContain('not passed to "true"');
+  expect((await cluster.run('lock a --wait 1s true')).stderr).toBe('');
 });
 
 it('names no holder when --wait is over because the cluster does not answer', async () => {

@@ -8,6 +8,7 @@ import { wordToPaste } from '../../../shared/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseDurationOrZero } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
+import { noteTakenFlags } from '../../arguments/program-words.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote } from '../../output/output.ts';
@@ -59,6 +60,7 @@ async function runUnderLock(run: Run<LockOptions>, name: string, words: string[]
       hint: 'give it after --, as in: mokv lock NAME -- ./program',
     });
   }
+  await noteTakenFlags(run, words);
   const exit = await withClient(run, async (client, call) => {
     await using held = await acquire(run, client, call, name);
     const variables = {

@@ -190,6 +190,21 @@ it('restores the files after a failed reload, and records nothing for a failed -
   expect([read('out'), read('loaded'), await registered()]).toEqual(['1', 'x1', 1]);
 });
 
+it('points at a check that never passes, at the start and after going back', async () => {
+  const only = start('a', ['--check', 'false', '--start-timeout', '50ms']);
+  await only.told('until --check passes');
+  await node.kv.set('c/v', '2');
+  await only.told('fails too: not healthy');
+});
+
+it('names all the permissions that it needs', async () => {
+  await node.permitReading(['c/']);
+  expect(await start('a').ended).toMatchObject({
+    exit: 5,
+    stderr: expect.stringContaining('--read r/ --write r/'),
+  });
+});
+
 it('does not overwrite a key of somebody else', async () => {
   await node.kv.set('r/status', 'precious');
   expect(await start('a').ended).toMatchObject({

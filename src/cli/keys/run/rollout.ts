@@ -1,11 +1,12 @@
 import { hostname } from 'node:os';
+import { dirname } from 'node:path/posix';
 import { lock } from '../../../client/keys/lock.ts';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { wordToPaste } from '../../../shared/shell-word.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure, unreachableCodes } from '../../errors.ts';
+import { hasCode, orFailure, reworded, unreachableCodes } from '../../errors.ts';
 import type { Delivery } from './delivery.ts';
 import { type Keys, pause } from './followed-keys.ts';
 import type { Notes } from './notes.ts';
@@ -56,12 +57,12 @@ export class Rollout {
 
   checkPermission(): Promise<void> {
     const keys = [this.status.key, `${this.#turn}/0`];
-    return checkWritePermission(this.#run, this.#parts.client, keys);
+    return checkWritePermission(this.#run, this.#parts.client, keys).catch(this.#explainDenial);
   }
 
   /** For a start: the attempt that has failed with these keys, or is still trying them. */
   async unprovenAttempt(keys: Keys, signal: AbortSignal): Promise<Attempt | undefined> {
-    const last = await this.status.read(this.#call(signal));
+    const last = await this.status.read(this.#call(signal)).catch(this.#explainDenial);
     return last && last.state !== 'ok' && relationOf(last, keys) === 'same' ? last : undefined;
   }
 
@@ -199,6 +200,14 @@ export class Rollout {
     const isOwn = last?.instance === result.instance && last.revision === result.revision;
     if (isOwn || last === undefined) await this.status.replace(last, result, call);
   }
+
+  /** The server's hint would grant one key at a time. */
+  readonly #explainDenial = (error: unknown): never => {
+    if (!hasCode(error, 'PERMISSION_DENIED')) throw error;
+    const folder = wordToPaste(`${dirname(this.#turn)}/`, 'NAME/');
+    const hint = `for --rolling, an admin must run: mokv user grant USER --read ${folder} --write ${folder}`;
+    throw reworded(error, { hint });
+  };
 
   #call(signal: AbortSignal): CallOptions {
     return { timeoutMs: this.#run.options.timeout, signal };

@@ -289,6 +289,13 @@ describe('files', () => {
     expect([stdout, read('real'), modeOf('real')]).toEqual(['1\r\n', '1\r\n', 0o664]);
   });
 
+  it('are printed if OUT is /dev/stdout', async () => {
+    expect(await run('--prefix c/ --once --template ~/in:/dev/stdout')).toMatchObject({
+      exit: 0,
+      stdout: '1',
+    });
+  });
+
   it('of a directory come and go with their keys, beside those of others', async () => {
     const line = '--prefix c/ --once --dir ~/d --mode 640';
     for (const [old, next] of [

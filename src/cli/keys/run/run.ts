@@ -1,5 +1,6 @@
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
+import { noteTakenFlags } from '../../arguments/program-words.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { messageLines } from '../../output/output.ts';
@@ -39,6 +40,7 @@ Anyone with write access to the prefix controls the program.`,
 async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void> {
   const { options } = run;
   checkOptions(options, words);
+  await noteTakenFlags(run, words);
   const templates = await readTemplates(options, (message, hint) => {
     run.stderr.write(messageLines(message, hint));
   });

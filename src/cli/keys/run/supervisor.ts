@@ -121,13 +121,22 @@ export class Supervisor {
   }
 
   async #prove(signal: AbortSignal): Promise<void> {
-    if (this.#isProven || this.#cache === undefined) return;
+    if (this.#isProven) return;
+    const { changeCount } = this.#delivery;
     await this.#service.whileRunning(signal, async (running) => {
       await pause(rolloutTimes(this.#run.options).minUptime, running);
-      await this.#service.untilCheckPasses(running);
+      const failure = await orFailure(this.#service.untilCheckPasses(running));
+      if (running.aborted || this.#delivery.changeCount > changeCount) return;
+      if (failure) {
+        this.#notes.tell(
+          failure.message,
+          'until --check passes, every change will halt the rollout',
+        );
+        return;
+      }
+      this.#isProven = true;
+      await this.#saveCache(signal);
     });
-    this.#isProven = true;
-    await this.#saveCache(signal);
   }
 
   async #follow(signal: AbortSignal): Promise<void> {

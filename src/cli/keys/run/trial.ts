@@ -1,4 +1,5 @@
 import type { Run } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
 import type { Changed, Delivery } from './delivery.ts';
 import { type Keys, pause } from './followed-keys.ts';
 import type { Notes } from './notes.ts';
@@ -55,7 +56,11 @@ export class Trial {
       await service.deregister();
       // Also when mokv is stopping, so that a daemon does not find the bad files later.
       const changed = await delivery.deliver(good.entries, { signal, isValidated: true });
-      if (!signal.aborted) await this.#load(changed);
+      const failure = signal.aborted ? undefined : await orFailure(this.#load(changed));
+      if (failure && !signal.aborted) {
+        const hint = 'the change may not be the cause; test the program and its hooks by hand';
+        notes.tell(`revision ${good.revision} fails too: ${failure.message}`, hint);
+      }
     } catch (error) {
       if (!signal.aborted) notes.failed(`cannot go back to revision ${good.revision}`, error);
     }

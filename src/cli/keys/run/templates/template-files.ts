@@ -8,6 +8,9 @@ import { absolutePath, followLinks } from '../files/follow-links.ts';
 import type { TemplateFile } from '../files/output-files.ts';
 import type { RunOptions } from '../run-options.ts';
 
+/** Replacing what these lead to would destroy a log file that stdout is appended to. */
+const standardOutput = /^\/(dev\/stdout|(dev|proc\/self)\/fd\/1)$/;
+
 /** Reads and parses each IN of `--template IN:OUT`. */
 export async function readTemplates(
   { template = [], once, cache }: RunOptions,
@@ -16,7 +19,7 @@ export async function readTemplates(
   const pairs = template.map((given) => {
     const [source, target, more] = given.split(':');
     if (source && target !== '' && more === undefined && (target || once))
-      return { source, target };
+      return { source, target: standardOutput.test(target ?? '') ? undefined : target };
     throw new MokvError('USAGE', `--template ${quoted(given)} is not IN:OUT`, {
       hint: 'a command goes into --reload; with --once, IN alone prints the result',
     });

@@ -104,6 +104,8 @@ function hintFor(what: string, cause: unknown): string {
     return 'set that key, or give a default: {{ key["db/port"] | default: 5432 }}';
   if (what.startsWith('undefined variable: data.'))
     return 'set that key, give a default, or test it with {% if %}; an empty list or map has no key';
+  if (what.startsWith('{{ }} can only'))
+    return 'print a list or map with | json or | join; one key is {{ key["NAME"] }} or {{ data.NAME }}';
   if (what === 'undefined variable: data')
     return 'a template that assigns "data" hides the built-in variable; rename yours';
   return 'a template is in Liquid, and sees data, key["NAME"], keys, folder["NAME"], folders and env';
