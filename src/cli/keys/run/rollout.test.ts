@@ -197,6 +197,15 @@ it('points at a check that never passes, at the start and after going back', asy
   await only.told('fails too: not healthy');
 });
 
+it('goes back if the check passes only once', async () => {
+  const check = `test $V = 1 || { test ! -e ${at('once')} && touch ${at('once')}; }`;
+  const only = start('a', ['--check', check, '--start-timeout', '1s']);
+  await expect.poll(registered).toBe(1);
+  await node.kv.set('c/v', '2');
+  await only.told('has halted at s/a: not healthy');
+  expect([starts(), await registered()]).toEqual([['a1', 'a2', 'a1'], 1]);
+});
+
 it('names all the permissions that it needs', async () => {
   await node.permitReading(['c/']);
   expect(await start('a').ended).toMatchObject({

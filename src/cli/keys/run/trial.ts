@@ -1,3 +1,4 @@
+import { within } from '../../../shared/within.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import type { Changed, Delivery } from './delivery.ts';
@@ -5,6 +6,8 @@ import { type Keys, pause } from './followed-keys.ts';
 import type { Notes } from './notes.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
 import type { Service } from './service.ts';
+
+const limits = { registeredMs: 1000 } as const;
 
 interface Parts {
   readonly delivery: Delivery;
@@ -80,10 +83,12 @@ export class Trial {
       // Right after a reload, a check may still be answered with the old configuration.
       if (check === undefined || !isRestart) await uptime;
       await service.untilCheckPasses(signal);
-      if (!signal.aborted) await service.register();
-      // A program may crash only once it gets requests.
+      if (signal.aborted) return;
+      const registered = service.register().then(() => true);
+      // A program may crash or hang only once it gets requests. If its check fails again, it never registers.
       await uptime;
-      await service.untilCheckPasses(signal);
+      do await service.untilCheckPasses(signal);
+      while (!signal.aborted && !(await within(limits.registeredMs, registered)));
     });
   }
 }
