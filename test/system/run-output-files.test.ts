@@ -55,7 +55,7 @@ describe.runIf(hasMounts)('a bind-mounted file', () => {
     ['a read-only directory', `${readOnlyDirectory}; ${bind}`],
     [
       'a container without a temporary directory',
-      `${readOnlyDirectory}; ${bind}; mount -t tmpfs none /dev/shm; export TMPDIR=$PWD/etc`,
+      `${readOnlyDirectory}; ${bind}; export TMPDIR=$PWD/etc`,
     ],
   ])('is validated and then written in %s', async (_, mounts) => {
     const flags = ['--template=in:etc/out', '--validate'];

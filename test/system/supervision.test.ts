@@ -48,7 +48,13 @@ beforeEach(async () => {
   save('mokv', `#!/bin/sh\nexec ${process.execPath} ${presentProgram} "$@"\n`);
   await set('1');
   onTestFinished(() => {
-    for (const pid of pids().filter(isAlive)) process.kill(pid, 'SIGKILL');
+    for (const pid of pids().filter(isAlive)) {
+      try {
+        process.kill(pid, 'SIGKILL');
+      } catch {
+        // The watchdog or the closed terminal was faster.
+      }
+    }
   });
 });
 
