@@ -12,8 +12,10 @@ const limits = {
   defaultTtlMs: 10_000,
   /** How long the call that revokes the lease may take. */
   releaseMs: 2000,
-  /** A holder starts to watch its key after this time, so that a brief lock costs no watch. Also the retry interval. */
+  /** A holder starts to watch its key after this time, so that a brief lock costs no watch. */
   watchAfterMs: 250,
+  /** The pause doubles after each failure, so that a denied or rejected watch does not flood the server. */
+  watchAgainMsMax: 4000,
 } as const;
 
 export interface HeldLock extends AsyncDisposable {
@@ -143,9 +145,9 @@ export class LockKey {
   /** A deleted key lets the next waiter go ahead although the lease is intact. */
   async #watchOwnKey(): Promise<void> {
     const signal = AbortSignal.any([this.#lease.keeping.signal, this.lost]);
-    while (!signal.aborted) {
+    for (let pauseMs: number = limits.watchAfterMs; !signal.aborted; pauseMs *= 2) {
       try {
-        await delay(limits.watchAfterMs, undefined, { signal });
+        await delay(Math.min(pauseMs, limits.watchAgainMsMax), undefined, { signal });
         // The read also works for a user who may not watch, or has too many watches.
         const { entries, revision } = await this.#client.range(only(this.key), { signal });
         const [item] = entries;
