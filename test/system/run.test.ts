@@ -73,3 +73,16 @@ it('keeps a program and its key through an election, a lost quorum and a restore
   expect(await running.end()).toMatchObject({ code: 0, stdout: 'a=1\na=saved\ntyped\n' });
   expect(await client.find('web/a')).toBeUndefined();
 });
+
+it('finishes a rollout although the leader dies during the first attempt', async () => {
+  const client = cluster.client({ timeoutMs: 30_000 });
+  await client.set('r/a', '1');
+  const flags = '--prefix r/ --rolling rollout --min-uptime 1s --ttl 30s';
+  const instances = [1, 2].map(() => start(flags, 'echo a=$A; exec sleep 100'));
+  for (const one of instances) await one.printed('a=1');
+  await client.set('r/a', '2');
+  await until('an attempt', () => client.find('rollout/status'));
+  await cluster.changeLeader();
+  for (const one of instances) await one.printed(': healthy');
+  for (const one of instances) expect((await one.end('SIGTERM')).stdout).toBe('a=1\na=2\n');
+});
