@@ -1,5 +1,7 @@
+import { spawnSync } from 'node:child_process';
 import { closeSync, constants, openSync } from 'node:fs';
-import { dispositionOf } from '../../shared/processes/process-table.ts';
+import { isatty } from 'node:tty';
+import { dispositionOf, findProcess } from '../../shared/processes/process-table.ts';
 import type { CommandContext } from '../command-context.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { messageLines } from '../output/output.ts';
@@ -7,7 +9,6 @@ import { isUnderNohup } from './nohup.ts';
 import { Program, type ProgramOptions } from './program.ts';
 import { SignalWitness } from './signal-witness.ts';
 import { type TakenSignal, takeSignal } from './take-signal.ts';
-import { saveTerminalModes } from './terminal-modes.ts';
 import { Watchdog } from './watchdog.ts';
 
 /** Programs give these their own meaning, such as a reload, and keep running. So does mokv. */
@@ -53,7 +54,7 @@ export class Launcher {
       witness: this.#witness,
       watchdog: this.#watchdog,
       onCtrlC: (wasKilledByIt) => {
-        this.#taken.get('SIGINT')?.passOn();
+        this.#taken.get('SIGINT')?.callPrevious();
         if (wasKilledByIt && this.#main) process.once('exit', dieOfCtrlC);
       },
       report: (message, hint) => this.#context.stderr.write(messageLines(message, hint)),
@@ -70,7 +71,7 @@ export class Launcher {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const taken of this.#taken.values()) taken.giveBack();
+    for (const taken of this.#taken.values()) taken.restore();
     await Promise.all([this.#witness.close(), this.#watchdog.close()]);
   }
 
@@ -86,7 +87,7 @@ export class Launcher {
     if (!this.#sharesTerminal) return;
     take('SIGINT', async () => {
       const isCtrlC = await this.#witness.hasSeen('SIGINT');
-      if (!(isCtrlC && this.#main?.isRunning)) this.#taken.get('SIGINT')?.passOn();
+      if (!(isCtrlC && this.#main?.isRunning)) this.#taken.get('SIGINT')?.callPrevious();
     });
   }
 
@@ -108,6 +109,25 @@ function dieOfCtrlC(exitCode: number): void {
   if (exitCode !== exitCodeOfSignal('SIGINT')) return;
   process.removeAllListeners('SIGINT');
   process.kill(process.pid, 'SIGINT');
+}
+
+/**
+ * Returns a function that restores the terminal's current modes, as a shell does after a killed program has left echo
+ * off. It does nothing unless mokv has the terminal to itself: in the background, stty would suspend the job.
+ */
+function saveTerminalModes(): () => void {
+  const saved = stty('-g');
+  return () => {
+    if (saved) stty(saved);
+  };
+}
+
+function stty(argument: string): string | undefined {
+  if (!isatty(0) || !isatty(1) || !findProcess(process.pid)?.isForeground) return undefined;
+  return spawnSync('stty', [argument], {
+    stdio: ['inherit', 'pipe', 'ignore'],
+    encoding: 'utf8',
+  }).stdout?.trim();
 }
 
 function hasControllingTerminal(): boolean {

@@ -6,9 +6,8 @@ const limits = {
 } as const;
 
 export interface TakenSignal {
-  /** Calls the previous listeners. */
-  passOn(): void;
-  giveBack(): void;
+  callPrevious(): void;
+  restore(): void;
 }
 
 /** Makes `listener` the only listener of a signal. */
@@ -17,10 +16,10 @@ export function takeSignal(signal: NodeJS.Signals, listener: () => void): TakenS
   process.on(signal, listener);
   for (const other of others) process.off(signal, other);
   return {
-    passOn: () => {
+    callPrevious: () => {
       for (const other of others) other(signal);
     },
-    giveBack: () => {
+    restore: () => {
       for (const other of others) process.on(signal, other);
       process.off(signal, listener);
     },
@@ -39,6 +38,6 @@ export async function takingCtrlC<Result>(
     await delay(limits.lateSignalMs);
     // In a process that was delayed, timers run before pending signals.
     await nextTurn();
-    taken.giveBack();
+    taken.restore();
   }
 }
