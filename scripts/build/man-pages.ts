@@ -1,5 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Argument, Command, Option } from 'commander';
+import { DeclaredCommand } from '../../src/cli/declare.ts';
+import { exitCodeMeanings } from '../../src/cli/exit-codes.ts';
+import { exitCodesOf } from '../../src/cli/help/long-help.ts';
 import { topicText } from '../../src/cli/help/topic-text.ts';
 import { topicNames } from '../../src/cli/help-topics.ts';
 import { commandPaths } from '../../src/cli/program.ts';
@@ -73,11 +76,17 @@ function sections(command: Command, path: string, request: '.SH' | '.SS'): strin
     .join('');
 }
 
-/** What --help prints after the flags: commander writes everything up to the flags as its first part. */
+/** Unlike --help, a manual page has the full meaning of each exit code. */
 function notesOf(command: Command): string {
-  const parts: string[] = [];
-  command.configureOutput({ writeOut: (part) => parts.push(part) }).outputHelp();
-  return parts.slice(1).join('').trim();
+  if (!(command instanceof DeclaredCommand)) return '';
+  const { declaration } = command;
+  const codes = exitCodesOf(declaration).map((code) => `  ${code}  ${exitCodeMeanings[code]}`);
+  const connects = command.options.some((one) => one.helpGroupHeading === 'Connection:');
+  return [
+    `Exit codes:\n${codes.join('\n')}`,
+    ...('notes' in declaration ? [declaration.notes] : []),
+    ...(connects ? ['Environment: MOKV_* variables set the connection flags; see mokv(1).'] : []),
+  ].join('\n\n');
 }
 
 function optionGroups(command: Command): (readonly [heading: string, content: string])[] {

@@ -5,7 +5,7 @@ import type { CommandEntry } from './command-context.ts';
 export const commandTable: readonly CommandEntry[] = [
   {
     name: 'serve',
-    summary: 'Run a node',
+    summary: 'Run a persistent node with gRPC, HTTP and etcd APIs',
     group: 'Node',
     kind: 'daemon',
     ownsTerminal: true,
@@ -13,7 +13,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'dev',
-    summary: 'Run a throw-away cluster on this machine',
+    summary: 'Try mokv on a temporary local cluster (--top: with dashboard)',
     group: 'Node',
     ownsTerminal: true,
     load: () => import('./nodes/dev.ts'),

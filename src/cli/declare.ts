@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { Command } from 'commander';
 import { addConnectionFlags } from './arguments/connection-options.ts';
 import { refuseUnknownSubcommand } from './arguments/subcommands.ts';
 import {
@@ -8,28 +8,48 @@ import {
   type OutputOptions,
   withOptions,
 } from './command-context.ts';
-import { type ExitCode, exitCodeMeanings } from './exit-codes.ts';
+import { helpFooter, helpLayout } from './help/long-help.ts';
+import { shortHelp } from './help/short-help.ts';
 import { addOutputOptions } from './output/output-options.ts';
 
-/** Gives a command of commander the help, the flags and the action that its declaration names. */
+/** A commander command that keeps its declaration, and prints the short help for `-h`. */
+export class DeclaredCommand extends Command {
+  readonly declaration: Declaration | GroupDeclaration;
+
+  constructor(name: string, declaration: Declaration | GroupDeclaration) {
+    super(name);
+    this.declaration = declaration;
+  }
+
+  override helpInformation(): string {
+    const helper = this.createHelp();
+    helper.prepareContext({ helpWidth: this.configureOutput().getOutHelpWidth?.() ?? 80 });
+    return this.args.find((word) => word === '-h' || word === '--help') === '-h'
+      ? shortHelp(this, this.declaration, helper)
+      : helper.formatHelp(this, helper) + helpFooter(this.declaration, helper);
+  }
+}
+
+/** Adds a command to `parent`, with the help, the flags and the action of its declaration. */
 export function declare(
-  command: Command,
+  parent: Command,
+  name: string,
   declaration: Declaration | GroupDeclaration,
   context: CommandContext,
 ): void {
+  const command = new DeclaredCommand(name, declaration).copyInheritedSettings(parent);
+  parent.addCommand(command.configureHelp(helpLayout(command)));
   const { sentence, examples } = declaration;
   command.optionsGroup('Command:').helpCommand(false).summary(sentence);
   command.description(`${sentence}\n\nExamples:\n  ${examples.join('\n  ')}`);
-  command.addHelpText('after', () => exitCodesHelp(exitCodesOf(declaration)));
   if ('subcommands' in declaration) {
-    for (const [name, subcommand] of Object.entries(declaration.subcommands)) {
-      declare(command.command(name), subcommand, context);
+    for (const [word, subcommand] of Object.entries(declaration.subcommands)) {
+      declare(command, word, subcommand, context);
     }
     refuseUnknownSubcommand(command);
     return;
   }
   if (declaration.alias) command.alias(declaration.alias);
-  if (declaration.notes) command.addHelpText('after', `\n${declaration.notes}`);
   for (const argument of declaration.arguments ?? []) command.addArgument(argument);
   addFlags(command, declaration);
   command.action(() => {
@@ -47,16 +67,4 @@ function addFlags(command: Command, declaration: Declaration): void {
   if (formats.length > 0) addOutputOptions(command, formats);
   for (const flag of forOutput) command.addOption(flag);
   if (connection !== 'none') addConnectionFlags(command, declaration);
-}
-
-function exitCodesOf(declaration: Declaration | GroupDeclaration): readonly ExitCode[] {
-  if ('exitCodes' in declaration) return declaration.exitCodes;
-  const codes = new Set(Object.values(declaration.subcommands).flatMap(exitCodesOf));
-  return [...codes].sort((a, b) => a - b);
-}
-
-function exitCodesHelp(codes: readonly ExitCode[]): string {
-  const width = `${Math.max(...codes)}`.length;
-  const lines = codes.map((code) => `  ${`${code}`.padStart(width)}  ${exitCodeMeanings[code]}`);
-  return `\nExit codes:\n${lines.join('\n')}`;
 }

@@ -1,22 +1,22 @@
 import type { ErrorCode } from '../shared/errors.ts';
 
-/** The meanings of the exit codes, as --help shows them. Only `serve` uses those from 69 on. */
+/** `--help` shows each meaning up to its colon. Only `serve` uses the codes from 69 on. */
 export const exitCodeMeanings = {
-  0: 'done',
-  1: 'error of the server or of mokv itself',
-  2: 'wrong usage or configuration',
+  0: 'success',
+  1: 'error: in the server or in mokv itself',
+  2: 'usage error: invalid arguments or configuration',
   3: 'not found',
   4: 'condition failed',
   5: 'denied: the certificate or the access rules',
   6: 'unavailable: no connection, no leader or no quorum; nothing was written',
   7: 'outcome unknown: the write may have been applied',
-  8: 'not healthy, or not in time',
-  9: 'the question was answered with no',
+  8: 'unhealthy or timed out',
+  9: 'declined: the confirmation was answered with no',
   69: 'unavailable',
-  70: 'a bug, or a machine that miscalculates',
-  74: 'the disk failed, or what it holds is damaged',
-  77: 'a file or port may not be used',
-  78: 'wrong configuration',
+  70: 'internal error: a bug or faulty hardware',
+  74: 'disk error: an I/O failure or corrupt data',
+  77: 'permission denied: for a file or port',
+  78: 'invalid configuration',
 } as const;
 
 export type ExitCode = keyof typeof exitCodeMeanings;

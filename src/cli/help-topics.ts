@@ -1,5 +1,7 @@
 /** The topics of `mokv help TOPIC`. Their pages are in help/topic-text.ts, which few runs load. */
 export const topics = {
+  connection: 'the flags that select a cluster and credentials',
+  http: 'read and write keys with curl',
   'exit-codes': 'what each exit code means',
   environment: 'the variables that mokv reads, and who wins',
   contexts: 'the file that keeps clusters under names',

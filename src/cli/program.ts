@@ -1,4 +1,4 @@
-import { Command, CommanderError, type Help, InvalidArgumentError, Option } from 'commander';
+import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
 import { endOfFlags } from './arguments/argv.ts';
@@ -44,7 +44,7 @@ export async function loadProgram(
   const program = createProgram(context);
   for (const { name, load } of entries) {
     const { command } = await load();
-    declare(program.command(name), command, context);
+    declare(program, name, command, context);
   }
   refuseRepeatedFlags(program);
   return program;
@@ -58,35 +58,21 @@ export function commandPaths(command: Command): readonly (readonly [string, Comm
   ]);
 }
 
-const limits = { wrapColumns: 20, descriptionColumns: 30 } as const;
-
 function createProgram({ argv, stdout, environment }: CommandContext): Command {
   return new Command('mokv')
     .exitOverride()
-    .addHelpOption(new Option('-h, --help', 'show this help').helpGroup('Command:'))
+    .addHelpOption(
+      new Option('-h, --help', 'show help: -h a summary, --help all of it').helpGroup('Command:'),
+    )
     .helpCommand(false)
     .hook('preAction', (_program, command) => rejectSwallowedFlag(command, argv))
     .hook('preAction', (_program, command) => applyEnvironment(command, environment))
-    .configureHelp({ minWidthToWrap: limits.wrapColumns, formatItem })
     .configureOutput({
       writeOut: (text) => stdout.write(text),
       writeErr: () => undefined,
       getOutHelpWidth: () => (stdout.isTTY ? Math.max(stdout.columns ?? 80, 40) : 80),
       getOutHasColors: () => false,
     });
-}
-
-/** Puts the description beside the flag or, if the terminal is too narrow, below it. */
-function formatItem(term: string, termWidth: number, description: string, helper: Help): string {
-  const columns = helper.helpWidth ?? 80;
-  const isNarrow = columns - termWidth - 4 < limits.descriptionColumns;
-  const indent = isNarrow ? 6 : termWidth + 4;
-  const wrapped = helper.boxWrap(description, columns - indent).split('\n');
-  const text = wrapped.join(`\n${' '.repeat(indent)}`);
-  if (description === '') return `  ${term}`;
-  return isNarrow
-    ? `  ${term}\n${' '.repeat(indent)}${text}`
-    : `  ${term.padEnd(termWidth)}  ${text}`;
 }
 
 /** Commander would silently use the last value of a flag that is given twice. */

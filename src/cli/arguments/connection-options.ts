@@ -27,30 +27,25 @@ export function addConnectionFlags(
   const short = command.options.some((own) => own.short === '-c') ? '' : '-c, ';
   command
     .optionsGroup('Connection:')
-    .option(`${short}--context <context>`, "cluster and identity by name; see 'mokv context'")
+    .option(`${short}--context <context>`, "saved cluster and identity; see 'mokv context'")
     .option(
       '-e, --endpoints <list>',
       `servers to try in order, also --addr (default: ${defaultEndpoints})`,
     )
     .addOption(new Option('--addr <list>').hideHelp().conflicts('endpoints'))
-    .option('--cacert <file>', 'CA of the servers (default: ~/.mokv/ca.pem)')
+    .option('--cacert <file>', 'CA certificate (default: ~/.mokv/ca.pem)')
     .option('--cert <file>', 'your certificate (default: ~/.mokv/root-client.pem)')
-    .option('--key <file>', 'its key (default: ~/.mokv/root-client-key.pem)')
+    .option('--key <file>', 'your private key (default: ~/.mokv/root-client-key.pem)')
     .option('--token-file <file>', 'your token, in place of a certificate')
-    .option('--server-name <name>', 'name in the certificate of the server')
+    .option('--server-name <name>', 'name to expect in the server certificate')
     .option('--insecure', 'no TLS: for nodes that run with --insecure')
     .addOption(
       connection === 'transfer'
         ? durationOption('--timeout', 'how long to wait while nothing moves', timeout ?? '30s')
         : durationOption('--timeout', 'time for the whole command', timeout ?? '5s'),
     )
-    .option('-v, --verbose', 'tell on stderr which server was asked, and how it went')
-    .addHelpText('after', environmentHelp);
+    .option('-v, --verbose', 'log each request and its result to stderr');
 }
-
-const environmentHelp = `
-Environment: MOKV_CONTEXT, MOKV_ENDPOINTS, MOKV_CACERT and so on stand for the
-flags: 'mokv help environment'.`;
 
 /**
  * Runs `use` with a client of the cluster that the options name. It closes the client afterwards, unless the client

@@ -12,6 +12,8 @@ import { type Row, twoColumns, wrappedColumns } from './layout.ts';
 
 /** The commands that people use every day, as they are typed. */
 const daily = [
+  'dev [--top]',
+  'serve [--top]',
   'set KEY VALUE',
   'get KEY',
   'list [PREFIX]',
@@ -21,9 +23,6 @@ const daily = [
   'status',
   'top',
   'doctor',
-  'member',
-  'snapshot',
-  'serve',
 ];
 
 const groups = ['Keys', 'Cluster', 'Node', 'Command line'] as const;
@@ -37,7 +36,7 @@ export async function globalHelp(context: CommandContext): Promise<string> {
   const entries = daily.map((usage) => findCommand(context, usage.replace(/ .*/, '')));
   const first = daily.map((usage, index): Row => [usage, entries[index]?.summary ?? '']);
   const others = namesByGroup(shownCommands(context).filter((entry) => !entries.includes(entry)));
-  const more = `mokv help COMMAND; mokv help --all; mokv help ${topicNames().join(', ')}`;
+  const more = `mokv help --all; mokv COMMAND -h (summary) or --help (complete); mokv help ${topicNames().join(', ')}`;
   const top = twoColumns(first, '  ').replace(/(?<=^ {2})\w+/gm, (name) => paint.bold.cyan(name));
   const rest = wrappedColumns([...others, ['More help', more]], stdout.columns);
   return `Usage: mokv <command> [options]    A replicated key-value store\n\n${top}\n${rest}`;

@@ -23,7 +23,7 @@ function ownHelp(help: string): string {
 
 function ownPart(part: string): string[] {
   const [heading = ''] = part.split('\n');
-  if (heading === 'Exit codes:') return [part.replaceAll(/\n *(\d+) .*/g, ' $1')];
+  if (heading.startsWith('Exit codes:')) return [`Exit codes: ${part.match(/\d+/g)?.join(' ')}`];
   const shared = sharedHelp.find((one) => one.startsWith(heading)) ?? '';
   if (part === shared) return heading.endsWith(':') ? [`${heading} as of ${complete}`] : [];
   if (!['Output:', 'Connection:'].includes(heading)) return [part];
@@ -35,7 +35,7 @@ function ownPart(part: string): string[] {
 
 /** Each flag with its description in one line: where it is wrapped depends on the other flags. */
 function flagsIn(part: string): string[] {
-  return Array.from(part.matchAll(/^ {2}-.*(\n {3,}.*)*/gm), ([flag]) =>
+  return Array.from(part.matchAll(/^ {2}-.*[ ]{2}.*(\n {3,}.*)*/gm), ([flag]) =>
     flag.trim().replaceAll(/\s+/g, ' '),
   );
 }
@@ -88,6 +88,29 @@ describe('help', () => {
     },
   );
 
+  it.each(commandPaths(program))(
+    'of %s with -h fits on 80x24, lists every subcommand and points to --help',
+    async (path, command) => {
+      const { exit, stdout } = await runCommand([...path.split(' '), '-h']);
+      expect(exit).toBe(0);
+      expect(stdout).toMatch(/^(.{0,80}\n){1,23}$/);
+      expect(stdout).toContain(`'mokv ${path} --help'`);
+      expect(stdout).toContain('Examples:');
+      for (const one of command.commands) expect(stdout).toContain(`\n  ${one.name()} `);
+    },
+  );
+
+  it.each(['get', 'serve', 'cert'])('of %s with -h is as agreed', async (name) => {
+    const { stdout } = await runCommand([name, '-h']);
+    await expect(stdout).toMatchFileSnapshot(`golden/short-${name}.txt`);
+  });
+
+  it.each(commandPaths(program))('of %s with --help has every flag', async (path, command) => {
+    const { stdout } = await runCommand([...path.split(' '), '--help']);
+    const flags = command.options.filter(({ hidden }) => !hidden).map(({ long }) => long);
+    expect(stdout.split(/[\s,]+/)).toEqual(expect.arrayContaining(flags));
+  });
+
   it.each(topicNames())('on %s is as agreed', async (topic) => {
     const { exit, stdout, stderr } = await runCommand(['help', topic]);
     expect({ exit, stderr }).toEqual({ exit: 0, stderr: '' });
@@ -98,6 +121,7 @@ describe('help', () => {
     const { stdout } = await runCommand(['--help']);
     await expect(stdout).toMatchFileSnapshot('golden/help.txt');
     expect(await runCommand(['help'])).toEqual({ exit: 0, stdout, stderr: '' });
+    expect(await runCommand(['-h'])).toEqual({ exit: 0, stdout, stderr: '' });
     const terminal = { isTerminal: true, environment: { noColor: '1' } };
     expect(await runCommand([], terminal)).toEqual({ exit: 0, stdout, stderr: '' });
     expect(await runCommand([])).toEqual({ exit: 2, stdout: '', stderr: stdout });

@@ -1,3 +1,5 @@
+import { Command } from 'commander';
+import { addConnectionFlags } from '../arguments/connection-options.ts';
 import { type VariableKey, variableNames } from '../environment.ts';
 import { exitCodeMeanings } from '../exit-codes.ts';
 import { type TopicName, topics } from '../help-topics.ts';
@@ -14,6 +16,38 @@ export function topicText(name: TopicName): string {
 function block(rows: readonly Row[]): string {
   return twoColumns(rows, '    ');
 }
+
+function connectionFlags(): Row[] {
+  const command = new Command();
+  addConnectionFlags(command, {});
+  return command.options.filter(({ hidden }) => !hidden).map((one) => [one.flags, one.description]);
+}
+
+const connection = `Every command that calls a cluster accepts these flags:
+
+${block(connectionFlags())}
+MOKV_CONTEXT, MOKV_ENDPOINTS, MOKV_CACERT and so on set the same values: see
+'mokv help environment'. To save them under a name, see 'mokv help contexts'.
+
+With no flags, variables or context, commands use the local cluster that
+'mokv dev' or 'mokv serve' started.
+`;
+
+const http = `Every node serves an HTTP API on its RPC port, alongside gRPC and the etcd API,
+with the same certificates, tokens and permissions. For a node started with
+'mokv serve':
+
+    cd ~/.mokv
+    tls=(--cacert ca.pem --cert root-client.pem --key root-client-key.pem)
+    url=https://127.0.0.1:8400/v1/keys/greeting
+    curl "\${tls[@]}" -X PUT -d hello $url
+    curl "\${tls[@]}" $url
+    curl "\${tls[@]}" -X DELETE $url
+
+The body is the value, byte for byte. With --insecure nodes, use http:// and no
+certificates. proto/openapi.yaml in the package describes the whole API,
+including lists, watches and conditional writes.
+`;
 
 const exitCodes = `${block(Object.entries(exitCodeMeanings).map(([code, meaning]) => [code.padStart(3), meaning]))}
 129, 130 and 143 say that SIGHUP, SIGINT or SIGTERM ended the command. Codes from 69 on are those of 'mokv serve'.
@@ -192,6 +226,8 @@ same way. --endpoints, --cacert, --cert, --key and -w are as in etcdctl.
 `;
 
 const bodies: Readonly<Record<TopicName, string>> = {
+  connection,
+  http,
   'exit-codes': exitCodes,
   environment: variables,
   contexts,

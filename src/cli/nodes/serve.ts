@@ -29,12 +29,29 @@ interface ServeOptions {
   readonly [configKey: string]: string | boolean | undefined;
 }
 
+/** The keys that most nodes set. The help lists them first. */
+const commonKeys: readonly (typeof configKeyNames)[number][] = [
+  'data-dir',
+  'node-name',
+  'bind-addr',
+  'rpc-port',
+  'start-join-addrs',
+  'insecure',
+  'cert-dir',
+  'log-level',
+];
+
 const configFlags = [
-  flag(`--${configFileKey} <path>`, 'YAML file with these keys'),
-  ...configKeyNames.map(configFlag),
-].map((one) =>
-  one.helpGroup('Configuration (also MOKV_* in the environment and keys in the file):'),
-);
+  ...[
+    flag(`--${configFileKey} <path>`, 'YAML file with configuration keys'),
+    ...commonKeys.map(configFlag),
+  ].map((one) =>
+    one.helpGroup('Common configuration (also MOKV_* variables and keys in the file):'),
+  ),
+  ...configKeyNames
+    .filter((key) => !commonKeys.includes(key))
+    .map((key) => configFlag(key).helpGroup('Other configuration:')),
+];
 
 export const command: Declaration = {
   sentence: 'Run a node: by default a single one that keeps everything under ~/.mokv.',

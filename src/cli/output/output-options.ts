@@ -13,7 +13,7 @@ export function addOutputOptions(command: Command, formats: readonly OutputForma
     .addOption(
       new Option('-o, --output <format>', 'how to print').choices(formats).argParser(parse),
     )
-    .addOption(new Option('-j, --json', 'the same as -o json').conflicts('output'))
+    .addOption(new Option('-j, --json', 'print JSON, same as -o json').conflicts('output'))
     .addOption(writeOut.hideHelp().conflicts(['output', 'json']))
     .option('-q, --quiet', 'print nothing but data and errors')
     .addOption(new Option('--color <when>', 'colours').choices(['auto', 'always', 'never']));

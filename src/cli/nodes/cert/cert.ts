@@ -52,7 +52,7 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     init: {
-      sentence: 'Make what a first node needs: CA, certificates, access rules and a gossip key.',
+      sentence: 'Create the CA, certificates, ACL and gossip key of a first node.',
       examples: [
         'mokv cert init',
         'mokv cert init --host node1.example.com,10.0.0.1 --node-name n1',
@@ -108,7 +108,7 @@ export const command: GroupDeclaration = {
       action: issuePeerFiles,
     },
     client: {
-      sentence: 'Make a certificate for a user; the access rules say what the user may do.',
+      sentence: 'Issue a user certificate; the access rules decide its permissions.',
       examples: ['mokv cert client alice'],
       exitCodes: [0, 2, 4],
       arguments: [argument('<user>', 'name of the user')],

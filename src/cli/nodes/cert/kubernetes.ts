@@ -7,7 +7,7 @@ import { printResult } from '../../output/output.ts';
 import { type CertOptions, daysFlag, filesSchema, hostFlag, validityMsOf } from './directory.ts';
 
 export const kubernetesCommand: Declaration = {
-  sentence: 'In a pod: make the Secrets of a StatefulSet, and renew those that are due.',
+  sentence: 'In a pod: create or renew the Secrets of a StatefulSet.',
   examples: [
     'mokv cert kubernetes mokv --host mokv.default.svc --users root,app',
     'mokv cert kubernetes mokv --gossip-only',

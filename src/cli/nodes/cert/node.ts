@@ -17,7 +17,7 @@ import {
 } from './directory.ts';
 
 export const nodeCommand: Declaration = {
-  sentence: 'Make a folder for each node with all that it needs, and the CA if there is none.',
+  sentence: 'Create a certificate directory for each node, and a CA if needed.',
   examples: ['mokv cert node n1 n2 n3', 'mokv cert node n4 --host kv.example.com --days 90'],
   exitCodes: [0, 2],
   arguments: [argument('<nodes...>', 'names of the nodes, as their node-name has them')],

@@ -7,7 +7,7 @@ import { printResult } from '../../output/output.ts';
 import { type CertOptions, daysFlag, directoryOf, dirFlag, validityMsOf } from './directory.ts';
 
 export const renewCommand: Declaration = {
-  sentence: 'Give certificates in the last third of their life a new key and new dates.',
+  sentence: 'Rekey and renew certificates in the last third of their lifetime.',
   examples: [
     'mokv cert renew -q     # every day, by cron',
     'mokv cert renew --force ~/.mokv/nodes/n1/peer.pem',

@@ -18,7 +18,7 @@ import { printResult } from '../../output/output.ts';
 import { type CertOptions, dayMs, directoryOf, dirFlag, parseDays } from './directory.ts';
 
 export const revokeCommand: Declaration = {
-  sentence: 'Take certificates back: list them in crl.pem, for the tls-crl-file of the nodes.',
+  sentence: 'Revoke certificates: list them in crl.pem, for tls-crl-file.',
   examples: [
     'mokv cert revoke ~/.mokv/alice-client.pem',
     'mokv cert revoke 5C1D09A3F2... --days 30',

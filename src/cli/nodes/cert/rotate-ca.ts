@@ -23,7 +23,7 @@ const steps = ['trust', 'issue', 'drop'] as const;
 type Step = (typeof steps)[number];
 
 export const rotateCaCommand: Declaration = {
-  sentence: 'Change to a new CA in three steps, or show which nodes have taken the last one.',
+  sentence: 'Rotate to a new CA in three steps, or show the progress.',
   examples: [
     'mokv cert rotate-ca trust   # then copy nodes/NAME/*.pem to each node',
     'mokv cert rotate-ca issue   # and again',
