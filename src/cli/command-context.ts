@@ -2,6 +2,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { Argument, Option, OptionValueSource } from 'commander';
 import type { ZodType } from 'zod';
 import type { AddressOptions } from '../client/contexts/resolve-connection.ts';
+import type { DashboardHost } from '../terminal/dashboard-host.ts';
 import type { Line } from '../terminal/styled-text.ts';
 import { splitCommandLine } from './arguments/argv.ts';
 import { sortArguments } from './arguments/sort-arguments.ts';
@@ -40,6 +41,8 @@ export interface CommandContext {
   readonly clients?: ClientPool;
   /** Only in the dashboard, which has the terminal: puts a question to the user. */
   readonly ask?: (question: string) => Promise<string>;
+  /** Only when another command runs `top`. */
+  readonly dashboardHost?: DashboardHost;
 }
 
 /** One run of a command that calls no cluster: the context, and the values of its flags. `Own` are its own flags. */

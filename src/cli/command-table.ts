@@ -206,7 +206,7 @@ export const commandTable: readonly CommandEntry[] = [
     name: 'top',
     summary: 'Watch the cluster live',
     group: 'Cluster',
-    ownsTerminal: true,
+    readOnly: true,
     load: () => import('./cluster/top.ts'),
   },
   {

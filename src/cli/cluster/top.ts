@@ -124,6 +124,7 @@ async function createStore(run: Run<TopOptions>): Promise<DashboardStore> {
         clusterName: shownContext(connection) ?? connection.endpoints.value[0] ?? '',
         isProduction: connection.production,
         charset: options.ascii ? 'ascii' : charsetOf(environment),
+        host: run.dashboardHost?.type,
       },
       nowMs: Date.now(),
       intervalMs: options.interval,
@@ -184,8 +185,9 @@ async function showScreen(
   ]);
   const environment = environmentFor(run.environment, run.options);
   const shell = await openCommandShell({ ...run, environment, signal });
-  try {
-    await runScreen({
+  const { dashboardHost: host } = run;
+  const show = (): Promise<void> =>
+    runScreen({
       store,
       source,
       stdin: process.stdin,
@@ -193,8 +195,11 @@ async function showScreen(
       colors: colorLevel(run.options, environment, run.stdout) === 0 ? 'off' : 'on',
       signal,
       shell,
+      host,
       saveDirectory: process.cwd(),
     });
+  try {
+    await (host?.type === 'repl' ? host.lend(show) : show());
   } finally {
     await shell.close();
   }

@@ -84,7 +84,7 @@ export class InteractiveShell {
     signal.removeEventListener('abort', leave);
     this.#watch.close();
     this.#editor.close();
-    this.#input.close();
+    this.#input.stopReading();
     output.write(signal.aborted ? `${bracketedPaste.off}\n` : bracketedPaste.off);
   }
 
@@ -102,12 +102,12 @@ export class InteractiveShell {
     // The line editor would draw its prompt over the other program.
     const redraws = output.listeners('resize') as (() => void)[];
     output.removeAllListeners('resize').write(bracketedPaste.off);
-    this.#input.lend();
+    this.#input.stopReading();
     try {
       return await work();
     } finally {
       if (!session.isOver) {
-        this.#input.takeBack();
+        this.#input.resumeReading();
         output.write(bracketedPaste.on);
         for (const redraw of redraws) output.on('resize', redraw);
       }

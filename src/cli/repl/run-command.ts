@@ -64,6 +64,7 @@ async function runOwn(session: Session, words: readonly string[]): Promise<numbe
 }
 
 async function runNamed(session: Session, name: string, context: CommandContext): Promise<number> {
+  if (name === 'top') return runTop(session, context);
   const { terminal } = session;
   const page =
     session.settings.pager === 'on' && isPaged(name, context) ? terminal?.page : undefined;
@@ -78,4 +79,19 @@ async function runNamed(session: Session, name: string, context: CommandContext)
     : await terminal.lend(() => run(context));
   session.awayMs += performance.now() - awayAt;
   return exit;
+}
+
+/** The dashboard borrows the terminal of an interactive REPL. Without one, `top` prints lines. */
+function runTop(session: Session, context: CommandContext): Promise<number> {
+  const { terminal, settings } = session;
+  const flags = settings.readonly === 'on' ? ['--read-only'] : [];
+  const argv = withFlags(context.argv, flags);
+  if (terminal === undefined)
+    return run({ ...context, environment: { ...context.environment, term: 'dumb' }, argv });
+  const lend = async (show: () => Promise<void>): Promise<void> => {
+    const openedAt = performance.now();
+    await terminal.lend(() => show().then(() => 0));
+    session.awayMs += performance.now() - openedAt;
+  };
+  return run({ ...context, argv, dashboardHost: { type: 'repl', lend } });
 }

@@ -12,7 +12,7 @@ import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.
 import { expandTabs } from '../../terminal/terminal-text.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { ClientPool } from '../client-pool.ts';
-import type { CommandContext, OutputStream } from '../command-context.ts';
+import type { CommandContext, CommandEntry, OutputStream } from '../command-context.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
@@ -32,6 +32,10 @@ const limits = {
 class DashboardSession extends Session {
   /** It ends with the dashboard, and not at an `exit` in a line or a script. */
   override leave(): void {}
+
+  override offers(entry: CommandEntry): boolean {
+    return entry.name !== 'top' && super.offers(entry);
+  }
 
   override async useContext(): Promise<void> {
     throw new MokvError('USAGE', 'the dashboard stays with its cluster', {

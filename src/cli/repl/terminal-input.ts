@@ -59,27 +59,20 @@ export class TerminalInput extends Readable {
     for (const input of waiting) this.#pass(input);
   }
 
-  /** Leaves the keys to another program, until `takeBack`. */
-  lend(): void {
-    this.#source.pause();
+  /** Stops reading from the terminal and restores its mode, until `resumeReading`. */
+  stopReading(): void {
+    this.#source.off('data', this.#take).pause();
     this.setRawMode(false);
   }
 
-  takeBack(): void {
+  resumeReading(): void {
     this.setRawMode(true);
-    this.#source.resume();
-  }
-
-  /** Stops reading from the terminal. */
-  close(): void {
-    this.#source.off('data', this.#take);
-    this.setRawMode(false);
-    this.#source.pause();
+    this.#source.on('data', this.#take).resume();
   }
 
   override _read(): void {}
 
-  readonly #take = (chunk: Buffer): void => {
+  readonly #take = (chunk: Buffer | string): void => {
     for (const input of this.#filter.push(this.#decoder.write(chunk))) this.#pass(input);
   };
 

@@ -108,7 +108,7 @@ export class CommandLine {
     const characters = [...prompt.text];
     const before = characters.slice(0, prompt.cursor).join('');
     const { candidates: found, typed } = await this.#options.shell.complete(before);
-    const own = screenCommandNames
+    const own = screenCommandNames(this.#options.store.getState())
       .filter((name) => name.startsWith(before))
       .map((name) => `${name} `);
     const candidates = [...new Set([...found, ...own])].sort();

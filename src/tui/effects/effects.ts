@@ -76,6 +76,10 @@ async function runEffect(
     case 'runLine':
       return commandLine.run(wanted.line);
 
+    case 'controlNode':
+      if (options.host?.type !== 'dev') return;
+      notify(await options.host.control(wanted.verb, wanted.name));
+      return options.source.refresh();
     case 'stopCommand':
       return commandLine.stop();
     case 'complete':

@@ -1,4 +1,5 @@
 import type { CommandShell } from '../../terminal/command-shell.ts';
+import type { DashboardHost } from '../../terminal/dashboard-host.ts';
 import type { LiveSource } from '../source/live-source.ts';
 import type { DashboardStore } from '../state/store.ts';
 
@@ -12,6 +13,7 @@ export interface ScreenOptions {
   /** Aborted by SIGINT, SIGTERM or SIGHUP. */
   readonly signal: AbortSignal;
   readonly shell: CommandShell;
+  readonly host?: DashboardHost | undefined;
   /** The directory for the files of Ctrl-S. */
   readonly saveDirectory: string;
 }

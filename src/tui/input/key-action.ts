@@ -1,3 +1,4 @@
+import type { NodeVerb } from '../../terminal/dashboard-host.ts';
 import type { UiAction } from '../state/actions.ts';
 import type { Change } from '../state/changes.ts';
 
@@ -12,6 +13,7 @@ export type Effect =
   | { readonly type: 'editInLine'; readonly key: string }
   | { readonly type: 'propose' | 'make'; readonly change: Change }
   | { readonly type: 'runLine'; readonly line: string }
+  | { readonly type: 'controlNode'; readonly verb: NodeVerb; readonly name: string | undefined }
   | { readonly type: 'stopCommand' | 'complete' }
   | { readonly type: 'recall'; readonly which: 'older' | 'newer' | 'containing' };
 

@@ -9,6 +9,7 @@ import { nodeChanges } from '../state/changes.ts';
 import { listOf, selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { keysQuery, shownStory } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
+import { devKeyActions } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
 import { type KeyPress, movementOf } from './key-press.ts';
 import { selectedKey, selectedName, selectedNode, selectFirst } from './selection.ts';
@@ -22,7 +23,8 @@ export function listActions(state: DashboardState, key: KeyPress): readonly KeyA
   if (view !== undefined) return [{ type: 'viewChosen', view }];
   const fixed = fixedActions.get(key);
   if (fixed !== undefined) return [fixed];
-  const actions = actionsByKey.get(key)?.(state) ?? writeActions(state, key);
+  const actions =
+    actionsByKey.get(key)?.(state) ?? devKeyActions(state, key) ?? writeActions(state, key);
   if (!namingKeys.has(key) || actions.length === 0 || !mayBeInexact(selectedName(state) ?? ''))
     return actions;
   return [noticed('warning', "this name is not UTF-8, so only etcd's API reaches the key")];

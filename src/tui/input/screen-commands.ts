@@ -1,12 +1,16 @@
+import { nodeVerbs } from '../../terminal/dashboard-host.ts';
 import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
 import { noticed } from '../state/actions.ts';
 import { momentHint, parseMoment } from '../state/moments.ts';
 import { type DashboardState, views } from '../state/state.ts';
+import { controlAction } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
 
 /** The commands that mean something else in the dashboard than in the shell, or only exist here. */
 
-export const screenCommandNames: readonly string[] = [...views, 'clear', 'quit'];
+export function screenCommandNames({ setup }: DashboardState): readonly string[] {
+  return [...views, 'clear', 'quit', ...(setup.host === 'dev' ? nodeVerbs : [])];
+}
 
 /** Undefined for a line that is the shell's. With a flag, `watch` prints as it does there. */
 export function screenCommandActions(
@@ -25,6 +29,9 @@ export function screenCommandActions(
   const name = first.toLowerCase();
   const [one, two] = operands;
   if (name === 'watch' && two === undefined) return watchActions(one ?? '');
+  const verb = state.setup.host === 'dev' && nodeVerbs.find((word) => word === name);
+  if (verb)
+    return (one === undefined ? [one] : operands).map((node) => controlAction(state, verb, node));
   if (one === undefined) return wordActions(name);
   if (name === 'changes' && operands.length <= 2) return changesActions(state, one, two ?? '');
   return undefined;

@@ -30,7 +30,7 @@ export class TypedWords {
   #atMs = 0;
 
   constructor(shellCommands: readonly string[]) {
-    this.#commands = [...shellCommands, ...screenCommandNames];
+    this.#commands = shellCommands;
   }
 
   /** @returns the action that moves what was typed before this key to the console. */
@@ -54,12 +54,13 @@ export class TypedWords {
     return word && { type: 'promptClaimed', ...word };
   }
 
-  #find({ ui, setup }: DashboardState, key: KeyPress): Word | undefined {
+  #find(state: DashboardState, key: KeyPress): Word | undefined {
+    const { ui, setup } = state;
     const isName =
       ui.dialog?.type === 'confirm' && setup.isProduction && setup.clusterName.startsWith(key);
     const command = this.#words.find(({ text }) =>
       key === ' ' || key === 'enter'
-        ? this.#commands.includes(text.toLowerCase())
+        ? [...this.#commands, ...screenCommandNames(state)].includes(text.toLowerCase())
         : beginnings.has(text + key) && !isName,
     );
     const letters = (this.#words.at(-1)?.text.length ?? 0) + 1;

@@ -112,6 +112,7 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
     ];
   }
   const hints = [
+    devHints(state),
     ': console',
     stop ?? [],
     watch?.isPinned ? 'w unwatch' : [],
@@ -119,7 +120,17 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
     writes === 'off' ? 'W write' : [],
     paneHints(state).filter((hint) => !(watch?.isPinned && hint === 'w watch')),
   ];
-  return [hints.flat(), ['? help', 'q quit']];
+  return [hints.flat(), ['? help', quitHint(state)]];
+}
+
+function quitHint({ setup }: DashboardState): string {
+  if (setup.host === 'serve') return 'q stop node';
+  return setup.host === 'repl' ? 'q back' : 'q quit';
+}
+
+function devHints({ setup, ui: { view } }: DashboardState): Hints {
+  if (setup.host !== 'dev') return [];
+  return [view === 'nodes' || view === 'raft' ? 'K kill node' : 'K kill leader', 'U restart'];
 }
 
 function paneHints({ ui: { view, detail, writes } }: DashboardState): Hints {

@@ -52,6 +52,11 @@ const sections = {
     'Ctrl-R Ctrl-L': 'connect anew; draw anew',
     'Ctrl-Z': 'into the background; fg comes back',
   },
+  'Under mokv dev --top': {
+    K: 'kill the selected node, or else the leader, with SIGKILL',
+    U: 'start every node that is down',
+    'kill NODE': 'in the console; also stop (graceful), start, restart',
+  },
 } as const;
 
 export const helpLines: readonly Line[] = Object.entries(sections).flatMap(([section, keys]) => [

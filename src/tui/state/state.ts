@@ -1,3 +1,4 @@
+import type { DashboardHost } from '../../terminal/dashboard-host.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
@@ -27,6 +28,7 @@ export interface Setup {
   /** On a production cluster, the user must type the name of the cluster to confirm a change. */
   readonly isProduction: boolean;
   readonly charset: Charset;
+  readonly host?: DashboardHost['type'] | undefined;
 }
 
 type ConnectionState =
@@ -215,7 +217,7 @@ export function initialState({
     nodeDetail: nothing,
     keyDetail: nothing,
     ui: {
-      view: 'keys',
+      view: setup.host === 'dev' ? 'nodes' : 'keys',
       size,
       intervalMs,
       writes,

@@ -1,0 +1,17 @@
+export const nodeVerbs = ['kill', 'stop', 'start', 'restart'] as const;
+export type NodeVerb = (typeof nodeVerbs)[number];
+
+/** The command that has opened the dashboard, if it is not `mokv top`. */
+export type DashboardHost =
+  | { readonly type: 'serve' }
+  | {
+      readonly type: 'repl';
+      /** Gives the terminal to `work`, and takes it back afterwards. */
+      lend(work: () => Promise<void>): Promise<void>;
+    }
+  | {
+      readonly type: 'dev';
+
+      /** Acts on the process of a node, or without a name on all nodes. Resolves with a description of the result. */
+      control(verb: NodeVerb, name: string | undefined): Promise<string>;
+    };
