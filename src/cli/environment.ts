@@ -19,6 +19,7 @@ export const variableNames = {
   forceColor: 'CLICOLOR_FORCE',
   term: 'TERM',
   colorTerm: 'COLORTERM',
+  program: 'MOKV_PROGRAM',
   debug: 'MOKV_DEBUG',
   screenReader: 'INK_SCREEN_READER',
   lcAll: 'LC_ALL',

@@ -20,8 +20,14 @@ export async function runCommand(
     return undefined;
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    return error.exitCode === 0 ? undefined : usageError(error, entry.name);
+    return error.exitCode === 0 ? undefined : usageError(error, pathOf(program, entry.name, rest));
   }
+}
+
+/** The command with the subcommands that `rest` begins with, such as "context import". */
+function pathOf(program: Command, name: string, rest: readonly string[]): string {
+  const line = `${[name, ...rest].join(' ')} `;
+  return commandPaths(program).findLast(([path]) => line.startsWith(`${path} `))?.[0] ?? name;
 }
 
 /** Converts an error of commander, whose message is "error: ..." and sometimes a suggestion on a second line. */

@@ -282,7 +282,7 @@ describe('failures', () => {
     expect(await mokv(`get a -e 127.0.0.1:${port}`)).toEqual({
       exit: 6,
       stdout: '',
-      stderr: `mokv: cannot connect to 127.0.0.1:${port}: connection refused\nhint: start the node with 'mokv serve'\n`,
+      stderr: `mokv: cannot connect to 127.0.0.1:${port}: connection refused\nhint: check that the node is running, and the address in --endpoints\n`,
     });
   });
 
@@ -292,7 +292,7 @@ describe('failures', () => {
       exit: 2,
       stderr:
         'mokv: cannot read /no/ca.pem: no such file or directory\n' +
-        "hint: make certificates with 'mokv cert init', or name yours with --cacert, --cert and --key\n",
+        'hint: check the path in --cacert\n',
     });
   });
 

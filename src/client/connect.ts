@@ -143,7 +143,7 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
     const { source } = resolved.security;
     throw new MokvError('USAGE', `the option "tls: true" and ${source} contradict each other`);
   }
-  const security = identity ?? (await readSecurity(resolved.security));
+  const security = identity ?? (await readSecurity(resolved));
   const servers = resolved.endpoints.value.map(endpointOf);
   return new KvClient(servers, security, {
     ...rest,

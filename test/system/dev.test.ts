@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { freePorts } from '../support/free-port.ts';
 import { until } from '../support/poll.ts';
 import { compileCache, mokv } from '../support/processes/mokv-process.ts';
 
@@ -103,6 +104,32 @@ it('a cluster that is kept goes on with its data, and refuses another number of 
     code: 2,
     stderr: expect.stringContaining('holds a cluster of 1'),
   });
+});
+
+it('the first hints lead to a cluster, also after mokv cert init', async () => {
+  const run = (line: string, env = {}) => mokv(line.split(' '), { env: { HOME: home, ...env } });
+  const { code, stderr } = await run('get a');
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/no cluster found.*\nhint: .*'mokv dev'.*'mokv serve'.*context import/);
+  const waiting = run('wait --ready --timeout 60s');
+  const dev = await start(['--nodes', '1']);
+  expect(await waiting).toMatchObject({ code: 0 });
+  expect(await run('set a 1')).toMatchObject({ code: 0 });
+
+  // A context that is in use stays the default, like the user's own node after `cert init`.
+  const [port] = await freePorts(1);
+  await run('cert init');
+  await run(`context add mine -e 127.0.0.1:${port}`);
+  await run('context use mine');
+  const refused = await run('set a 2');
+  expect(refused.code).toBe(6);
+  const variables = await evaluated(/export .*/.exec(refused.stderr)?.[0] ?? '');
+  expect(await run('get a', variables)).toMatchObject({ code: 0, stdout: '1' });
+
+  await dev.end('SIGTERM');
+  expect((await run('get a', variables)).stderr).toContain(
+    'unset MOKV_ENDPOINTS MOKV_CACERT MOKV_CERT MOKV_KEY',
+  );
 });
 
 it('a cluster whose port is taken says which node ended and why', async () => {

@@ -86,24 +86,30 @@ async function withOpenClient<Result>(
       // A pipeline is one attempt, which outlasts its command and carries the next ones unseen.
       pipeline: clients?.trace === undefined,
     });
-  const client = await (clients?.open(targetName(run), open) ?? open());
+  let client: KvClient | undefined;
   try {
+    client = await (clients?.open(targetName(run), open) ?? open());
     return await use(client);
   } catch (error) {
-    throw await withHintOfContext(error, run);
+    throw await withConnectionHint(error, run);
   } finally {
-    if (clients === undefined) client.close();
+    if (clients === undefined) client?.close();
   }
 }
 
-/** Adds a hint if the context is pinned to another cluster: every further call would fail, too. */
-async function withHintOfContext(error: unknown, { environment, options }: Run): Promise<unknown> {
-  if (!(error instanceof MokvError) || error.metadata.reason !== clusterReasons.other) return error;
-  const { context, clusterId } = await resolveConnection(environment, options);
-  if (clusterId === undefined) return error;
-  return reworded(error, {
-    hint: `correct its endpoints, or have it go on with that cluster: mokv context test ${context.value} --pin`,
-  });
+/** The client library does not know which flag, variable or context led it to a wrong or missing cluster. */
+async function withConnectionHint(error: unknown, { environment, options }: Run): Promise<unknown> {
+  if (!(error instanceof MokvError)) return error;
+  const isOtherCluster = error.metadata.reason === clusterReasons.other;
+  if (!isOtherCluster && error.code !== 'CONFIG' && error.code !== 'UNAVAILABLE') return error;
+  const connection = await resolveConnection(environment, options);
+  const { context, clusterId } = connection;
+  const { noClusterHint } = await import('./connection-hints.ts');
+  const hint =
+    isOtherCluster && clusterId !== undefined
+      ? `correct its endpoints, or have it go on with that cluster: mokv context test ${context.value} --pin`
+      : noClusterHint(error, connection, environment);
+  return hint === undefined ? error : reworded(error, { hint });
 }
 
 /** The key of the client in the pool. Commands for the same cluster and the same user share a client. */
@@ -134,7 +140,7 @@ const flagNames = {
 
 /** Loads the client library, which no command needs before, and opens a client. The caller closes it. */
 async function openClient(
-  { endpoints, clusterId, security }: ResolvedConnection,
+  connection: ResolvedConnection,
   options: ClientOptions,
 ): Promise<KvClient> {
   const [{ optionNames }, { readSecurity }, { KvClient }] = await Promise.all([
@@ -143,9 +149,10 @@ async function openClient(
     import('../../client/kv-client.ts'),
   ]);
   Object.assign(optionNames, flagNames);
+  const { endpoints, clusterId } = connection;
   const addresses = endpoints.value.map(parseEndpoint);
   const routing = { ...options, clusterId, failFast: true };
-  return new KvClient(addresses, await readSecurity(security), routing);
+  return new KvClient(addresses, await readSecurity(connection), routing);
 }
 
 function traceLine({ server, ms, failure }: AttemptTrace): string {

@@ -72,8 +72,11 @@ async function wait(run: Run<WaitOptions>): Promise<void> {
     signal: run.signal,
     text: `${options.timeout / 1000}s of waiting for --${condition}${given}`,
   };
-  const { security } = await resolveConnection(run.environment, options);
-  await repeat(waiting, ['CONFIG'], async () => checkDefaultFiles(security));
+  await resolveConnection(run.environment, options);
+  // It resolves again on each attempt, because `mokv dev` announces its cluster only when that is ready.
+  await repeat(waiting, ['CONFIG'], async () =>
+    checkDefaultFiles((await resolveConnection(run.environment, options)).security),
+  );
   await withClient(run, (client) =>
     repeat(waiting, unreachableCodes, (call) => checkCondition(client, options, call)),
   );
@@ -92,7 +95,7 @@ function checkDefaultFiles(security: ResolvedSecurity): void {
   const [first] = missing;
   if (first === undefined || missing.some(({ source }) => source !== 'default')) return;
   throw new MokvError('CONFIG', `${first.value} does not exist`, {
-    hint: "a first 'mokv serve' makes it; or name yours with --cacert, --cert and --key",
+    hint: "start a cluster with 'mokv dev' or 'mokv serve', or pass --cacert, --cert and --key",
   });
 }
 

@@ -51,7 +51,9 @@ export const command: GroupDeclaration = {
       exitCodes: [0, 2, 4],
       notes:
         "'mokv user add NAME --out FILE' writes such a file. A CI job needs no import:\nit has the text of the file in MOKV_ACCESS.",
-      arguments: [argument('<file>', 'the access file, or - for stdin')],
+      arguments: [
+        argument('<file>', "a file from 'mokv user add NAME --out FILE', or - for stdin"),
+      ],
       flags: [
         flag('--name <new>', 'name of the context (by default that of the user)'),
         flag('--use', 'make it the current context'),

@@ -81,6 +81,7 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   forceColor: 'any value but 0 turns on colours without a terminal',
   term: 'dumb turns off colours and progress',
   colorTerm: 'truecolor turns on 24-bit colours',
+  program: 'what hints call mokv; bin/mokv sets it if mokv is not on PATH',
   debug: 'any value shows the stack trace of an error',
   screenReader: "true makes 'mokv top' print each change as a line",
   lcAll: "locale; 'mokv top' draws in ASCII unless it names UTF-8",

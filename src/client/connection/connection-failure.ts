@@ -12,6 +12,8 @@ const limits = {
   diagnosisMs: 1000,
 } as const;
 
+const wrongPortHint = "use the node's rpc-port (default: 8400), not its gossip or metrics port";
+
 /** The `reason` in the metadata of such an error. */
 const incompatible = 'misfit';
 
@@ -53,7 +55,7 @@ async function explainPlain(
       }
       return answer.type === 'closed'
         ? closesConnections(where)
-        : incompatibleError(where, 'it does not speak HTTP/2', 'is that the address for clients?');
+        : incompatibleError(where, 'it does not speak HTTP/2', wrongPortHint);
   }
 }
 
@@ -150,8 +152,7 @@ function explainError(
     return refusedIdentity(where, credentials, alertOf(code), error);
   }
   if (isTlsError(code)) {
-    const hint = 'is that the address for clients?';
-    return incompatibleError(where, `it does not speak TLS (${code})`, hint, error);
+    return incompatibleError(where, `it does not speak TLS (${code})`, wrongPortHint, error);
   }
   if (isVerificationError(code)) {
     const hint = isOfWrongTime(code)
@@ -171,7 +172,8 @@ function authorityHint(cacert: string): string {
 
 function networkError(error: NodeJS.ErrnoException, where: string): MokvError {
   if (error.code === 'ECONNREFUSED') {
-    return unavailable(where, 'connection refused', "start the node with 'mokv serve'", error);
+    const hint = 'check that the node is running, and the address';
+    return unavailable(where, 'connection refused', hint, error);
   }
   if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') {
     return unavailable(where, 'the host name is not known', 'check the endpoint', error);
@@ -180,7 +182,7 @@ function networkError(error: NodeJS.ErrnoException, where: string): MokvError {
 }
 
 function closesConnections(where: string): MokvError {
-  return unavailable(where, 'it closes the connection', 'is that the address for clients?');
+  return unavailable(where, 'it closes the connection', wrongPortHint);
 }
 
 function noAnswer(where: string): MokvError {

@@ -10,6 +10,7 @@ import {
 } from 'node:tls';
 import { timeDefectOf } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { isMissingFile } from '../../shared/file-error.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import { anyServerName } from '../../shared/names.ts';
 import {
@@ -25,7 +26,8 @@ import { readSmallFileSync } from '../../shared/small-file.ts';
 import { decodeText } from '../../shared/text.ts';
 import { trustedPemOf } from '../../shared/trusted-authorities.ts';
 import { publicAuthorities } from '../contexts/connection-environment.ts';
-import type { ResolvedSecurity, Sourced } from '../contexts/resolve-security.ts';
+import type { ResolvedConnection } from '../contexts/resolve-connection.ts';
+import type { Sourced } from '../contexts/resolve-security.ts';
 import { optionNames } from '../option-names.ts';
 
 /** The PEM files of one identity. */
@@ -66,7 +68,8 @@ export type TlsSecurity = Credentials | TokenCredentials;
 export type ClientSecurity = TlsSecurity | 'insecure';
 
 /** Reads the files that flags, the environment or a context name. */
-export async function readSecurity(security: ResolvedSecurity): Promise<ClientSecurity> {
+export async function readSecurity(connection: ResolvedConnection): Promise<ClientSecurity> {
+  const { security } = connection;
   if (security.type === 'insecure') return 'insecure';
   const of = ({ content, value }: Sourced<string>) => content?.() ?? value;
   const { cacert, serverName } = security;
@@ -80,7 +83,28 @@ export async function readSecurity(security: ResolvedSecurity): Promise<ClientSe
   }
   const { cert, key } = security;
   const files = { cacert: cacert.value, cert: cert.value, key: key.value };
-  return credentialsOf({ ca: of(cacert), cert: of(cert), key: of(key) }, files, serverName.value);
+  try {
+    return credentialsOf({ ca: of(cacert), cert: of(cert), key: of(key) }, files, serverName.value);
+  } catch (error) {
+    const isDefault = [cacert, cert, key].every(({ source }) => source === 'default');
+    throw isDefault && isMissingFile(error) ? noCredentials(error as MokvError, connection) : error;
+  }
+}
+
+/** The user has named no certificates, and the default ones do not exist. */
+function noCredentials(
+  { message, cause }: MokvError,
+  { endpoints }: ResolvedConnection,
+): MokvError {
+  const existing = `run 'mokv context import FILE', or pass ${optionNames.certificates} (without TLS: ${optionNames.plainText})`;
+  const [problem, hint] =
+    endpoints.source === 'default'
+      ? ['no cluster found', `start one with 'mokv dev' (temporary) or 'mokv serve'; to reach`]
+      : [`no credentials for ${endpoints.value.join()}`, 'to reach'];
+  return new MokvError('CONFIG', `${problem}: ${message}`, {
+    hint: `${hint} an existing cluster, ${existing}`,
+    cause,
+  });
 }
 
 /** Rejects with CONFIG or FILE_PERMISSION, and names the file that is missing or wrong. */
@@ -275,7 +299,10 @@ function authorityDefectOf(
 }
 
 /** Only a regular file is read again: a pipe would block. */
-function readerOf(source: string | Buffer, hint = makeOrNameHint()): () => Buffer {
+function readerOf(
+  source: string | Buffer,
+  hint = `check ${optionNames.certificates}`,
+): () => Buffer {
   if (typeof source !== 'string') return () => source;
   if (source.includes('-----BEGIN ')) {
     // The message for a missing file would put the key into a log.
@@ -299,10 +326,6 @@ function readBytes(file: string, hint: string): Buffer {
 
 function withHint({ code, message, cause }: MokvError, hint: string): MokvError {
   return new MokvError(code, message, { hint, cause });
-}
-
-function makeOrNameHint(): string {
-  return `make certificates with 'mokv cert init', or name yours with ${optionNames.certificates}`;
 }
 
 /**

@@ -1,0 +1,69 @@
+import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
+import { devSource, type ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
+import type { MokvError } from '../../shared/errors.ts';
+import { isMissingFile } from '../../shared/file-error.ts';
+import { formatHostPort, parseEndpoint } from '../../shared/host-port.ts';
+import { shellWord } from '../../shared/shell-word.ts';
+import { type Environment, variableNames } from '../environment.ts';
+
+/**
+ * The fix for a command that found no cluster, which depends on where its settings came from. Returns undefined for
+ * other failures, and if the error's own hint is the best one.
+ */
+export function noClusterHint(
+  error: MokvError,
+  connection: ResolvedConnection,
+  environment: Environment,
+): string | undefined {
+  const { endpoints, security } = connection;
+  const missing = missingFileSource(error, connection);
+  if (endpoints.source === devSource || (missing === undefined && !isRefused(error, connection))) {
+    return undefined;
+  }
+  const source = missing ?? endpoints.source;
+  const fix = fixFor(source, environment, missing === undefined ? 'address' : 'path');
+  const dev = readDevCluster(environment);
+  if (dev === undefined) return fix;
+  // Variables would not override a flag.
+  const sources = [source, endpoints.source, connection.context.source];
+  if (security.type === 'insecure' || sources.some((one) => one.startsWith('flag '))) {
+    return `${fix ?? error.hint}; 'mokv dev' is running at ${dev.endpoints}, with TLS`;
+  }
+  const variables = (['endpoints', 'cacert', 'cert', 'key'] as const).map(
+    (name) => `${variableNames[name]}=${shellWord(dev[name])}`,
+  );
+  // The default stays the user's own cluster: a write that silently went to a temporary one would be lost.
+  return `${fix ?? error.hint}; to use the running 'mokv dev' instead: export ${variables.join(' ')}`;
+}
+
+/** It reads the message, because that is all that `mokv top` keeps of a failure. */
+function isRefused({ message }: MokvError, { endpoints }: ResolvedConnection): boolean {
+  const addresses = endpoints.value.map((one) => formatHostPort(parseEndpoint(one)));
+  return addresses.some((address) => message.includes(`${address}: connection refused`));
+}
+
+/** Where the path of a missing CA, certificate or key came from. */
+function missingFileSource(error: MokvError, { security }: ResolvedConnection): string | undefined {
+  if (security.type === 'insecure' || !isMissingFile(error)) return undefined;
+  const own = security.type === 'token' ? [] : [security.cert, security.key];
+  return [security.cacert, ...own].find(({ value }) => error.message.includes(value))?.source;
+}
+
+function fixFor(
+  source: string,
+  environment: Environment,
+  what: 'address' | 'path',
+): string | undefined {
+  const [kind, name] = source.split(' ');
+  const check =
+    what === 'path' ? 'check the path' : 'check that the node is running, and the address';
+  if (kind === 'flag') return `${check} in ${name}`;
+  if (kind === 'context') return `${check} in context ${name} ('mokv context show ${name}')`;
+  if (kind === 'env') {
+    const names = (['endpoints', 'cacert', 'cert', 'key', 'access'] as const)
+      .filter((key) => environment[key] !== undefined)
+      .map((key) => variableNames[key]);
+    return `${check} in ${name}, or if that cluster is gone: unset ${names.join(' ')}`;
+  }
+  return what === 'address' ? "start your node with 'mokv serve'" : undefined;
+}
