@@ -41,8 +41,20 @@ export interface CommandContext {
   readonly clients?: ClientPool;
   /** Only in the dashboard, which has the terminal: puts a question to the user. */
   readonly ask?: (question: string) => Promise<string>;
+  /** Only in the REPL, and only where keys are paths relative to its current folder. */
+  readonly folder?: CurrentFolder | undefined;
   /** Only when another command runs `top`. */
   readonly dashboardHost?: DashboardHost;
+}
+
+export interface CurrentFolder {
+  /** Ends in `/`, or is empty at the root. */
+  readonly prefix: string;
+  /** Undefined before the first `cd`. */
+  readonly previous: string | undefined;
+  /** False in a script. */
+  readonly isTyped: boolean;
+  change(prefix: string): void;
 }
 
 /** One run of a command that calls no cluster: the context, and the values of its flags. `Own` are its own flags. */

@@ -40,9 +40,15 @@ async function loadAndRun(
   const foreign = foreignUseOf(rest);
   const refusal =
     foreign === undefined
-      ? await runCommand(entry, rest, context)
+      ? await runCommand(await withPaths(entry, context), rest, context)
       : new MokvError('USAGE', foreign);
   if (refusal !== undefined) throw await advised(context, refusal);
+}
+
+async function withPaths(entry: CommandEntry, { folder }: CommandContext): Promise<CommandEntry> {
+  if (folder === undefined) return entry;
+  const { inFolder } = await import('./repl/folders/in-folder.ts');
+  return inFolder(entry);
 }
 
 /** Only a line that could not be parsed pays for loading what other tools call their commands. */

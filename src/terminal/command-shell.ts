@@ -15,6 +15,8 @@ export interface CommandShell {
   /** What may follow the line. */
   hint(line: string): Promise<string>;
   isInTransaction(): boolean;
+  /** The prefix that `cd` has chosen; empty at the root. */
+  folder(): string;
   /** Stops the line that runs. */
   close(): Promise<void>;
 }
@@ -26,6 +28,8 @@ export interface LineTerminal {
   readonly signal: AbortSignal;
   /** How the user could allow changes; undefined when the line may make them. */
   readonly readOnlyHint: string | undefined;
+  /** The line was generated with full keys, so the current folder does not apply. */
+  readonly hasFullKeys?: boolean;
   /** Called with each line of stdout and stderr. It may be wider than `columns`, and hold control characters. */
   readonly onLine: (line: Line) => void;
   /** Called for each server that the picker has sent a call of the line to. */

@@ -9,6 +9,11 @@ export function flag(names: string, meaning: string, parse?: Parser): Option {
   return parse ? option.argParser(parse) : option;
 }
 
+/** The name of a flag's value, such as `file` in `--cacert <file>`; empty for a switch. */
+export function placeholderOf({ flags }: Option): string {
+  return /[<[](?<name>[^>\].]+)/.exec(flags)?.groups?.name ?? '';
+}
+
 /** The parser of a flag that may be given several times. Its value is a list. */
 export function repeatable(text: string, earlier: readonly string[] = []): string[] {
   return [...earlier, text];

@@ -1,5 +1,6 @@
 import { Command, type Option } from 'commander';
 import { addConnectionFlags } from '../arguments/connection-options.ts';
+import { placeholderOf } from '../arguments/flags.ts';
 import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
 import { topics } from '../help-topics.ts';
 import { outputFormats } from '../output/output.ts';
@@ -145,7 +146,7 @@ async function candidatesAt(
 
 /** The word in angle brackets names the value of a flag, as in `--cacert <file>`. */
 function subjectOf(option: Option): { readonly name: string; readonly choices: readonly string[] } {
-  const name = /[<[](?<name>[^>\].]+)/.exec(option.flags)?.groups?.name ?? '';
+  const name = placeholderOf(option);
   // As an argument, `<name>` is always a node; as the value of a flag it can be anything.
   return { name: name === 'name' ? '' : name, choices: option.argChoices ?? [] };
 }

@@ -2,6 +2,8 @@ import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { readContexts } from '../../client/contexts/context-file.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { isPlainWord } from '../../shared/shell-word.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
+import { pathTo, splitPath } from '../../terminal/key-path.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { underPrefix } from '../arguments/key-argument.ts';
 import { type CommandContext, shownCommands, withOptions } from '../command-context.ts';
@@ -43,8 +45,14 @@ export async function valuesOf(
   switch (name) {
     case 'key':
     case 'keys':
+    case 'new-key':
+    case 'entry':
     case 'prefix':
       return keysUnder(context, given, current);
+    case 'folder': {
+      const { candidates, next } = await keysUnder(context, given, current);
+      return { candidates: candidates.filter(({ word }) => word.endsWith('/')), next };
+    }
     case 'name':
     case 'node':
       return listed(await askCluster(context, given, nodeNames));
@@ -76,11 +84,13 @@ function listed(words: readonly string[]): Completion {
 async function keysUnder(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
-  prefix: string,
+  typed: string,
 ): Promise<Completion> {
   if (context.environment.completeKeys === 'off') return listed([]);
   const keys = await askCluster(context, given, (client, call) =>
-    completeKeys(client, prefix, call),
+    context.folder === undefined
+      ? completeKeys(client, typed, call)
+      : completePaths(client, context.folder.prefix, typed, call),
   );
   return { ...listed(keys), next: keys.some((key) => key.endsWith('/')) ? 'nospace' : 'done' };
 }
@@ -138,6 +148,29 @@ export async function completeKeys(
   prefix: string,
   call: CallLimits,
 ): Promise<string[]> {
+  // Keys that need quotes are not offered, because each shell quotes differently.
+  return (await namesUnder(client, prefix, call)).filter(isPlainWord);
+}
+
+/** Completes a path in the REPL, which quotes the candidates itself. */
+async function completePaths(
+  client: KvClient,
+  folder: string,
+  typed: string,
+  call: CallLimits,
+): Promise<string[]> {
+  if (typed === '..' || typed === '~') return [`${typed}/`];
+  // A lone dot may be the start of a name such as `.env`.
+  const { base, rest } = typed === '.' ? { base: folder, rest: typed } : splitPath(folder, typed);
+  const start = typed.slice(0, typed.length - rest.length);
+  const names = await namesUnder(client, base + rest, call);
+  return names
+    .filter((name) => name !== base)
+    .map((name) => (typed === '' ? pathTo(folder, name) : start + name.slice(base.length)))
+    .filter((path) => path === escapeLine(path) && !path.includes('\ufffd'));
+}
+
+async function namesUnder(client: KvClient, prefix: string, call: CallLimits): Promise<string[]> {
   const { entries } = await client.range(underPrefix(prefix), {
     ...call,
     consistency: 'stale',
@@ -145,8 +178,5 @@ export async function completeKeys(
     keysOnly: true,
     delimiter,
   });
-  // Keys that need quotes are not offered, because each shell quotes differently.
-  return entries
-    .map((entry) => (entry.type === 'item' ? entry.key : entry.prefix))
-    .filter(isPlainWord);
+  return entries.map((entry) => (entry.type === 'item' ? entry.key : entry.prefix));
 }

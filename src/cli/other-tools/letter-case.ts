@@ -9,7 +9,7 @@ import { topicNamed } from '../help-topics.ts';
 
 /** Puts the names of the command and its subcommands into lower case. Keys and values stay as they are. */
 export async function withLowerCaseNames(
-  context: CommandContext,
+  context: Pick<CommandContext, 'commands'>,
   words: readonly string[],
 ): Promise<readonly string[]> {
   const start = commandIndex(words);
@@ -19,7 +19,10 @@ export async function withLowerCaseNames(
 }
 
 /** How many of the first words are names. */
-async function nameCount(context: CommandContext, words: readonly string[]): Promise<number> {
+async function nameCount(
+  context: Pick<CommandContext, 'commands'>,
+  words: readonly string[],
+): Promise<number> {
   const [first = '', ...rest] = words;
   if (first === 'help') return 1 + (topicNamed(rest[0]) ? 1 : await nameCount(context, rest));
   const entry = findCommand(context, first);

@@ -216,6 +216,7 @@ export class InteractiveShell {
       readOnly: session.settings.readonly === 'on',
       isInTransaction: session.isInTransaction,
       link: this.#watch.link,
+      folder: session.prefix,
     });
     return production ? paint.red(text) : paint.cyan(text);
   }

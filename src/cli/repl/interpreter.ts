@@ -113,6 +113,8 @@ async function runTogether(session: Session, commands: Commands): Promise<number
 /** The key of a `set KEY VALUE` or `get KEY`; undefined for any other command. */
 function keyOf(session: Session, words: readonly string[]): string | undefined {
   const { timing, readonly } = session.settings;
+  // Two paths may name the same key.
+  if (session.hasPaths) return undefined;
   if (session.isInTransaction || timing === 'on' || readonly === 'on') return undefined;
   const [first = '', key, ...rest] = words;
   const name = findCommand(session.options.context, first.toLowerCase())?.name;

@@ -5,7 +5,7 @@ import type { CommandContext, OutputStream } from '../command-context.ts';
 import { runChild } from '../programs/run-child.ts';
 import { takingCtrlC } from '../programs/take-signal.ts';
 
-const pagedCommands = 'get list history ttl diff export events schema help'.split(' ');
+const pagedCommands = 'get list ls tree history ttl diff export events schema help'.split(' ');
 
 /** Whether the output of a command is text that may be long, and that ends by itself. */
 export function isPaged(name: string, { argv, environment }: CommandContext): boolean {

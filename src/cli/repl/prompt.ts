@@ -4,6 +4,7 @@ import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
+import { folderLabel } from '../../terminal/folder-label.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import type { Session } from './session.ts';
 
@@ -29,6 +30,8 @@ export interface PromptState {
   readonly readOnly: boolean;
   readonly isInTransaction: boolean;
   readonly link: ServerLink;
+  /** The current folder; empty or absent at the root. */
+  readonly folder?: string;
 }
 
 /** The link to the server that sent this status. */
@@ -48,14 +51,15 @@ function roleNamed(role: string): NodeRole {
 }
 
 /**
- * For example "prod n1* RO> ": the context, the connected node with a star if it leads, and the
- * access.
+ * For example "prod n1* RO config/> ": the context, the connected node with a star if it leads, the
+ * access, and the current folder.
  */
 export function promptText(state: PromptState): string {
-  const { context, production, readOnly, isInTransaction, link } = state;
+  const { context, production, readOnly, isInTransaction, link, folder } = state;
   const access = readOnly ? ['RO'] : production ? ['RW'] : [];
   const transaction = isInTransaction ? ['(TXN)'] : [];
-  return `${[...(context === undefined ? [] : [context]), ...linkWords(link), ...access, ...transaction].join(' ')}> `;
+  const place = folder ? [folderLabel(folder)] : [];
+  return `${[...(context === undefined ? [] : [context]), ...linkWords(link), ...access, ...transaction, ...place].join(' ')}> `;
 }
 
 function linkWords(link: ServerLink): string[] {

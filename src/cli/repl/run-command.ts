@@ -7,6 +7,7 @@ import { withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { lineInShell, translate, writeItAs } from '../other-tools/translate.ts';
 import { write } from '../output/output.ts';
 import { run } from '../run.ts';
+import { isFolderCommand } from './folders/folder-commands.ts';
 import { isPaged } from './pager.ts';
 import type { Session } from './session.ts';
 import { shellHelp } from './shell-help.ts';
@@ -20,7 +21,7 @@ export async function runCommand(
   isRepeated = false,
 ): Promise<number> {
   session.options.checkCommand?.(typed);
-  const words = await withLowerCaseNames(session.options.context, typed);
+  const words = await withLowerCaseNames({ commands: session.commands }, typed);
   const start = commandIndex(words);
   const translation = translate(withFlags(words.slice(start), words.slice(0, start)));
   if (translation === undefined) return runOwn(session, words);
@@ -35,7 +36,7 @@ export async function runCommand(
 
 async function runOwn(session: Session, words: readonly string[]): Promise<number> {
   const context = session.contextFor(words);
-  const { commands } = session.options.context;
+  const { commands } = session;
   if (/^(help|\?|--help|-h|help (multi|exec|discard))$/i.test(words.join(' '))) {
     await write(context.stdout, shellHelp(context));
     return 0;
@@ -48,6 +49,9 @@ async function runOwn(session: Session, words: readonly string[]): Promise<numbe
       hint: `run 'mokv ${name}' outside of it`,
     });
   }
+  // These also run within a transaction, and are how a script starts to use paths.
+  if (isFolderCommand(entry))
+    return runNamed(session, name, { ...context, folder: session.folder, argv: words });
   const isChange = session.transactions.commitsChanges(words) || mayChange(context, words);
   if (isChange) session.refuseIfReadOnly(name);
   if (await session.transactions.take(context, words)) return 0;

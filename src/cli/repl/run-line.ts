@@ -70,7 +70,6 @@ class ConsoleShell implements CommandShell {
   #editing: Promise<number> | undefined;
 
   constructor(outer: CommandContext, connection: ResolvedConnection, history: History) {
-    this.commands = ['mokv', ...outer.commands.map(({ name }) => name)];
     this.history = history;
     this.#outer = outer;
     // Without colours, and without progress bars, which move the cursor.
@@ -103,6 +102,7 @@ class ConsoleShell implements CommandShell {
       },
       checkCommand: refuseExec,
     });
+    this.commands = ['mokv', ...this.#session.commands.map(({ name }) => name)];
     this.#stopConnecting = connectAhead(this.#session.context);
   }
 
@@ -123,6 +123,7 @@ class ConsoleShell implements CommandShell {
     };
     this.#terminal = { ...terminal, onLine };
     this.#session.settings.readonly = this.#readonly;
+    this.#session.hasFullKeys = terminal.hasFullKeys ?? false;
     try {
       return await runTyped(this.#session, line, signal);
     } finally {
@@ -134,6 +135,7 @@ class ConsoleShell implements CommandShell {
         );
       this.#terminal = undefined;
       this.#editing = undefined;
+      this.#session.hasFullKeys = false;
     }
   }
 
@@ -149,6 +151,10 @@ class ConsoleShell implements CommandShell {
 
   isInTransaction(): boolean {
     return this.#session.isInTransaction;
+  }
+
+  folder(): string {
+    return this.#session.prefix;
   }
 
   async close(): Promise<void> {

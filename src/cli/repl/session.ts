@@ -7,9 +7,10 @@ import type { HostPort } from '../../shared/host-port.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { endOfFlags, formatsOf } from '../arguments/argv.ts';
 import { ClientPool } from '../client-pool.ts';
-import type { CommandContext, CommandEntry } from '../command-context.ts';
+import type { CommandContext, CommandEntry, CurrentFolder } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { ShellOutput } from './command-output.ts';
+import { withFolderCommands } from './folders/folder-commands.ts';
 import { noInput } from './no-input.ts';
 import { defaultSettings, type Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';
@@ -54,9 +55,13 @@ export class Session {
   signal: AbortSignal;
   /** The milliseconds that the user has spent at questions, in pagers and in editors, which are not those of a command. */
   awayMs = 0;
+  /** Whether the line that runs was generated with full keys, so that `cd` must not affect it. */
+  hasFullKeys = false;
   readonly #clients: ClientPool;
   #environment: Environment;
   #connection: ResolvedConnection;
+  #prefix = '';
+  #previousPrefix: string | undefined;
   #scriptDepth = 0;
   #isOver = false;
 
@@ -77,6 +82,37 @@ export class Session {
 
   get isInTransaction(): boolean {
     return this.transactions.isOpen;
+  }
+
+  /** The current folder; empty at the root. */
+  get prefix(): string {
+    return this.#prefix;
+  }
+
+  get folder(): CurrentFolder {
+    return {
+      prefix: this.#prefix,
+      previous: this.#previousPrefix,
+      isTyped: this.#isTyped,
+      change: (prefix) => {
+        this.#previousPrefix = this.#prefix;
+        this.#prefix = prefix;
+      },
+    };
+  }
+
+  /** Whether keys are paths. In a script without `cd`, `./a` and `~/a` are literal keys. */
+  get hasPaths(): boolean {
+    return !this.hasFullKeys && (this.#isTyped || this.#previousPrefix !== undefined);
+  }
+
+  get #isTyped(): boolean {
+    return this.options.terminal !== undefined && this.#scriptDepth === 0;
+  }
+
+  /** All commands, including those that this session does not offer. */
+  get commands(): readonly CommandEntry[] {
+    return withFolderCommands(this.options.context.commands, this.#isTyped);
   }
 
   /** Whether the shell was asked to end. */
@@ -102,7 +138,8 @@ export class Session {
     return {
       ...context,
       argv: [],
-      commands: context.commands.filter((entry) => this.offers(entry)),
+      commands: this.commands.filter((entry) => this.offers(entry)),
+      folder: this.hasPaths ? this.folder : undefined,
       environment,
       // The keyboard belongs to the program after a pipe, so nobody could answer a question.
       ...(this.output.pipe && { stdin: noInput('a command before | has no input') }),

@@ -3,11 +3,16 @@ import { namesByGroup } from '../help/global-help.ts';
 import { type Row, wrappedColumns } from '../help/layout.ts';
 import { topicNames } from '../help-topics.ts';
 import { dotCommandNames } from './dot-commands.ts';
+import { folderCommandNames, isFolderCommand } from './folders/folder-commands.ts';
 
 /** Names everything that the shell does, on one screen of 80 by 24. */
 export function shellHelp(context: CommandContext): string {
   const rows: readonly Row[] = [
-    ...namesByGroup(shownCommands(context)),
+    ...namesByGroup(shownCommands(context).filter((entry) => !isFolderCommand(entry))),
+    [
+      'Folders',
+      `${folderCommandNames.join(' ')}; keys are relative: a, ../a, or ~/a from the root`,
+    ],
     ['Shell', dotCommandNames.map((name) => `.${name}`).join(' ')],
     ['Transaction', 'multi, then set, get, delete and ttl, then exec or discard'],
     ['Other tools', "keys 'a*', SETEX, MSET, kv get, endpoint health: help other-tools"],

@@ -13,6 +13,7 @@ import { type CommandContext, findCommand, withOptions } from '../command-contex
 import { lineOfResult, recordOfResult } from '../keys/operations/operation-output.ts';
 import { messageLines, printJson, write } from '../output/output.ts';
 import { printValue } from '../output/value-output.ts';
+import { resolveKeys } from './folders/in-folder.ts';
 
 const limits = {
   timeoutMs: 5000,
@@ -66,7 +67,8 @@ export class Transactions {
   /** Adds all commands to the open transaction, or none. Outside of one they are a transaction of their own. */
   async run(context: CommandContext, commands: readonly (readonly string[])[]): Promise<void> {
     const operations = [...(this.#operations ?? [])];
-    for (const words of commands) operations.push(...(await operationsOf(context, words)));
+    for (const words of commands)
+      operations.push(...(await resolveKeys(context, await operationsOf(context, words))));
     if (operations.length > sharedLimits.txnListMax) {
       const message = `a transaction has at most ${sharedLimits.txnListMax} operations`;
       throw new MokvError('USAGE', message, { hint: "'batch' does any number, each on its own" });

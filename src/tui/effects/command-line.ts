@@ -52,7 +52,10 @@ export class CommandLine {
     const remembered = shell.history.add(line);
     const actions = screenCommandActions(store.getState(), line);
     if (actions !== undefined) {
-      this.#carryOut([{ type: 'consoleNoted', title: commandLine(line), lines: [] }, ...actions]);
+      this.#carryOut([
+        { type: 'consoleNoted', title: commandLine(line, shell.folder()), lines: [] },
+        ...actions,
+      ]);
       return remembered;
     }
     if (this.#running !== undefined) {
@@ -70,7 +73,9 @@ export class CommandLine {
     if (line === undefined) return;
     const cost: Line[] = [];
     const costing = new AbortController();
-    const asked = this.#inTurn(() => shell.run(line, this.#terminal(cost, costing.signal)));
+    const asked = this.#inTurn(() =>
+      shell.run(line, { ...this.#terminal(cost, costing.signal), hasFullKeys: true }),
+    );
     this.#costing = costing;
     await asked;
     store.dispatch({ type: 'costReceived', change, cost });
@@ -81,7 +86,7 @@ export class CommandLine {
     if (this.#refuses()) return;
     // Up brings back a value that could not be set. The blank keeps it out of the file of the history.
     if (command.startsWith('set ')) await shell.history.add(` ${command}`);
-    const exitCode = await this.#inTurn(() => this.#runInShell(command));
+    const exitCode = await this.#inTurn(() => this.#runInShell(command, true));
     if (exitCode !== 0) store.dispatch(noticed('warning', 'it has failed: press : to see why'));
     else if (made !== undefined) store.dispatch({ type: 'keyShown', key: made });
   }
@@ -176,7 +181,7 @@ export class CommandLine {
     };
   }
 
-  async #runInShell(line: string): Promise<number> {
+  async #runInShell(line: string, hasFullKeys = false): Promise<number> {
     const { store, shell, source } = this.#options;
     const waiting: Line[] = [];
     const flush = (): void => {
@@ -209,13 +214,14 @@ export class CommandLine {
       route.restart();
       return answer;
     };
-    store.dispatch({ type: 'commandStarted', line });
+    store.dispatch({ type: 'commandStarted', line, folder: hasFullKeys ? '' : shell.folder() });
 
     try {
       // Ink draws the line first, which is no part of the time that the command takes.
       await this.#control.drawn();
       return await shell.run(line, {
         ...this.#terminal(waiting, signal),
+        hasFullKeys,
         ask,
         onAttempt: (attempt) => route.add(attempt),
         lend: (work) => this.#control.lend(work).finally(() => route.restart()),
@@ -225,6 +231,7 @@ export class CommandLine {
       clearInterval(timer);
       flush();
       this.#running = undefined;
+      store.dispatch({ type: 'consoleFolderChanged', folder: shell.folder() });
       store.dispatch({ type: 'commandEnded', route: way, staysAtEnd: signal.aborted || hasAsked });
       source.refresh();
     }

@@ -1,4 +1,5 @@
 import { nodeVerbs } from '../../terminal/dashboard-host.ts';
+import { resolvePath } from '../../terminal/key-path.ts';
 import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
 import { noticed } from '../state/actions.ts';
 import { momentHint, parseMoment } from '../state/moments.ts';
@@ -28,12 +29,13 @@ export function screenCommandActions(
     return undefined;
   const name = first.toLowerCase();
   const [one, two] = operands;
-  if (name === 'watch' && two === undefined) return watchActions(one ?? '');
+  const prefixOf = (path = ''): string => resolvePath(state.ui.console.folder, path);
+  if (name === 'watch' && two === undefined) return watchActions(prefixOf(one));
   const verb = state.setup.host === 'dev' && nodeVerbs.find((word) => word === name);
   if (verb)
     return (one === undefined ? [one] : operands).map((node) => controlAction(state, verb, node));
   if (one === undefined) return wordActions(name);
-  if (name === 'changes' && operands.length <= 2) return changesActions(state, one, two ?? '');
+  if (name === 'changes' && operands.length <= 2) return changesActions(state, one, prefixOf(two));
   return undefined;
 }
 

@@ -2,7 +2,7 @@ import { Box, Spacer } from 'ink';
 import type { ReactNode } from 'react';
 import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
-import { consoleTop } from '../state/reduce-console.ts';
+import { consolePrompt, consoleTop } from '../state/reduce-console.ts';
 import { hasConsoleFocus } from '../state/selectors.ts';
 import { InputLine } from './input-line.tsx';
 import { inside } from './layout.ts';
@@ -24,6 +24,7 @@ export function Console({
   const below = console.rows.length - from - shown.length;
   const hasFocus = hasConsoleFocus(state);
   const isAsking = console.activity === 'asking';
+  const label = consolePrompt(console.folder);
   const remarks = [
     console.activity === 'running' && 'running',
     below > 0 && height > 1 && `${below} more below`,
@@ -39,14 +40,17 @@ export function Console({
       )}
       {hasFocus && prompt ? (
         <InputLine
-          label={isAsking ? 'answer: ' : '> '}
+          label={isAsking ? 'answer: ' : label}
           prompt={prompt}
           placeholder={isAsking ? '' : placeholder}
           width={width}
         />
       ) : (
         <Row
-          line={plain(isAsking ? '> press : to answer' : `> press : to type ${placeholder}`, 'dim')}
+          line={plain(
+            isAsking ? '> press : to answer' : `${label}press : to type ${placeholder}`,
+            'dim',
+          )}
           width={width}
         />
       )}

@@ -97,7 +97,8 @@ export type UiAction =
   | { readonly type: 'promptAccepted' }
   /** A command was begun in a pane. `before` is the screen without what its letters did there. */
   | { readonly type: 'promptClaimed'; readonly text: string; readonly before: DashboardState['ui'] }
-  | { readonly type: 'commandStarted'; readonly line: string }
+  | { readonly type: 'commandStarted'; readonly line: string; readonly folder?: string }
+  | { readonly type: 'consoleFolderChanged'; readonly folder: string }
   | {
       readonly type: 'commandPrinted';
       readonly lines: readonly Line[];

@@ -1,3 +1,4 @@
+import { folderLabel } from '../../terminal/folder-label.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
 import type { Reducers } from './actions.ts';
@@ -11,9 +12,9 @@ const limits = {
 
 /** The commands and their answers. */
 export const consoleReducers = {
-  commandStarted: (state, { line }) =>
+  commandStarted: (state, { line, folder }) =>
     withConsole(withUi(state, { notice: undefined }), {
-      rows: bounded([...state.ui.console.rows, { line: commandLine(line), route: [] }]),
+      rows: bounded([...state.ui.console.rows, { line: commandLine(line, folder), route: [] }]),
       activity: 'running',
       scroll: undefined,
     }),
@@ -45,11 +46,16 @@ export const consoleReducers = {
       scroll: undefined,
     });
   },
+  consoleFolderChanged: (state, { folder }) => withConsole(state, { folder }),
   consoleToggled: (state) => withConsole(state, { isLarge: !state.ui.console.isLarge }),
 } satisfies Partial<Reducers>;
 
-export function commandLine(text: string): Line {
-  return [...plain('> ', 'leader'), ...plain(text.trim(), 'strong')];
+export function consolePrompt(folder: string): string {
+  return `${folderLabel(folder)}> `;
+}
+
+export function commandLine(text: string, folder = ''): Line {
+  return [...plain(consolePrompt(folder), 'leader'), ...plain(text.trim(), 'strong')];
 }
 
 /** The width at which the answers are wrapped. */

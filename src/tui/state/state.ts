@@ -168,6 +168,8 @@ export interface ConsoleState {
   readonly scroll: number | undefined;
   /** Whether it covers the view while it has the focus. */
   readonly isLarge: boolean;
+  /** The prefix that `cd` has chosen; empty at the root. */
+  readonly folder: string;
 }
 
 export interface ConsoleRow {
@@ -244,7 +246,7 @@ export function initialState({
       detail: undefined,
       dialog: undefined,
       prompt: undefined,
-      console: { rows: [], activity: 'idle', scroll: undefined, isLarge: false },
+      console: { rows: [], activity: 'idle', scroll: undefined, isLarge: false, folder: '' },
       notice: undefined,
     },
   };

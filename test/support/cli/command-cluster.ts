@@ -8,6 +8,8 @@ import { type CommandResult, type CommandRun, runCommand } from './command-run.t
 export interface CommandCluster {
   readonly store: FakeStore;
   readonly server: FakeServer;
+  /** Leads a command to the server. */
+  readonly environment: { readonly home: string; readonly endpoints: string };
   /** The methods that were called, in order. */
   readonly calls: readonly string[];
   /** Runs `act` whenever a call reaches the server. */
@@ -36,6 +38,9 @@ export function commandsForEachTest(): CommandCluster {
     },
     get server() {
       return cluster.server(0);
+    },
+    get environment() {
+      return { home, endpoints: cluster.server(0).endpoint };
     },
     get calls() {
       return cluster.server(0).calls;

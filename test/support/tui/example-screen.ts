@@ -110,6 +110,7 @@ export function exampleShell(asked: string[]): ScreenOptions['shell'] {
     },
     hint: async (line) => (line === 'set ' ? '<key> [value]' : ''),
     isInTransaction: () => asked.includes('run multi'),
+    folder: () => (asked.includes('run cd cfg') ? 'cfg/' : ''),
     close: async () => undefined,
   };
 }

@@ -1,10 +1,9 @@
 import { authorLine } from '../../../terminal/author-line.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
-import { type Line, plain, type Style, styles, textOf } from '../../../terminal/styled-text.ts';
+import { plain, textOf } from '../../../terminal/styled-text.ts';
 import { type LocalRun, withOptions } from '../../command-context.ts';
-import { colorLevel, paintFor } from '../../output/color.ts';
-import { isJson, writeRaw } from '../../output/output.ts';
-import { renderValue, screenOf } from '../../output/value-output.ts';
+import { isJson } from '../../output/output.ts';
+import { writeStyledLines } from '../../output/styled-output.ts';
+import { renderValue } from '../../output/value-output.ts';
 import type { PlannedChange } from '../files/plan.ts';
 import { printPlan } from '../files/plan-output.ts';
 import { isForPerson, type RecordOptions, RecordPrinter } from '../record-printer.ts';
@@ -52,21 +51,8 @@ export class ChangePrinter extends RecordPrinter {
     if (textOf(line) === this.#heading) return;
     this.#heading = textOf(line);
     await this.flush();
-    await writeStyled(this.#run, line);
+    await writeStyledLines(this.#run, [line]);
   }
-}
-
-async function writeStyled({ stdout, options, environment }: LocalRun, line: Line): Promise<void> {
-  const spans = line.map(({ text, tone }) => ({ text: escapeLine(text), tone }));
-  const screen = screenOf(stdout, options);
-  if (screen) return screen.show([spans]);
-  const paint = await paintFor(colorLevel(options, environment, stdout));
-  const painted = spans.map(({ text, tone }) => {
-    const { color, bold, dimColor }: Style = styles[tone];
-    const style = color ?? (bold ? 'bold' : dimColor && 'dim');
-    return style ? paint[style](text) : text;
-  });
-  await writeRaw(stdout, `${painted.join('')}\n`);
 }
 
 function lastWordsOf({ expired, author }: KeyChange): string | undefined {

@@ -19,7 +19,11 @@ import { noteIfRestricted } from '../restricted-reads.ts';
 import { type EntryOutputOptions, printEntries } from './entry-output.ts';
 import { type Bounds, listEntries } from './list-entries.ts';
 
-interface ListOptions extends ConsistencyOptions, SelectionOptions, EntryOutputOptions, Bounds {}
+export interface ListOptions
+  extends ConsistencyOptions,
+    SelectionOptions,
+    EntryOutputOptions,
+    Bounds {}
 
 export const command: Declaration = {
   sentence: 'List keys in byte order, all from one point in time.',

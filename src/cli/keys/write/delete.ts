@@ -139,7 +139,8 @@ async function deleteInParts(
 function asRange({ range, matching }: Selection): KeyRange | undefined {
   if (matching.match === undefined) return range;
   const prefix = literalPrefix(matching.match, matching);
-  const isPrefix = range.prefix === undefined && matching.match === `${escapePattern(prefix)}*`;
+  const isPrefix =
+    prefix.startsWith(range.prefix ?? '') && matching.match === `${escapePattern(prefix)}*`;
   return isPrefix ? underPrefix(prefix) : undefined;
 }
 

@@ -1,0 +1,25 @@
+import { escapeLine } from '../../terminal/escape-control.ts';
+import { type Line, type Span, type Style, styles } from '../../terminal/styled-text.ts';
+import type { LocalRun } from '../command-context.ts';
+import { colorLevel, paintFor } from './color.ts';
+import { writeRaw } from './output.ts';
+import { screenOf } from './value-output.ts';
+
+/** Escapes the lines, and prints them in their tones where stdout has colors. */
+export async function writeStyledLines(
+  { stdout, options, environment }: LocalRun,
+  lines: readonly Line[],
+): Promise<void> {
+  const escaped = lines.map((line) =>
+    line.map(({ text, tone }) => ({ text: escapeLine(text), tone })),
+  );
+  const screen = screenOf(stdout, options);
+  if (screen) return screen.show(escaped);
+  const paint = await paintFor(colorLevel(options, environment, stdout));
+  const painted = ({ text, tone }: Span): string => {
+    const { color, bold, dimColor }: Style = styles[tone];
+    const style = color ?? (bold ? 'bold' : dimColor && 'dim');
+    return style ? paint[style](text) : text;
+  };
+  await writeRaw(stdout, escaped.map((line) => `${line.map(painted).join('')}\n`).join(''));
+}

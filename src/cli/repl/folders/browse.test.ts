@@ -1,0 +1,132 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+import { commandContext } from '../../../../test/support/cli/command-run.ts';
+import type { CommandShell, LineTerminal } from '../../../terminal/command-shell.ts';
+import { textOf } from '../../../terminal/styled-text.ts';
+import { openCommandShell } from '../run-line.ts';
+
+const cluster = commandsForEachTest();
+let shell: CommandShell;
+
+beforeEach(async () => {
+  cluster.setKeys({
+    'app/a': '1',
+    'app/db/host': 'h',
+    'app/db/port': '5',
+    'my dir/x': '',
+    top: '',
+  });
+  shell = await openCommandShell(commandContext([], { environment: cluster.environment }));
+});
+
+afterEach(() => shell.close());
+
+async function type(line: string, terminal: Partial<LineTerminal> = {}): Promise<string> {
+  const lines: string[] = [];
+  await shell.run(line, {
+    columns: 80,
+    signal: new AbortController().signal,
+    readOnlyHint: undefined,
+    onLine: (one) => lines.push(textOf(one)),
+    ...terminal,
+  });
+  return lines.join('\n');
+}
+
+describe('cd', () => {
+  it.each([
+    ['cd app/db', 'app/db/'],
+    ['cd app/db; CD ..', 'app/'],
+    ['cd app; cd db; cd -', 'app/'],
+    ['cd app; cd', '~'],
+    ['cd app; cd /', '~'],
+    ['cd app; cd "../my dir"', 'my dir/'],
+    ['cd app; cd /app/db', 'app/db/'],
+    ['cd -f new/deep; cd ..', 'new/'],
+  ])('%s leads to %s', async (line, folder) => {
+    expect(await type(`${line}; pwd`)).toBe(folder);
+  });
+
+  it('enters keys that start with a slash', async () => {
+    cluster.setKeys({ '/registry/pods/a': '' });
+    expect(await type('cd /; pwd; cd registry/pods; pwd; cd /; pwd')).toBe('/\n/registry/pods/\n/');
+  });
+
+  it('stays where it is if the folder has no keys', async () => {
+    expect(await type('cd ap; delete --all -y')).toMatch(/folder "ap\/" not found\n.*cd -f ap$/);
+    expect(await type('cd top')).toContain('"top" is a key');
+    expect(shell.folder()).toBe('');
+  });
+
+  it('applies to a transaction as each command is queued', async () => {
+    await type('cd app; multi; set b 2; cd db; mset c 3 ../d 4; exec');
+    expect([...cluster.store.items.keys()]).toEqual(
+      expect.arrayContaining(['app/b', 'app/db/c', 'app/d']),
+    );
+  });
+
+  it('does not apply to a line that the dashboard generated', async () => {
+    await type('cd app');
+    await type('set ./a 2; delete top', { hasFullKeys: true });
+    expect(cluster.store.items.has('./a')).toBe(true);
+    expect(cluster.store.items.has('top')).toBe(false);
+    expect(await type('get a')).toBe('1');
+  });
+});
+
+describe('ls and tree', () => {
+  it.each([
+    ['ls', 'app/       "my dir/"  top'],
+    ['ls app', 'a    db/'],
+    ['cd app; ls -l', 'a    1\ndb/  2 keys'],
+    ['cd app; ls db/p*', 'port'],
+    ['ls app/a', 'a'],
+    ['cd app; ls -j', '{"key":"app/a"}\n{"prefix":"app/db/","keys":2}'],
+    ['ls gone', 'mokv: there is no key under "gone"'],
+    ['tree app', 'app/\n├── a\n└── db/\n    ├── host\n    └── port'],
+    ['tree app -L 1', 'app/\n├── a\n└── db/ (2 keys)'],
+  ])('%s', async (line, output) => {
+    expect(await type(line)).toBe(output);
+  });
+
+  it('are bounded in a large folder', async () => {
+    for (let at = 1000; at < 2100; at += 1) cluster.store.put(`big/${at}`, '');
+    expect(await type('cd big; ls')).toMatch(/first 1000 entries are shown\n.*--after 1999$/);
+    expect(await type('ls --after 2098')).toBe('2099');
+    const tree = await type('tree ~');
+    expect(tree).toContain('└── … (1100 keys in total)');
+    expect(tree).toContain('port');
+    expect(tree.split('\n').length).toBeLessThan(70);
+  });
+
+  it('escape control characters', async () => {
+    cluster.setKeys({ 'odd/\x1b[2J': '' });
+    expect(await type('ls odd; tree odd')).toBe('\\x1b[2J\nodd/\n└── \\x1b[2J');
+  });
+});
+
+it.each([
+  ['get ', ['a ', 'db/']],
+  ['get db/h', ['db/host ']],
+  ['cd ', ['db/']],
+  ['cd ..', ['../']],
+  ['ls ../m', ['"../my dir/"']],
+  ['copy a ~/t', ['~/top ']],
+])('completes %j in a folder', async (line, candidates) => {
+  await type('cd app');
+  expect((await shell.complete(line)).candidates).toEqual(candidates);
+});
+
+describe('a script', () => {
+  const script = async (text: string) => (await cluster.run(['repl', '-c', text])).stdout;
+
+  it('lists all levels with ls, and takes keys literally', async () => {
+    expect(await script('ls app/')).toBe('app/a\napp/db/host\napp/db/port\n');
+    await script('set ~/a 1; set ../b 2');
+    expect(['~/a', '../b'].every((key) => cluster.store.items.has(key))).toBe(true);
+  });
+
+  it('may enter a folder that has no keys yet', async () => {
+    expect(await script('cd new; set -q a 1; ls; get ~/app/a')).toBe('new/a\n1');
+  });
+});

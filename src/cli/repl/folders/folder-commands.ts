@@ -1,0 +1,38 @@
+import type { CommandEntry } from '../../command-context.ts';
+
+const common = { group: 'Keys', readOnly: true } as const;
+
+/** The commands that only the REPL has. */
+const folderCommands: readonly CommandEntry[] = [
+  {
+    ...common,
+    name: 'cd',
+    summary: 'Change the current folder',
+    load: async () => ({ command: (await import('./cd.ts')).cdCommand }),
+  },
+  {
+    ...common,
+    name: 'pwd',
+    summary: 'Print the current folder',
+    load: async () => ({ command: (await import('./cd.ts')).pwdCommand }),
+  },
+  { ...common, name: 'ls', summary: 'List one level of a folder', load: () => import('./ls.ts') },
+  { ...common, name: 'tree', summary: 'Show a folder as a tree', load: () => import('./tree.ts') },
+];
+
+export const folderCommandNames: readonly string[] = folderCommands.map(({ name }) => name);
+
+/** Adds the folder commands, which come first to override an alias. In a script, `ls` remains the alias of `list`. */
+export function withFolderCommands(
+  commands: readonly CommandEntry[],
+  isTyped: boolean,
+): readonly CommandEntry[] {
+  return [
+    ...folderCommands.filter(({ name }) => isTyped || name !== 'ls'),
+    ...commands.filter((entry) => !folderCommands.includes(entry)),
+  ];
+}
+
+export function isFolderCommand(entry: CommandEntry | undefined): boolean {
+  return entry !== undefined && folderCommands.includes(entry);
+}

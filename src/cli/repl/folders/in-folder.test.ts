@@ -1,0 +1,131 @@
+import { describe, expect, it } from 'vitest';
+import { commandContext } from '../../../../test/support/cli/command-run.ts';
+import { placeholderOf } from '../../arguments/flags.ts';
+import type { Declaration, GroupDeclaration } from '../../command-context.ts';
+import { commandTable } from '../../command-table.ts';
+import { run } from '../../run.ts';
+
+type AnyDeclaration = Declaration | GroupDeclaration;
+
+function leavesOf(name: string, command: AnyDeclaration): [string, Declaration][] {
+  if (!('subcommands' in command)) return [[name, command]];
+  return Object.entries(command.subcommands).flatMap(([word, one]) =>
+    leavesOf(`${name} ${word}`, one),
+  );
+}
+
+function withAction(command: AnyDeclaration, action: Declaration['action']): AnyDeclaration {
+  if (!('subcommands' in command)) return { ...command, action };
+  const entries = Object.entries(command.subcommands);
+  const subcommands = entries.map(([word, one]) => [word, withAction(one, action)]);
+  return { ...command, subcommands: Object.fromEntries(subcommands) };
+}
+
+/** Runs a line in the folder `app/`, and returns what the action of its command receives. */
+async function receivedBy(line: string, prefix = 'app/') {
+  let received: { values: unknown[]; options: object } | undefined;
+  const commands = commandTable.map((entry) => ({
+    ...entry,
+    load: async () => ({
+      command: withAction((await entry.load()).command, async ({ options }, ...values) => {
+        received = { values, options };
+      }),
+    }),
+  }));
+  const context = commandContext(line.split(' '));
+  const folder = { prefix, previous: '', isTyped: true, change: () => undefined };
+  const exit = await run({ ...context, commands, folder });
+  return { exit, stderr: context.stderr.text, ...received };
+}
+
+const offered = commandTable.filter(({ name, ownsTerminal }) => !ownsTerminal || name === 'edit');
+const leaves = (
+  await Promise.all(offered.map(async ({ name, load }) => leavesOf(name, (await load()).command)))
+).flat();
+
+/** Placeholders that never name a key. A new one belongs here or in `kinds` of in-folder.ts. */
+const noPaths = new Set(
+  `a action addr b bytes command context dir duration etcd file files format how id index kind
+  lease level list n name name=value names new node nodes number numbers old path payload
+  percent revision role seconds shell statefulset step text time token-id user value when who
+  words`.split(/\s+/),
+);
+
+describe('every command of the REPL', () => {
+  const cases = leaves
+    .filter(([name]) => !name.startsWith('gossip keys'))
+    .flatMap(([name, { arguments: declared = [], flags = [] }]) => {
+      const fill = (count: number): string[] =>
+        declared.slice(0, count).map((one) => one.argChoices?.[0] ?? '1');
+      const required = fill(declared.filter((one) => one.required).length);
+      const needed = flags.filter((one) => one.mandatory).flatMap(({ long = '' }) => [long, '1']);
+      const lines = [
+        ...declared.flatMap((one, at) =>
+          noPaths.has(one.name()) ? [] : [[...fill(at), 'PATH', ...required.slice(at + 1)]],
+        ),
+        ...flags.flatMap((one) =>
+          placeholderOf(one) === '' || one.argChoices || noPaths.has(placeholderOf(one))
+            ? []
+            : [[...required, one.long, 'PATH']],
+        ),
+      ];
+      return lines.map((words) => [name, ...words, ...needed].join(' '));
+    });
+
+  it.each(cases)('resolves the path in: %s', async (line) => {
+    const { exit, stderr, values, options } = await receivedBy(line);
+    expect(exit, stderr).toBe(0);
+    expect(JSON.stringify([values, options])).toContain('"app/PATH"');
+  });
+
+  it('stays in the folder, fails, or is known to name no keys, if it is given no path', async () => {
+    const others: string[] = [];
+    const ofKeys = offered.filter(({ group }) => group === 'Keys').map(({ name }) => name);
+    for (const [name, { arguments: declared = [] }] of leaves) {
+      if (!ofKeys.includes(name.replace(/ .*/, ''))) continue;
+      const words = declared.filter((one) => one.required).map(() => '1');
+      const { exit, values, options } = await receivedBy([name, ...words].join(' '));
+      if (exit === 0 && !JSON.stringify([values, options]).includes('"app/')) others.push(name);
+    }
+    // Without a key, the first six fail by themselves.
+    expect(others.join(', ')).toBe(
+      'get, delete, exists, ttl, history, revert, outcome, lease grant, lease list, lease show, lease keep-alive, lease revoke',
+    );
+  });
+});
+
+describe('a command in a folder', () => {
+  it.each<[string, object]>([
+    ['delete --all', { options: { prefix: 'app/', all: undefined } }],
+    ['delete --match *.json -i', { options: { prefix: 'app/', match: 'app/*.json' } }],
+    ['list --match ../web/*', { options: { match: 'web/*' } }],
+    ['revert --undo 7', { options: { prefix: 'app/' } }],
+    ['get --prefix a', { options: { prefix: 'app/a' } }],
+    ['get a --prefix', { values: [['app/a']], options: { prefix: true } }],
+    ['diff -r a ~/b', { values: ['app/a', 'b'] }],
+    ['diff a.yaml', { values: ['a.yaml', undefined], options: { prefix: 'app/' } }],
+    ['import a --prefix ~', { options: { prefix: '' } }],
+    ['gossip keys use a', { values: ['a'] }],
+    ['set a b', { values: ['app/a', 'b'], stderr: 'key "app/a"\n' }],
+    ['set /a b', { values: ['/a', 'b'], stderr: '' }],
+    ['get a', { stderr: '' }],
+  ])('%s', async (line, expected) => {
+    expect(await receivedBy(line)).toMatchObject(expected);
+  });
+
+  it('takes the pattern characters of a folder literally', async () => {
+    expect((await receivedBy('list --match *', 'a*/')).options).toMatchObject({ match: 'a\\*/*' });
+  });
+
+  it.each([
+    ['txn a.yaml', 'cd; txn FILE; cd -'],
+    ['batch', 'cd; batch FILE; cd -'],
+    ['import a', "'--prefix .'"],
+    ['delete --prefix=', 'the prefix is empty'],
+    ['set app/a 1', 'write a, or ./app/a if you mean "app/app/a"'],
+  ])('rejects %s', async (line, text) => {
+    const { exit, stderr, values } = await receivedBy(line);
+    expect({ exit, values }).toEqual({ exit: 2, values: undefined });
+    expect(stderr).toContain(text);
+  });
+});

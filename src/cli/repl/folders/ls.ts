@@ -1,0 +1,147 @@
+import type { ReadOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { escapePattern, hasPatternCharacters } from '../../../shared/key-pattern.ts';
+import { wordToPaste } from '../../../shared/shell-word.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
+import { pathTo, resolvePath, splitPath } from '../../../terminal/key-path.ts';
+import { type Line, plain } from '../../../terminal/styled-text.ts';
+import { widthOf } from '../../../terminal/terminal-text.ts';
+import { withReadClient } from '../../arguments/consistency-option.ts';
+import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
+import { underPrefix } from '../../arguments/key-argument.ts';
+import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { noneSelected, type Selection } from '../../keys/key-selection.ts';
+import { printEntries } from '../../keys/read/entry-output.ts';
+import { type ListOptions, command as list } from '../../keys/read/list.ts';
+import { type ListedEntry, listEntries } from '../../keys/read/list-entries.ts';
+import { isForPerson } from '../../keys/record-printer.ts';
+import { noteIfRestricted } from '../../keys/restricted-reads.ts';
+import { printNote } from '../../output/output.ts';
+import { writeStyledLines } from '../../output/styled-output.ts';
+import { findFolder } from './find-folder.ts';
+
+const limits = { entriesOnScreen: 1000, gapColumns: 2 } as const;
+
+/** The flags of `list` that make sense for one level. */
+const sharedFlags =
+  /^--(values|meta|after|reverse|consistency|max-lag|raw|base64|hex|null|keys-only)$/;
+
+interface LsOptions extends ListOptions {
+  readonly long?: boolean;
+}
+
+export const command: Declaration = {
+  ...list,
+  sentence: 'List the keys and folders directly in a folder.',
+  examples: ['ls', 'ls -l config/api', 'ls *.json'],
+  exitCodes: [0, 2, 3, 5, 6],
+  notes: `A pipe gets full keys. 'list' prints all levels and has more flags; in a script,
+ls is an alias of list.`,
+  arguments: [argument('[entry]', 'a folder, the start of a name, or a pattern')],
+  flags: [
+    flag('-l, --long', 'show values, and how many keys each folder has'),
+    flag(
+      '--limit <n>',
+      `print at most n entries (on a terminal: ${limits.entriesOnScreen})`,
+      parseWholeNumber,
+    ),
+    ...(list.flags ?? []).filter(({ long }) => sharedFlags.test(long ?? '')),
+  ],
+  action: ls,
+};
+
+async function ls(typed: Run<LsOptions>, path: string | undefined): Promise<void> {
+  const { long, values = long && !typed.options.meta } = typed.options;
+  const run = withOptions(typed, { ...typed.options, values: values ?? false });
+  const { limit = run.stdout.isTTY ? limits.entriesOnScreen : undefined } = run.options;
+  await withReadClient(run, async (client, read) => {
+    const selection = await selectionAt(client, run.folder?.prefix ?? '', path ?? '.', read);
+    const request = {
+      ...run.options,
+      ...read,
+      ...noteIfRestricted(run, selection.range),
+      delimiter: '/',
+      keysOnly: !values,
+    };
+    if (limit === undefined) {
+      const printed = await printEntries(run, listEntries(client, selection, request));
+      return reportEmpty(run, selection, path, printed);
+    }
+    const entries: ListedEntry[] = [];
+    for await (const entry of listEntries(client, selection, { ...request, limit: limit + 1 }))
+      entries.push(entry);
+    const shown = entries.slice(0, limit);
+    await print(run, shown, (selection.range.prefix ?? '').replace(/[^/]*$/, ''));
+    await reportEmpty(run, selection, path, shown.length);
+    const last = shown.at(-1);
+    if (last === undefined || entries.length === shown.length) return;
+    const after = wordToPaste(pathTo(run.folder?.prefix ?? '', nameOf(last)), 'KEY');
+    const hint = `for the next ones, add --after ${after}`;
+    await printNote(run, `only the first ${limit} entries are shown`, hint);
+  });
+}
+
+/** A path that is no folder selects the names that start with it, or that match it. */
+async function selectionAt(
+  client: KvClient,
+  current: string,
+  path: string,
+  read: ReadOptions,
+): Promise<Selection> {
+  const folder = await findFolder(client, current, path, read);
+  if (folder !== undefined) return { range: underPrefix(folder), matching: {} };
+  if (!hasPatternCharacters(path))
+    return { range: underPrefix(resolvePath(current, path)), matching: {} };
+  const { base, rest } = splitPath(current, path);
+  const parent = rest.replace(/[^/]*[*?[\\].*/s, '');
+  return { range: underPrefix(base + parent), matching: { match: escapePattern(base) + rest } };
+}
+
+async function reportEmpty(
+  run: Run<LsOptions>,
+  selection: Selection,
+  path: string | undefined,
+  printed: number,
+): Promise<void> {
+  if (printed > 0 || run.options.after !== undefined) return;
+  const error = noneSelected('list', selection);
+  if (path !== undefined) throw error;
+  await printNote(run, error.message);
+}
+
+/** Only a person gets names without their folder: a program after a pipe does not know the folder. */
+async function print(
+  run: Run<LsOptions>,
+  entries: readonly ListedEntry[],
+  folder: string,
+): Promise<void> {
+  if (!isForPerson(run)) return void (await printEntries(run, entries));
+  const relative = entries.map((entry): ListedEntry => {
+    const name = nameOf(entry).slice(folder.length) || '.';
+    return entry.type === 'group' ? { ...entry, prefix: name } : { ...entry, key: name };
+  });
+  if (run.options.values || run.options.meta) await printEntries(run, relative);
+  else await writeStyledLines(run, inColumns(relative, run.stdout.columns ?? 80));
+}
+
+function nameOf(entry: ListedEntry): string {
+  return entry.type === 'group' ? entry.prefix : entry.key;
+}
+
+/** Fills the columns from top to bottom, as ls does. */
+function inColumns(entries: readonly ListedEntry[], columns: number): Line[] {
+  const cells = entries.map((entry) => {
+    const name = escapeLine(nameOf(entry));
+    const tone = entry.type === 'group' ? ('name' as const) : ('normal' as const);
+    return { text: /\s/.test(name) ? `"${name}"` : name, tone };
+  });
+  const widest = cells.reduce((most, { text }) => Math.max(most, widthOf(text)), 0);
+  const width = widest + limits.gapColumns;
+  const rows = Math.ceil(cells.length / Math.max(Math.floor(columns / width), 1));
+  const lines = Map.groupBy(cells, (_, index) => index % rows);
+  return [...lines.values()].map((line) =>
+    line.flatMap((cell, index) =>
+      index === line.length - 1 ? [cell] : [cell, ...plain(' '.repeat(width - widthOf(cell.text)))],
+    ),
+  );
+}

@@ -1,0 +1,116 @@
+import type { RangeOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { count } from '../../../shared/quantity.ts';
+import { type Line, plain } from '../../../terminal/styled-text.ts';
+import {
+  type ConsistencyOptions,
+  consistencyFlags,
+  withReadClient,
+} from '../../arguments/consistency-option.ts';
+import { flag, parseWholeNumber } from '../../arguments/flags.ts';
+import { underPrefix } from '../../arguments/key-argument.ts';
+import type { Declaration, Run } from '../../command-context.ts';
+import { noteIfRestricted } from '../../keys/restricted-reads.ts';
+import { printNote } from '../../output/output.ts';
+import { writeStyledLines } from '../../output/styled-output.ts';
+import { findFolder, folderArgument, folderNotFound, folderOf } from './find-folder.ts';
+
+const limits = {
+  entries: 200,
+  /** One folder gets at most this part of the entries, so that a large one does not hide its siblings. */
+  folderShare: 1 / 4,
+  concurrentReads: 8,
+} as const;
+
+interface TreeOptions extends ConsistencyOptions {
+  readonly depth?: number;
+  readonly limit: number;
+}
+
+export const command: Declaration = {
+  sentence: 'Show a folder as a tree. Folders that do not fit show their number of keys.',
+  examples: ['tree', 'tree config -L 2'],
+  exitCodes: [0, 2, 3, 5, 6],
+  arguments: [folderArgument],
+  flags: [
+    flag('-L, --depth <n>', 'show at most n levels', parseWholeNumber),
+    flag('--limit <n>', 'show at most n entries', parseWholeNumber).default(limits.entries),
+    ...consistencyFlags,
+  ],
+  formats: [],
+  action: tree,
+};
+
+interface TreeNode {
+  /** The full key or prefix. */
+  readonly name: string;
+  /** Undefined for a key. */
+  readonly keys?: number;
+  /** Undefined until the folder is read. */
+  children?: readonly TreeNode[];
+  hasMore?: boolean;
+}
+
+async function tree(run: Run<TreeOptions>, path: string | undefined = '.'): Promise<void> {
+  const current = run.folder?.prefix ?? '';
+  await withReadClient(run, async (client, read) => {
+    const name = await findFolder(client, current, path, read);
+    if (name === undefined) throw folderNotFound(folderOf(current, path));
+    const root: TreeNode = { name };
+    const options = { ...read, ...noteIfRestricted(run, underPrefix(name)) };
+    const isCut = await expand(client, root, run.options, options);
+    await writeStyledLines(run, [plain(name || '~', 'name'), ...linesOf(root, '')]);
+    if (isCut) await printNote(run, 'the tree is incomplete', 'name a folder, or raise --limit');
+  });
+}
+
+/** Reads level by level, so that the limit cuts off the deepest entries. @returns whether it cut off any. */
+async function expand(
+  client: KvClient,
+  root: TreeNode,
+  { depth = Number.POSITIVE_INFINITY, limit }: TreeOptions,
+  read: RangeOptions,
+): Promise<boolean> {
+  const queue = [{ node: root, level: 1 }];
+  const page = { ...read, delimiter: '/', keysOnly: true };
+  let remaining = limit;
+  let isCut = false;
+  while (queue.length > 0 && remaining > 0) {
+    const pageLimit = Math.ceil(limit * limits.folderShare);
+    const reads = queue.splice(0, limits.concurrentReads).map(async (one) => ({
+      ...one,
+      ...(await client.range(underPrefix(one.node.name), { ...page, limit: pageLimit })),
+    }));
+    for (const { node, level, entries, more } of await Promise.all(reads)) {
+      const children = entries
+        .slice(0, remaining)
+        .map(
+          (one): TreeNode =>
+            one.type === 'group' ? { name: one.prefix, keys: one.keys } : { name: one.key },
+        );
+      remaining -= children.length;
+      node.hasMore = more || children.length < entries.length;
+      isCut ||= node.hasMore;
+      if (children.length > 0) node.children = children;
+      const folders = level < depth ? children.filter(({ keys }) => keys !== undefined) : [];
+      for (const folder of folders) queue.push({ node: folder, level: level + 1 });
+    }
+  }
+  return isCut || queue.length > 0;
+}
+
+function linesOf({ name, keys, children = [], hasMore }: TreeNode, indent: string): Line[] {
+  const lines = children.flatMap((child, index) => {
+    const isLast = index === children.length - 1 && !hasMore;
+    const isClosed = child.keys !== undefined && child.children === undefined;
+    const line = [
+      ...plain(`${indent}${isLast ? '└── ' : '├── '}`, 'dim'),
+      ...plain(child.name.slice(name.length) || '.', child.keys === undefined ? 'normal' : 'name'),
+      ...(isClosed ? plain(` (${count(child.keys, 'key')})`, 'dim') : []),
+    ];
+    return [line, ...linesOf(child, `${indent}${isLast ? '    ' : '│   '}`)];
+  });
+  if (!hasMore || children.length === 0) return lines;
+  const total = keys === undefined ? '' : ` (${count(keys, 'key')} in total)`;
+  return [...lines, plain(`${indent}└── …${total}`, 'dim')];
+}
