@@ -42,7 +42,9 @@ async function loadAndRun(
     foreign === undefined
       ? await runCommand(await withPaths(entry, context), rest, context)
       : new MokvError('USAGE', foreign);
-  if (refusal !== undefined) throw await advised(context, refusal);
+  if (refusal === undefined) return;
+  const { withQuotesHint } = await import('./arguments/unquoted-value.ts');
+  throw await advised(context, entry.name === 'set' ? withQuotesHint(refusal, rest) : refusal);
 }
 
 async function withPaths(entry: CommandEntry, { folder }: CommandContext): Promise<CommandEntry> {

@@ -41,7 +41,7 @@ describe('connect', () => {
 
   it('refuses what is no address, and names what is no certificate', async () => {
     const pems = { ca: missing, cert: missing, key: missing };
-    await expect(connect('nonsense', pems)).rejects.toMatchObject({ code: 'USAGE' });
+    await expect(connect('non sense', pems)).rejects.toMatchObject({ code: 'USAGE' });
     await expect(connect('a:1', pems)).rejects.toMatchObject({ code: 'CONFIG' });
     const bytes = { ca: Buffer.from('x'), cert: Buffer.from('x'), key: Buffer.from('x') };
     await expect(connect('a:1', bytes)).rejects.toMatchObject({

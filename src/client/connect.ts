@@ -11,7 +11,7 @@ import {
   mustBe,
 } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
-import { type HostPort, parseEndpoint } from '../shared/host-port.ts';
+import { type HostPort, parseEndpoint, withDefaultPort } from '../shared/host-port.ts';
 import {
   type ClientSecurity,
   credentialsOf,
@@ -152,7 +152,7 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
 }
 
 function endpointOf(text: string): HostPort {
-  return parseEndpoint(text.trim());
+  return parseEndpoint(withDefaultPort(text.trim()));
 }
 
 function givenToken(options: Identity): Pick<Identity, 'token' | 'tokenFile'> {

@@ -106,6 +106,6 @@ describe('a channel of grpc-js to mokv:///', () => {
   });
 
   it('refuses what is no address', () => {
-    expect(() => connect('mokv:///127.0.0.1')).toThrow('"127.0.0.1" is not an address');
+    expect(() => connect('mokv:///127.0.0.1:0')).toThrow('"127.0.0.1:0" is not an address');
   });
 });

@@ -1,6 +1,6 @@
 import { experimental, status } from '@grpc/grpc-js';
 import { MokvError } from '../shared/errors.ts';
-import { type HostPort, parseHostPort } from '../shared/host-port.ts';
+import { type HostPort, parseHostPort, splitEndpoints } from '../shared/host-port.ts';
 import { anyServerName } from '../shared/names.ts';
 
 /** The name of the load-balancing policy of `mokv:` targets. */
@@ -85,7 +85,7 @@ export class SeedResolver implements experimental.Resolver {
 }
 
 function seedsOf({ path }: experimental.GrpcUri): HostPort[] {
-  return path.split(',').map((text) => {
+  return splitEndpoints(path).map((text) => {
     const seed = parseHostPort(text);
     if (seed !== undefined) return seed;
     throw new MokvError('USAGE', `"${text}" is not an address of the form host:port`, {

@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { formatHostPort, isHost, parseEndpoint, parseHostPort, parsePort } from './host-port.ts';
+import {
+  formatHostPort,
+  isHost,
+  parseEndpoint,
+  parseHostPort,
+  parsePort,
+  splitEndpoints,
+} from './host-port.ts';
 
 describe('parseHostPort', () => {
   it.each([
@@ -63,5 +70,11 @@ it.each(['host', 'host:0', '::1:8400', 'http://host:1'])('refuses the endpoint "
       code: 'USAGE',
       message: `"${text}" is not an address of the form host:port`,
     }),
+  );
+});
+
+it('adds the default port to endpoints without one', () => {
+  expect(splitEndpoints('n1, 10.0.0.1,[::1],n2:1,8410,::1,').join(' ')).toBe(
+    'n1:8400 10.0.0.1:8400 [::1]:8400 n2:1 8410 ::1 ',
   );
 });

@@ -28,6 +28,20 @@ export function parseEndpoint(text: string): HostPort {
   });
 }
 
+export const defaultPort = 8400;
+
+/** Adds the default port to a host that a user gave without one. Returns any other text as it is. */
+export function withDefaultPort(text: string): string {
+  if (/^\[.*\]$/.test(text) && isIPv6(text.slice(1, -1))) return `${text}:${defaultPort}`;
+  // IPv6 needs its brackets, because `::1:8400` is a valid address too.
+  return isHostName(text) ? `${text}:${defaultPort}` : text;
+}
+
+/** Splits a list of endpoints as users write it, such as `n1, n2:8410`. */
+export function splitEndpoints(list: string): string[] {
+  return list.split(',').map((text) => withDefaultPort(text.trim()));
+}
+
 export function formatHostPort({ host, port }: HostPort): string {
   // The first call of isIPv6 compiles a pattern for 5 ms, which most commands can do without.
   return host.includes(':') && isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;

@@ -15,18 +15,21 @@ export interface PastOptions {
 const times = "10m, 14:30 or '2026-01-31 14:30'";
 
 export const pastFlags = [
-  flag(
-    '--rev <n>',
-    'the value as it was at this revision, while a server knows it',
-    parseWholeNumber,
+  flag('--rev <n>', 'read as of this revision, while a server retains it', parseWholeNumber),
+  flag('--at <time>', `read as of a time: ${times}`, (text) => parseTime(text, 'a time')).conflicts(
+    'rev',
   ),
-  flag('--at <time>', `the same at a time: ${times}`, (text) =>
-    parseTime(text, 'a time'),
-  ).conflicts('rev'),
 ];
 
 export function parsePast(text: string): Past {
   return /^\d+$/.test(text) ? parseWholeNumber(text) : parseTime(text, 'a revision, or a time');
+}
+
+/** Parses the first revision of a period, or the last moment before the period. */
+export function parsePastStart(text: string): Past {
+  if (/^\d+$/.test(text)) return parseWholeNumber(text);
+  const time = parseExactTime(text, 'a revision, or a time');
+  return 'agoMs' in time ? time : { timeMs: Math.max(time.timeMs - 1, 0) };
 }
 
 /** Parses the start of a period to Unix milliseconds, by this machine's clock. */

@@ -117,7 +117,10 @@ describe('a file of contexts', () => {
     ['contexts: {a: {cert: ""}}', 'contexts.a: cert must be a string that is not empty'],
     ['contexts: {a: {insecure: no}}', 'contexts.a: insecure must be true or false'],
     ['contexts: {a: {cluster: x}}', 'contexts.a: cluster must be the id of a cluster'],
-    ['contexts: {a: {endpoints: [x]}}', 'contexts.a: "x" is not an address of the form host:port'],
+    [
+      'contexts: {a: {endpoints: ["x:y"]}}',
+      'contexts.a: "x:y" is not an address of the form host:port',
+    ],
     ['current: a', 'current names "a", and there is no such context'],
   ])('that is wrong is named: %s', async (text, what) => {
     await save(text);

@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from 'commander';
+import { splitEndpoints } from '../../shared/host-port.ts';
 import { argument, flag } from '../arguments/flags.ts';
 import type { GroupDeclaration } from '../command-context.ts';
 import { listFormats } from '../output/output.ts';
@@ -176,7 +177,7 @@ function settingsSchema({ z }: SchemaParts) {
 }
 
 function splitList(text: string): readonly string[] {
-  const parts = text.split(',').map((part) => part.trim());
+  const parts = splitEndpoints(text);
   if (parts.every((part) => part !== '')) return parts;
   throw new InvalidArgumentError('It must be addresses, separated by commas.');
 }

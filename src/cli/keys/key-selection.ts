@@ -107,10 +107,14 @@ export function patternHint(command: string, text: string): string | undefined {
   return `for a pattern: mokv ${command} --match ${shellWord(text)}`;
 }
 
-/** NOT_FOUND for keys that were named. */
-export function keysNotFound(command: string, keys: readonly string[]): MokvError {
+/** NOT_FOUND for keys that were named. `ofFolder` is the result of `folderHint`. */
+export function keysNotFound(
+  command: string,
+  keys: readonly string[],
+  ofFolder?: string,
+): MokvError {
   const names = `${keys.length === 1 ? 'key' : 'keys'} ${samplesText(keys, keys.length)}`;
-  const hint = keys.map((key) => patternHint(command, key)).find(Boolean);
+  const hint = ofFolder ?? keys.map((key) => patternHint(command, key)).find(Boolean);
   return new MokvError('NOT_FOUND', `${names} not found`, { hint });
 }
 

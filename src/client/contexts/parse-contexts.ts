@@ -8,7 +8,7 @@ import {
 } from '../../shared/check-fields.ts';
 import { isClusterId } from '../../shared/cluster-identity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { parseHostPort } from '../../shared/host-port.ts';
+import { parseHostPort, withDefaultPort } from '../../shared/host-port.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { hasSecret } from '../../shared/secret-text.ts';
 import { parseYamlDocument } from '../../shared/yaml.ts';
@@ -120,7 +120,7 @@ function mistakeInContext(name: string, context: SavedContext): string | undefin
   const mistake = mistakeInFields('a context', context, contextChecks);
   if (mistake !== undefined) return mistake;
   const { endpoints, insecure, cacert, cert, key, serverName } = context;
-  const odd = endpoints?.find((text) => parseHostPort(text) === undefined);
+  const odd = endpoints?.find((text) => parseHostPort(withDefaultPort(text)) === undefined);
   if (odd !== undefined) return `${quoted(odd)} is not an address of the form host:port`;
   if (context.tokenFile && (insecure || cert || key))
     return 'tokenFile contradicts insecure, cert and key';

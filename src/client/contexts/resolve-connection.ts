@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
+import { defaultPort, splitEndpoints } from '../../shared/host-port.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { refuseSecret } from '../../shared/secret-text.ts';
 import type { Access } from './access-file.ts';
@@ -55,7 +56,7 @@ export interface ResolvedConnection {
   readonly security: ResolvedSecurity;
 }
 
-export const defaultEndpoints = '127.0.0.1:8400';
+export const defaultEndpoints = `127.0.0.1:${defaultPort}`;
 
 const flagNames: Readonly<Record<Setting, string>> = {
   endpoints: 'endpoints',
@@ -99,7 +100,7 @@ export async function resolveConnection(
   return {
     context,
     production: fields.production === true && !isReplaced(source, security, context),
-    endpoints: { value: endpointsIn(value), source },
+    endpoints: { value: splitEndpoints(value), source },
     clusterId: options.pin || isElsewhere ? undefined : (access ?? fields).cluster,
     security,
   };
@@ -119,10 +120,6 @@ function decidesUser(layer: Layer): boolean {
   return credentialOf(layer) !== undefined || layer.insecure?.value === true;
 }
 
-function endpointsIn(list: string): string[] {
-  return list.split(',').map((text) => text.trim());
-}
-
 /**
  * A server can use a token that it is sent, which it cannot do with a certificate. So the token of a context goes only
  * where that context leads: earlier layers may only choose among its endpoints, and later ones do not count.
@@ -132,11 +129,11 @@ function boundToToken(layers: readonly Layer[], context: Layer): readonly Layer[
 
   if (tokenFile === undefined || layers.find(decidesUser) !== context) return layers;
   const used = layers.slice(0, layers.indexOf(context) + 1);
-  const own = endpointsIn(endpoints?.value ?? defaultEndpoints);
+  const own = splitEndpoints(endpoints?.value ?? defaultEndpoints);
   for (const setting of ['endpoints', 'cacert', 'serverName'] as const) {
     const given = firstGiven(used, setting);
     if (given === undefined || given.value === context.given[setting]?.value) continue;
-    if (setting === 'endpoints' && endpointsIn(given.value).every((one) => own.includes(one)))
+    if (setting === 'endpoints' && splitEndpoints(given.value).every((one) => own.includes(one)))
       continue;
     const message = `${given.source} may lead to another cluster than the token of ${tokenFile.source} is for`;
     const way = tokenFile.content
@@ -254,8 +251,8 @@ function layerOfDevCluster(
     (flags.insecure ?? flags.given.cacert) !== undefined ||
     ['ca.pem', 'data'].some((name) => home !== undefined && existsSync(join(home, '.mokv', name)));
   const cluster = hasOwn ? undefined : readDevCluster(environment);
-  const chosen = flags.given.endpoints?.value.split(',') ?? [];
-  const isMeant = chosen.every((one) => cluster?.endpoints.split(',').includes(one.trim()));
+  const chosen = flags.given.endpoints ? splitEndpoints(flags.given.endpoints.value) : [];
+  const isMeant = chosen.every((one) => cluster?.endpoints.split(',').includes(one));
   return { insecure: undefined, given: givenBy((isMeant && cluster) || {}, () => devSource) };
 }
 

@@ -1,3 +1,4 @@
+import { defaultPort } from '../../shared/host-port.ts';
 import { nodeNameOfHost } from '../../shared/names.ts';
 import type { ConfigKey, DefaultSituation } from './config-key.ts';
 import { limitKeys } from './limit-keys.ts';
@@ -60,7 +61,7 @@ export const configKeys = {
   'rpc-port': {
     topic: 'node',
     rule: portRule,
-    default: '8400',
+    default: `${defaultPort}`,
     help: 'port for clients (gRPC) and Raft, on the host of bind-addr',
   },
   'advertise-addr': {

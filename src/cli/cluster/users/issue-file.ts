@@ -10,7 +10,12 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { type Authority, issueIdentity } from '../../../pki/authority.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { isLoopback, parseEndpoint, parseHostPort } from '../../../shared/host-port.ts';
+import {
+  isLoopback,
+  parseEndpoint,
+  parseHostPort,
+  splitEndpoints,
+} from '../../../shared/host-port.ts';
 import { replaceFiles } from '../../../shared/replace-files.ts';
 import { refuseSecret } from '../../../shared/secret-text.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
@@ -32,7 +37,7 @@ export interface FileOptions extends PlanOptions {
 export const fileFlags = [
   flag('--out <file>', 'write endpoints, CA and credential to this new access file; - is stdout'),
   flag('--address <list>', 'endpoints for that file, such as a proxy', (text) => {
-    const addresses = text.split(',').map((one) => one.trim());
+    const addresses = splitEndpoints(text);
     if (addresses.every(parseHostPort)) return addresses;
     throw new InvalidArgumentError('It must be host:port, or several with commas between them.');
   }),

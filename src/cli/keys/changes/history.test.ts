@@ -101,3 +101,33 @@ it('reads keys as they were at a time, also when the history is gone', async () 
     await node.forgetHistory();
   }
 });
+
+it('prints the changes since a revision or a time, and the latest ones', async () => {
+  await node.kv.set('a', '1');
+  await node.run('txn', {
+    stdin: 'then: [{op: set, key: a, value: 2}, {op: set, key: b, value: 3}]',
+  });
+  await node.kv.set('a', '4');
+  const values = async (flags: string) =>
+    (await records(`history --match * ${flags}`)).map(({ value }) => value).join('');
+  expect(await values('--since 2')).toBe('234');
+  expect(await values('--since 1h')).toBe('1234');
+  expect(await values('--limit 2')).toBe('34');
+  expect(await values('--limit 9 --since 3')).toBe('4');
+  expect(await node.run('history a --since 2')).toMatchObject({ stderr: '' });
+  expect(await node.run('history a --since 99')).toEqual({
+    exit: 0,
+    stdout: '',
+    stderr: 'mokv: no change of "a" is known in that period\n',
+  });
+  const [last] = await records('history a --limit 1');
+  expect(await values(`--since ${new Date(Number(last?.time_ms)).toISOString()}`)).toMatch(/4$/);
+});
+
+it('exports keys as they were', async () => {
+  await node.kv.set('app/a', '1');
+  await node.kv.set('app/a', '2');
+  await node.kv.set('app/b', '3');
+  expect(await records('export app/ --rev 1')).toMatchObject([{ key: 'app/a', value: '1' }]);
+  expect(await node.run('export app/ --at 1h')).toMatchObject({ exit: 3, stdout: '' });
+});

@@ -6,12 +6,14 @@ import { quoted } from '../../../shared/quoted.ts';
 import { wordToPaste } from '../../../shared/shell-word.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument, flag } from '../../arguments/flags.ts';
+import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
+import { type Past, parsePastStart } from '../../arguments/past-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, printWarning } from '../../output/output.ts';
 import { contactNotes } from '../contact-notes.ts';
+import { folderHint } from '../folder-hint.ts';
 import {
   keyTest,
   patternHint,
@@ -24,17 +26,21 @@ import {
 } from '../key-selection.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
-import { changesOf } from './change-output.ts';
 import { type ChangeOptions, ChangePrinter } from './change-printer.ts';
+import { findWindow, readWindow } from './history-window.ts';
 
-interface HistoryOptions extends SelectionOptions, ChangeOptions {}
+interface HistoryOptions extends SelectionOptions, ChangeOptions {
+  readonly since?: Past;
+  readonly limit?: number;
+}
 
 export const command: Declaration = {
   sentence: 'Print who changed a key, when, and to what, the oldest change first.',
   examples: [
     'mokv history cfg/a',
     'mokv history cfg/a --diff',
-    'mokv history --prefix cfg/ -j',
+    'mokv history cfg/a --limit 5',
+    'mokv history --prefix cfg/ --since 1h -j',
     'mokv get cfg/a --rev 48213',
   ],
   exitCodes: [0, 2, 5, 6],
@@ -43,6 +49,12 @@ changes of the store, and the versions that 'mokv retention' keeps.`,
   arguments: [argument('[key]', 'key to look at')],
   flags: [
     ...selectionFlags('all keys that start with this'),
+    flag(
+      '--since <when>',
+      "start at a revision, or a time: 10m, 14:30 or '2026-01-31 14:30'",
+      parsePastStart,
+    ),
+    flag('--limit <n>', 'print only the latest n changes', parseWholeNumber),
     flag('--diff', 'print the lines that have changed').conflicts(['raw', 'base64', 'hex', 'null']),
     ...recordFlags,
   ],
@@ -59,30 +71,33 @@ async function history(run: Run<HistoryOptions>, key: string | undefined): Promi
   const range = selection ? watchedRange(selection) : onlyKey(key ?? '');
   const isSelected = selection ? keyTest(selection) : () => true;
   const printer = new ChangePrinter(run);
+  const { since, limit } = run.options;
   const cuts: Cut[] = [];
-  await withClient(run, async (client, call) => {
+  const ofFolder = await withClient(run, async (client, call) => {
+    const window = await findWindow(client, { range, isSelected, since, limit }, call);
     const options = {
       ...call,
       ...contactNotes(run),
       ...noteIfRestricted(run, range),
       previous: run.options.diff,
     };
-    for await (const message of client.history(range, options)) {
-      if (message.type === 'start') {
+    for await (const message of readWindow(client, range, window, options)) {
+      if (message.type !== 'start') await printer.addChange(message);
+      else {
         const start = { ...message, cutKeys: message.cutKeys.filter(isSelected) };
         cuts.push(...(await cutsOf(client, start, range.prefix ?? key ?? '', call)));
-        continue;
       }
-      for (const change of changesOf(message).filter((one) => isSelected(one.key)))
-        await printer.addChange(change);
     }
+    const keys = selection || printer.count > 0 ? [] : [key ?? ''];
+    return folderHint(run, client, call, { keys, command: 'history --prefix' });
   }).finally(() => printer.flush());
   if (printer.count === 0) {
     const subject = selection ? `a key ${selectionText(selection)}` : quoted(key ?? '');
     const ofLast =
       cuts.length > 0 ? "'mokv get KEY --meta' shows who changed a key last" : undefined;
-    const hint = patternHint('history', selection?.range.prefix ?? key ?? '') ?? ofLast;
-    await printNote(run, `no change of ${subject} is known`, hint);
+    const hint = ofFolder ?? patternHint('history', selection?.range.prefix ?? key ?? '') ?? ofLast;
+    const period = since === undefined ? '' : ' in that period';
+    await printNote(run, `no change of ${subject} is known${period}`, hint);
   }
   for (const { note, hint } of cuts) await printWarning(run, note, hint);
   printer.leftOut.end();

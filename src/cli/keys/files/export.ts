@@ -5,6 +5,7 @@ import { jsonText, quoted } from '../../../shared/quoted.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
+import { type PastOptions, pastFlags, readAsOf } from '../../arguments/past-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { BufferedOutput, printNote, printWarning } from '../../output/output.ts';
@@ -18,6 +19,7 @@ import {
   type SelectionOptions,
   selectionFlags,
   selectionOf,
+  watchedRange,
 } from '../key-selection.ts';
 import { LeftOutKeys } from '../left-out-keys.ts';
 import { namesNoKeys } from '../read/list-entries.ts';
@@ -28,7 +30,7 @@ import { endsInName, expiring, warnOfKeys, withoutLeased } from './read-tree.ts'
 import { keepNamesHint } from './variable-names.ts';
 import { yamlOf } from './yaml-tree.ts';
 
-interface ExportOptions extends SelectionOptions {
+interface ExportOptions extends SelectionOptions, PastOptions {
   readonly keysFrom?: string;
   readonly keepNames?: boolean;
 }
@@ -40,19 +42,21 @@ export const command: Declaration = {
     'mokv export app/ > app.ndjson',
     'mokv -c old export app/ | mokv -c new import -',
     'mokv export app/ -o yaml > app.yaml',
+    'mokv export app/ --at 1h > before.ndjson',
     'mokv export app/ -o env > .env',
   ],
-  exitCodes: [0, 1, 2, 4, 5, 6],
+  exitCodes: [0, 1, 2, 3, 4, 5, 6],
   notes: `All keys are from one revision. An export is complete if it exits with 0 and prints no warning.
 Keys of leases (locks, elections) are there with their lease_id, and import leaves them out.
 -o yaml and -o env print only values, named without the prefix, for 'mokv apply --prefix'.`,
   arguments: [prefixArgument],
   flags: [
     ...selectionFlags('the same as the argument'),
+    ...pastFlags,
     flag(
       '--keys-from <file>',
       'for a server of mökv: its data directory, or a file with a key on each line',
-    ),
+    ).conflicts(['rev', 'at']),
     flag('--keep-names', 'with -o env: do not change names to upper case; only / becomes _'),
   ],
   formats: ['json', 'ndjson', 'yaml', 'env'],
@@ -65,6 +69,7 @@ Keys of leases (locks, elections) are there with their lease_id, and import leav
 async function exportKeys(run: Run<ExportOptions>, argument: string | undefined): Promise<void> {
   const selection = selectionOf(argument, run.options);
   const { keysFrom, output: format } = run.options;
+  const past = run.options.rev ?? run.options.at;
   const { prefix = '' } = selection.range;
   const isTree = format === 'yaml' || format === 'env';
   if (isTree && run.options.prefix === undefined && endsInName(prefix)) throw noFolder(prefix);
@@ -77,10 +82,13 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
   let isEmpty = true;
   try {
     await withTransferClient(run, async (client, call) => {
+      // Retained versions are read by prefix, and a pattern may name it.
+      const range = past ? watchedRange(selection) : selection.range;
+      const read = await readAsOf(client, range, past, call);
       await refusePattern(client, call, 'export', argument);
       const items =
         names === undefined
-          ? client.rangeAll(selection.range, { ...call, ...selection.matching, ...restriction })
+          ? client.rangeAll(range, { ...read, ...selection.matching, ...restriction })
           : readNamedKeys(client, names, call, keyTest(selection));
       for await (const item of items) {
         if (!('key' in item)) continue;

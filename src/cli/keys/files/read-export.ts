@@ -92,6 +92,11 @@ export class ExportReader {
       this.isPartial ||= answerOfEtcd.parse(fields).more === true;
       return undefined;
     }
+    if (!isInArray && isMap(fields)) {
+      throw new MokvError('USAGE', 'this is a map of keys and values, not an export', {
+        hint: "'mokv apply FILE' sets its keys; add --dry-run to preview them",
+      });
+    }
     const isLine = !isInArray && !text.includes('\n');
     const format = formatOf(fields, this.#format);
     for (const name of Object.keys(fields)) {
@@ -254,6 +259,12 @@ const answerOfEtcd = z.strictObject({
   more: z.boolean().optional(),
   count: history,
 });
+
+/** Every record of an export has a key and a value, and a faulty one has at least one of them. */
+function isMap(fields: object): boolean {
+  const names = Object.keys(fields);
+  return names.length > 0 && !names.some((name) => /^(key|value|value_b64)$/i.test(name));
+}
 
 function formatOf(fields: Readonly<Record<string, unknown>>, format: ExportFormat | undefined) {
   const isConsulApi = !('key' in fields) && 'Key' in fields && 'Flags' in fields;

@@ -7,6 +7,7 @@ import { argument } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { isJson, printJson, printNote } from '../../output/output.ts';
+import { folderHint, mayBeFolders } from '../folder-hint.ts';
 import {
   keysNotFound,
   noneSelected,
@@ -40,12 +41,16 @@ export const command: Declaration = {
 };
 
 async function allExist(run: Run<ExistsOptions>, keys: readonly string[]): Promise<void> {
-  const items = await withReadClient(run, (client, read) => readKeys(client, keys, read));
+  const { items, absent, ofFolder } = await withReadClient(run, async (client, read) => {
+    const items = await readKeys(client, keys, read);
+    const absent = keys.filter((_, index) => items[index] === undefined);
+    const asked = { keys: mayBeFolders(run, absent), command: 'exists --prefix' };
+    return { items, absent, ofFolder: await folderHint(run, client, read, asked) };
+  });
   const records = keys.map((key, index) => ({ key, exists: items[index] !== undefined }));
   if (isJson(run.options.output)) await printJson(run, records);
-  const absent = records.filter(({ exists }) => !exists).map(({ key }) => key);
   if (absent.length === 0) return;
-  const { message, hint } = keysNotFound('exists', absent);
+  const { message, hint } = keysNotFound('exists', absent, ofFolder);
   // The exit code does not say which of several keys is absent, or that a pattern was not taken as one.
   if (keys.length > 1 || hint !== undefined) await printNote(run, message, hint);
   throw new ReportedExit(3);

@@ -16,6 +16,7 @@ import { type Declaration, type Run, withOptions } from '../../command-context.t
 import { orFailure } from '../../errors.ts';
 import { isJson, writeLines } from '../../output/output.ts';
 import { expiryText, printValue } from '../../output/value-output.ts';
+import { folderHint } from '../folder-hint.ts';
 import {
   keysNotFound,
   noneSelected,
@@ -91,9 +92,12 @@ async function getSelected(run: Run<GetOptions>, selection: Selection): Promise<
 
 async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<void> {
   const { stdout, options } = run;
-  const items = await withReadClient(run, (client, read) =>
-    readAsAsked(client, keys, options, read),
-  );
+  const { items, absent, hint } = await withReadClient(run, async (client, read) => {
+    const items = await readAsAsked(client, keys, options, read);
+    const absent = options.default === undefined ? keys.filter((_, index) => !items[index]) : [];
+    const hint = await folderHint(run, client, read, { keys: absent, command: 'get --prefix' });
+    return { items, absent, hint };
+  });
   const whenAbsent = options.default === undefined ? undefined : Buffer.from(options.default);
   const found = keys.flatMap((key, index) => {
     const item = items[index];
@@ -104,8 +108,7 @@ async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<
   if (alone === undefined) await printWithValues(run, found);
   else if (options.meta && alone.meta) await writeLines(stdout, metaLines(run, alone.meta));
   else await printValue(alone.value, options, stdout);
-  const absent = keys.filter((_, index) => items[index] === undefined);
-  if (found.length < keys.length) throw keysNotFound('get', absent);
+  if (absent.length > 0) throw keysNotFound('get', absent, hint);
 }
 
 async function readAsAsked(

@@ -7,6 +7,7 @@ import { checkKey, onlyKey } from '../../arguments/key-argument.ts';
 import { type Past, parsePast } from '../../arguments/past-options.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { hasCode, reworded } from '../../errors.ts';
 import { type ApplyOptions, applyFlags, applyPlan } from '../files/apply-plan.ts';
 import {
   type SiblingOptions,
@@ -14,6 +15,7 @@ import {
   siblingsFlag,
   treesOfPrefix,
 } from '../files/sibling-trees.ts';
+import { folderHint } from '../folder-hint.ts';
 import { samplesText, selectionOf } from '../key-selection.ts';
 import { hasKey, peek } from '../read-keys.ts';
 import { rejectIfRestricted } from '../restricted-reads.ts';
@@ -72,7 +74,12 @@ async function revert(run: Run<RevertOptions>, argument: string | undefined): Pr
   const scope = scopeOf(argument, options);
   if (!options.dryRun) requireAnswer(run, 'revert');
   const prepared = await withTransferClient(run, (client, call) =>
-    prepare({ client, call }, scope, options),
+    prepare({ client, call }, scope, options).catch(async (error: unknown) => {
+      if (scope.key === undefined || !hasCode(error, 'NOT_FOUND')) throw error;
+      const rest = options.to === undefined ? '' : '--to WHEN';
+      const asked = { keys: [scope.key], command: 'revert --prefix', rest };
+      throw reworded(error, { hint: await folderHint(run, client, call, asked) });
+    }),
   );
   const { plan, reversal } = prepared;
   await applyPlan(withOptions(run, { ...options, note: options.note ?? reversal.what }), plan, {

@@ -5,14 +5,14 @@ import { argument, flag } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { doneText, ifRevFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
-import { hasCode, orFailure, reworded } from '../../errors.ts';
+import { hasCode, reworded } from '../../errors.ts';
 import { printNote, printResult } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { applyFlags } from '../files/apply-plan.ts';
 import { outcomeSchema } from '../files/plan-output.ts';
 import { replaceListsFlag } from '../files/stored-lists.ts';
-import { refuseTreeFlags, treeFlags, treeOf } from '../files/two-trees.ts';
-import { hasKey } from '../read-keys.ts';
+import { refuseTreeFlags, treeFlags } from '../files/two-trees.ts';
+import { folderHint, keyToPaste } from '../folder-hint.ts';
 import { type Move, moveKey } from './move-key.ts';
 import { copyTree, type MoveTreeOptions, renameTree } from './move-tree.ts';
 
@@ -92,19 +92,24 @@ async function move(run: Run<MoveOptions>, what: Omit<Move, 'overwrite'>): Promi
   });
   const from = checkKey(what.from);
   const to = checkKey(what.to);
+  const command = what.keepsSource ? 'copy' : 'rename';
   const { revision, created, droppedTtl } = await withClient(run, (client, call) =>
     moveKey(client, { ...what, overwrite, revision: ifRev, keepsTtl: keepTtl }, call).catch(
       async (error: unknown) => {
         if (!hasCode(error, 'NOT_FOUND')) throw error;
-        const { prefix, name } = treeOf(run, from, undefined);
-        const isTree = (await orFailure(hasKey(client, { prefix }, call))) === true;
-        throw isTree ? reworded(error, { hint: `-r takes the keys under ${name}` }) : error;
+        const asked = { keys: [from], command: `${command} -r`, rest: keyToPaste(run, to) };
+        throw reworded(error, { hint: await folderHint(run, client, call, asked) });
       },
     ),
   );
   const record = { from, key: to, rev: revision, created };
   await printResult(run, { text: doneText(revision), record });
   if (!created) await printNote(run, `${quoted(to)} was replaced`);
+  if (to.endsWith('/') && !from.endsWith('/')) {
+    const inside = keyToPaste(run, to + from.replace(/.*\//s, ''));
+    const hint = `to move it into that folder: mokv rename ${keyToPaste(run, to)} ${inside}`;
+    await printNote(run, `the new key is named ${quoted(to)}, like a folder`, hint);
+  }
   if (droppedTtl) {
     const note = `${quoted(from)} expires and the copy does not; --keep-ttl lets both end`;
     await printNote(run, note);

@@ -13,6 +13,7 @@ import {
 import type { Run } from '../../command-context.ts';
 import { printNote, printResult, type Result } from '../../output/output.ts';
 import { inChangeset } from '../changeset.ts';
+import { folderHint, mayBeFolders } from '../folder-hint.ts';
 import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
 import { withDoneCount } from './change-selected.ts';
 
@@ -35,20 +36,27 @@ export async function deleteKeys(
   keys: readonly string[],
 ): Promise<void> {
   const { options } = run;
-  const { deleted, absent, revision, isKnown } = await withClient(run, async (client, call) => {
-    if (isAttended(run)) await refusePatterns(client, keys, call, options);
-    // A key that is named twice is deleted once. Under --must-exist the second time fails.
-    const each = options.mustExist ? keys : [...new Set(keys)];
-    const write = each.length > 1 && !options.dryRun ? await inChangeset(client, call) : call;
-    const done = await deleteEach(client, each, write, options);
-    const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
-    return { ...done, isKnown };
-  });
+  const { deleted, absent, revision, isKnown, ofFolder } = await withClient(
+    run,
+    async (client, call) => {
+      if (isAttended(run)) await refusePatterns(client, keys, call, options);
+      // A key that is named twice is deleted once. Under --must-exist the second time fails.
+      const each = options.mustExist ? keys : [...new Set(keys)];
+      const write = each.length > 1 && !options.dryRun ? await inChangeset(client, call) : call;
+      const done = await deleteEach(run, client, each, write);
+      const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
+      const doubtful = isKnown && !options.ifExists ? mayBeFolders(run, done.absent) : [];
+      const asked = { keys: doubtful, command: 'delete -r' };
+      return { ...done, isKnown, ofFolder: await folderHint(run, client, call, asked) };
+    },
+  );
   const record = { keys, ...(isKnown ? { deleted, rev: revision } : {}) };
-  await printDeleted(run, deleted, { text: doneText(revision), record });
+  // To a person, "OK" would say that the folder is gone.
+  if (!(ofFolder && deleted === 0 && run.stdout.isTTY))
+    await printDeleted(run, deleted, { text: doneText(revision), record });
   if (!isKnown) return;
   const missing =
-    absent.length > 0 && !options.ifExists ? keysNotFound('delete', absent) : undefined;
+    absent.length > 0 && !options.ifExists ? keysNotFound('delete', absent, ofFolder) : undefined;
   const parts = [options.dryRun ? undefined : `${count(deleted, 'key')} deleted`, missing?.message];
   const note = parts.filter(Boolean).join('; ');
   if (note !== '') await printNote(run, note, missing?.hint);
@@ -82,18 +90,22 @@ async function refusePatterns(
 }
 
 async function deleteEach(
+  run: Run<DeleteKeysOptions>,
   client: KvClient,
   keys: readonly string[],
   call: CallOptions,
-  options: DeleteKeysOptions,
 ): Promise<Deletions> {
+  const { options } = run;
   const absent: string[] = [];
   let deleted = 0;
   let revision = 0;
   try {
     for (const key of keys) {
       const result = await deleteKey(client, key, call, options);
-      if (options.mustExist && !result.deleted) throw keysNotFound('delete', [key]);
+      if (options.mustExist && !result.deleted) {
+        const hint = await folderHint(run, client, call, { keys: [key], command: 'delete -r' });
+        throw keysNotFound('delete', [key], hint);
+      }
       revision = result.revision;
       if (result.deleted) deleted += 1;
       else absent.push(key);

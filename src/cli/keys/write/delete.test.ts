@@ -132,3 +132,16 @@ describe('delete of a range', () => {
 function latin1(text: string): string {
   return Buffer.from(text).toString('latin1');
 }
+
+describe('delete -r', () => {
+  it('asks, and deletes folders but not their siblings', async () => {
+    cluster.setKeys({ app: '', 'app/a': '', 'apple/a': '', 'web/a': '' });
+    expect(await cluster.run('delete -r app')).toMatchObject({ exit: 2 });
+    expect(await cluster.run('delete -r app web/ -y')).toMatchObject({ exit: 0 });
+    expect([...cluster.store.items.keys()]).toEqual(['app', 'apple/a']);
+  });
+
+  it.each([[['-r']], [['-r', '']], [['-r', 'a', '--all']]])('rejects %j', async (words) => {
+    expect(await cluster.run(['delete', '-y', ...words])).toMatchObject({ exit: 2 });
+  });
+});

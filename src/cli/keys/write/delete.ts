@@ -14,6 +14,7 @@ import { checkKey, rangeText, underPrefix } from '../../arguments/key-argument.t
 import { ifRevFlag, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
+import { treeOf } from '../files/two-trees.ts';
 import {
   matchFlags,
   noneSelected,
@@ -28,6 +29,7 @@ import { changeSelected } from './change-selected.ts';
 import { type DeleteKeysOptions, deleteKeys, printDeleted } from './delete-keys.ts';
 
 interface DeleteOptions extends DeleteKeysOptions, SelectionOptions, ConfirmOptions {
+  readonly recursive?: boolean;
   readonly range?: boolean;
   readonly all?: boolean;
 }
@@ -37,6 +39,7 @@ export const command: Declaration = {
   examples: [
     'mokv delete cfg/a',
     'mokv delete cfg/a --if-rev 48213 --must-exist',
+    'mokv delete -r cfg/dev',
     'mokv delete --prefix tmp/ --dry-run',
     "mokv delete --match 'session/*/tmp'",
     'mokv delete --range log/2024 log/2025 -y',
@@ -45,6 +48,13 @@ export const command: Declaration = {
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   arguments: [argument('[keys...]', 'keys to delete, one after the other')],
   flags: [
+    flag('-r, --recursive', 'the arguments are folders: delete all their keys').conflicts([
+      'prefix',
+      'match',
+      'range',
+      'all',
+      'ifRev',
+    ]),
     flag('--prefix <prefix>', 'all keys that start with this, at one revision').conflicts([
       'range',
       'all',
@@ -77,6 +87,7 @@ async function deleteChosen(run: Run<DeleteOptions>, keys: readonly string[]): P
   for (const key of keys) checkKey(key);
   const { prefix, match, range, all } = run.options;
   const selection = selectionOf(undefined, run.options);
+  if (run.options.recursive) return deleteFolders(run, keys);
   if ((prefix ?? match) === undefined && !range && !all) return deleteNamed(run, keys);
   if (run.options.ifRev !== undefined) throw usageError('--if-rev is about one key');
   if (range) {
@@ -104,6 +115,17 @@ async function deleteNamed(run: Run<DeleteOptions>, keys: readonly string[]): Pr
   await deleteKeys(run, keys);
 }
 
+/** Each folder is deleted at one revision, after its own question. */
+async function deleteFolders(run: Run<DeleteOptions>, names: readonly string[]): Promise<void> {
+  if (names.length === 0) throw usageError('missing argument: -r needs a folder');
+  if (run.options.requestId !== undefined && names.length > 1)
+    throw usageError('--request-id is for one folder');
+  for (const name of names) {
+    const { prefix } = treeOf(run, name, undefined);
+    await deleteSelected(run, { range: { prefix }, matching: {} });
+  }
+}
+
 function usageError(message: string): MokvError {
   return new MokvError('USAGE', message, { hint: "run 'mokv delete --help'" });
 }
@@ -120,7 +142,8 @@ async function deleteSelected(run: Run<DeleteOptions>, selection: Selection): Pr
   if (mustExist && none) throw none;
   const text = `OK ${count(deleted, 'key')} deleted, rev ${revision}`;
   await printDeleted(run, deleted, { text, record: { deleted, rev: revision } });
-  if (none?.hint && !ifExists) await printNote(run, none.message, none.hint);
+  if (none && (none.hint || run.options.recursive) && !ifExists)
+    await printNote(run, none.message, none.hint);
 }
 
 /** A server refuses to delete very many keys at once if they keep their versions. */

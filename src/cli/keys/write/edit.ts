@@ -17,6 +17,8 @@ import { reworded } from '../../errors.ts';
 import { messageLines, printNote, printResult, printWarning, write } from '../../output/output.ts';
 import { runChild } from '../../programs/run-child.ts';
 import { takingCtrlC } from '../../programs/take-signal.ts';
+import { folderHint } from '../folder-hint.ts';
+import { isAttended } from '../key-selection.ts';
 
 export const command: Declaration = {
   sentence: 'Change a value in an editor; saved only when nobody else changed it meanwhile.',
@@ -51,7 +53,9 @@ async function editKey(run: Run, key: string): Promise<void> {
     if (Buffer.compare(value, before.value) === 0) {
       const isAbsent = before.condition.type === 'absent';
       const note = isAbsent ? `${quoted(key)} was not created` : 'the value was not changed';
-      return await printWarning(run, note);
+      const asked = { keys: isAbsent ? [key] : [], command: 'list' };
+      const hint = await withClient(run, (client, call) => folderHint(run, client, call, asked));
+      return await printWarning(run, note, hint);
     }
     isKept = true;
     const { revision, created } = await withClient(run, (client, call) =>
@@ -111,8 +115,13 @@ interface Before {
 function readBefore(run: Run, key: string): Promise<Before> {
   return withClient(run, async (client, call) => {
     const item = await client.find(key, call);
-    if (item === undefined) return { value: new Uint8Array(0), condition: { type: 'absent' } };
-    return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
+    if (item)
+      return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
+    // An empty editor would hide the mistake. A script may mean such a key.
+    const keys = key.endsWith('/') && isAttended(run) ? [key] : [];
+    const hint = await folderHint(run, client, call, { keys, command: 'list' });
+    if (hint) throw new MokvError('USAGE', 'edit opens one key, not a folder', { hint });
+    return { value: new Uint8Array(0), condition: { type: 'absent' } };
   });
 }
 

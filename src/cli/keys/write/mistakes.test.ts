@@ -33,3 +33,12 @@ it('warns of a write that does less than it seems to', async () => {
     });
   }
 });
+
+it.each([
+  ['set k {a: 1}', '', `mokv set k '{"a": 1}'`],
+  ['put k two words', '', "mokv set k 'two words'"],
+  ['import -', '{\n "db": {"host": "h"}\n}', "'mokv apply FILE'"],
+])('%s suggests what works', async (line, stdin, hint) => {
+  const stderr = expect.stringContaining(hint);
+  expect(await node.run(line, { stdin })).toEqual({ exit: 2, stdout: '', stderr });
+});

@@ -56,7 +56,7 @@ it.each([
   ['rename a/x c --dry-run', 2, '--dry-run needs -r'],
   ['copy a/x c --to-context prod', 2, '--to-context needs -r'],
   ['copy -r a c --if-rev 1', 2, 'for one key'],
-  ['copy a c', 3, '-r takes the keys under "a/"'],
+  ['copy a c', 3, '"a/" is a folder; for its keys: mokv copy -r a/ c'],
 ])('%s writes nothing', async (line, exit, message) => {
   cluster.setKeys({ 'b/x': '0' });
   expect(await cluster.run(line)).toMatchObject({ exit, stderr: expect.stringContaining(message) });

@@ -19,6 +19,7 @@ import {
 import type { CommandContext, Declaration, Run } from '../../command-context.ts';
 import { isJson, printNote, printResult } from '../../output/output.ts';
 import { printValue } from '../../output/value-output.ts';
+import { isAttended } from '../key-selection.ts';
 
 interface SetOptions extends RequestIdOptions {
   readonly base64?: boolean;
@@ -104,6 +105,13 @@ async function set(run: Run<SetOptions>, key: string, typed: string | undefined)
     await printNote(run, `stdin was empty, and so is ${quoted(key)} now`, hint);
   } else if (isAssignment(key) && isAssignment(typed ?? '')) {
     await printNote(run, `one key was set, ${quoted(key)}`, "'mokv batch' sets several");
+  } else if (/^\{\w+:.*\}$/.test(typed ?? '') && isAttended(run)) {
+    const hint = `for JSON, use single quotes: mokv set ${shellWord(key)} '{"a":1}'`;
+    await printNote(
+      run,
+      `the shell may have removed double quotes from ${quoted(typed ?? '')}`,
+      hint,
+    );
   }
 }
 

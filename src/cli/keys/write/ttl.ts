@@ -17,6 +17,7 @@ import {
 import type { Declaration, OutputOptions, Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { printData, printNote, printResult } from '../../output/output.ts';
+import { folderHint } from '../folder-hint.ts';
 import {
   keysNotFound,
   noneSelected,
@@ -93,12 +94,28 @@ async function change(run: Run<TtlOptions>, key: string, ttlMs: number): Promise
   const { ifRev, requestId } = run.options;
   const write = { condition: revisionCondition(ifRev), requestId };
   const { revision, expiresAtMs, remainingMs } = await withClient(run, (client, call) =>
-    client.touch(key, ttlMs, { ...call, ...write }).catch((error: unknown) => {
-      throw hasCode(error, 'NOT_FOUND') ? keysNotFound('ttl', [key]) : error;
+    client.touch(key, ttlMs, { ...call, ...write }).catch(async (error: unknown) => {
+      throw hasCode(error, 'NOT_FOUND') ? await notFound(run, client, call, key) : error;
     }),
   );
   const record = { key, rev: revision, expires_at_ms: expiresAtMs, ttl_ms: remainingMs };
   await printResult(run, { text: doneText(revision), record });
+}
+
+async function notFound(
+  run: Run<TtlOptions>,
+  client: KvClient,
+  call: CallOptions,
+  key: string,
+): Promise<MokvError> {
+  const { set, clear } = run.options;
+  const rest = clear
+    ? '--clear'
+    : set === undefined
+      ? ''
+      : `--set ${set % 1000 === 0 ? `${set / 1000}s` : `${set}ms`}`;
+  const hint = await folderHint(run, client, call, { keys: [key], command: 'ttl --prefix', rest });
+  return keysNotFound('ttl', [key], hint);
 }
 
 async function changeAll(run: Run<TtlOptions>, selection: Selection, ttlMs: number): Promise<void> {
@@ -123,7 +140,7 @@ async function changeAll(run: Run<TtlOptions>, selection: Selection, ttlMs: numb
 async function show(run: Run<TtlOptions>, key: string): Promise<void> {
   const [item, leases] = await withClient(run, async (client, call) => {
     const found = await client.find(key, call);
-    if (found === undefined) throw keysNotFound('ttl', [key]);
+    if (found === undefined) throw await notFound(run, client, call, key);
     const { leaseId } = found;
     return [
       found,

@@ -1,0 +1,137 @@
+import type {
+  CallOptions,
+  HistoryMessage,
+  HistoryOptions,
+  KeyRange,
+} from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import type { Past } from '../../arguments/past-options.ts';
+import { orFailure } from '../../errors.ts';
+import { peek } from '../read-keys.ts';
+import { changesOf, type KeyChange } from './change-output.ts';
+
+const limits = {
+  /** Revisions in the first step backward. */
+  firstSpan: 256,
+  /** Each step covers this many times the revisions of the one before. */
+  growth: 8,
+  /** A step that has seen this many changes more than it needs starts again, closer to its end. */
+  surplusMax: 500,
+} as const;
+
+/** The changes that `history` asks for. */
+interface HistoryQuery {
+  readonly range: KeyRange;
+  readonly isSelected: (key: string) => boolean;
+  readonly since: Past | undefined;
+  readonly limit: number | undefined;
+}
+
+/** The part of the history to print. */
+interface HistoryWindow {
+  readonly from: number;
+  /** The last revision; later ones would exceed the limit. */
+  readonly until: number;
+  readonly includes: (change: KeyChange) => boolean;
+  /** How many of the included changes at revision `from` exceed the limit. */
+  readonly skip: number;
+}
+
+export async function findWindow(
+  client: KvClient,
+  { range, isSelected, since, limit }: HistoryQuery,
+  call: CallOptions,
+): Promise<HistoryWindow> {
+  const { from, timeMs } = await startOf(client, range, since, call);
+  const includes = ({ key, author }: KeyChange): boolean =>
+    isSelected(key) && (author?.timeMs ?? timeMs) >= timeMs;
+  const whole = { from, until: Number.POSITIVE_INFINITY, includes, skip: 0 };
+  if (limit === undefined) return whole;
+  const { revision: until } = await peek(client, range, call);
+  return narrowToLast({ client, range, call }, { ...whole, until }, limit);
+}
+
+/** Yields the start of the history, and then each change in the window. */
+export async function* readWindow(
+  client: KvClient,
+  range: KeyRange,
+  { from, until, includes, skip }: HistoryWindow,
+  options: HistoryOptions,
+): AsyncGenerator<Extract<HistoryMessage, { type: 'start' }> | KeyChange, void, void> {
+  for await (const message of client.history(range, { ...options, fromRevision: from })) {
+    if (message.type === 'start') {
+      // What precedes the window does not count as missing.
+      yield { ...message, completeFrom: message.completeFrom > from ? message.completeFrom : 1 };
+      continue;
+    }
+    if (message.revision > until) return;
+    yield* changesOf(message)
+      .filter(includes)
+      .slice(message.revision === from ? skip : 0);
+  }
+}
+
+/** `timeMs` is 0 unless the server no longer knows the revision of that time, and changes must be filtered by theirs. */
+async function startOf(
+  client: KvClient,
+  range: KeyRange,
+  since: Past | undefined,
+  call: CallOptions,
+): Promise<{ readonly from: number; readonly timeMs: number }> {
+  if (typeof since !== 'object') return { from: since ?? 1, timeMs: 0 };
+  const before = await orFailure(client.revisionAt(range, since, call), ['NOT_FOUND', 'COMPACTED']);
+  if (!(before instanceof MokvError)) return { from: before + 1, timeMs: 0 };
+  const timeMs = 'timeMs' in since ? since.timeMs : Date.now() - since.agoMs;
+  return { from: 1, timeMs: before.code === 'COMPACTED' ? timeMs : 0 };
+}
+
+interface Source {
+  readonly client: KvClient;
+  readonly range: KeyRange;
+  readonly call: CallOptions;
+}
+
+/** Servers replay changes only forward, so this steps backward through growing spans of revisions. */
+async function narrowToLast(
+  source: Source,
+  window: HistoryWindow,
+  limit: number,
+): Promise<HistoryWindow> {
+  let needed = limit;
+  let until = window.until;
+  let span = Math.max(limits.firstSpan, limit);
+  while (until >= window.from) {
+    const from = Math.max(window.from, until - span + 1);
+    const step = { ...window, from, until };
+    const { revisions, stoppedAt } = await readStep(source, step, needed + limits.surplusMax);
+    const first = revisions.at(-needed);
+    if (stoppedAt !== undefined) span = Math.ceil((until - stoppedAt) / 2);
+    else if (first !== undefined) {
+      const skip = revisions.length - needed - revisions.indexOf(first);
+      return { ...window, from: first, skip };
+    } else {
+      needed -= revisions.length;
+      until = from - 1;
+      span *= limits.growth;
+    }
+  }
+  return window;
+}
+
+/** The revision of each change in the window. After `countMax` changes it stops, and reports at which revision. */
+async function readStep(
+  { client, range, call }: Source,
+  window: HistoryWindow,
+  countMax: number,
+): Promise<{ readonly revisions: readonly number[]; readonly stoppedAt?: number }> {
+  const revisions: number[] = [];
+  for await (const change of readWindow(client, range, window, call)) {
+    if (change.type === 'start') continue;
+    const last = revisions.at(-1) ?? 0;
+    if (revisions.length > countMax && change.revision > last)
+      return { revisions, stoppedAt: last };
+    revisions.push(change.revision);
+  }
+  return { revisions };
+}

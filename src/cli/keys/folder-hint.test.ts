@@ -1,0 +1,50 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
+
+describe('a folder in place of a key', () => {
+  const node = nodeForEachTest();
+  beforeEach(() => node.kv.set('cfg/api/port', '80'));
+
+  it.each([
+    ['get cfg/api', 3, '', 'get --prefix cfg/api/'],
+    ['get cfg/api/', 3, '', 'get --prefix cfg/api/'],
+    ['exists cfg/api/', 3, '', 'exists --prefix cfg/api/'],
+    ['delete cfg/api/', 0, 'OK rev 1\n', 'delete -r cfg/api/'],
+    ['delete cfg/api --must-exist', 3, '', 'delete -r cfg/api/'],
+    ['history cfg/api', 0, '', 'history --prefix cfg/api/'],
+    ['ttl cfg/api', 3, '', 'ttl --prefix cfg/api/'],
+    ['ttl cfg/api --set 1m', 3, '', 'ttl --prefix cfg/api/ --set 60s'],
+    ['rename cfg/api web', 3, '', 'rename -r cfg/api/ web'],
+    ['revert cfg/api -y', 3, '', 'revert --prefix cfg/api/'],
+  ])('%s suggests a command that works', async (line, exit, stdout, suggested) => {
+    const hint = `hint: "cfg/api/" is a folder; for its keys: mokv ${suggested}\n`;
+    const result = await node.run(line);
+    expect(result).toEqual({ exit, stdout, stderr: expect.stringContaining(hint) });
+    expect(await node.run(suggested, { typed: 'y\n' })).toMatchObject({ exit: 0 });
+  });
+
+  it('does not tell a person OK, or open an editor', async () => {
+    const terminal = { stdin: 'terminal', isTerminal: true, showsMessages: true } as const;
+    const stderr = expect.stringContaining('is a folder');
+    expect(await node.run('delete cfg/api', terminal)).toEqual({ exit: 0, stdout: '', stderr });
+    expect(await node.run('edit cfg/api/', terminal)).toEqual({ exit: 2, stdout: '', stderr });
+  });
+
+  it('is not the start of a name', async () => {
+    expect((await node.run('get cfg/ap')).stderr).toBe('mokv: key "cfg/ap" not found\n');
+  });
+});
+
+describe('a script', () => {
+  const cluster = commandsForEachTest();
+
+  it.each(['get a', 'get b --default 1', 'exists b', 'delete b', 'ttl a'])(
+    'pays no extra call for %s',
+    async (line) => {
+      cluster.setKeys({ a: '1', 'b/c': '2' });
+      await cluster.run(line);
+      expect(cluster.calls.filter((method) => /range/i.test(method))).toEqual([]);
+    },
+  );
+});
