@@ -35,7 +35,7 @@ export function errorReport(
   { debug, program }: Environment,
   { kind, json }: Report,
 ): { readonly text: string; readonly exit: number } {
-  const known = error instanceof MokvError ? error : asBug(error);
+  const known = asMokvError(error);
   const { code, message, requestId } = known;
   const exit = exitCodeOf(code, kind);
   // The cluster remembers for a while what became of a write whose answer was lost.
@@ -53,7 +53,9 @@ function withProgram(hint: string, program = 'mokv'): string {
   return hint.replaceAll(/(?<='|: )mokv(?= [a-z-])/g, () => shellWord(program));
 }
 
-function asBug(error: unknown): MokvError {
+/** Any other error is a bug. */
+export function asMokvError(error: unknown): MokvError {
+  if (error instanceof MokvError) return error;
   return new MokvError('INTERNAL', `internal error: ${messageOf(error)}`, {
     hint: 'this is a bug of mokv; run it again with MOKV_DEBUG=1 to see where',
   });

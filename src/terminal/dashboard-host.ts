@@ -1,9 +1,12 @@
 export const nodeVerbs = ['kill', 'stop', 'start', 'restart'] as const;
 export type NodeVerb = (typeof nodeVerbs)[number];
 
+/** The first lines in the console. */
+type Welcome = readonly string[];
+
 /** The command that has opened the dashboard, if it is not `mokv top`. */
 export type DashboardHost =
-  | { readonly type: 'serve' }
+  | { readonly type: 'serve'; readonly welcome: Welcome }
   | {
       readonly type: 'repl';
       /** Gives the terminal to `work`, and takes it back afterwards. */
@@ -11,6 +14,7 @@ export type DashboardHost =
     }
   | {
       readonly type: 'dev';
+      readonly welcome: Welcome;
 
       /** Acts on the process of a node, or without a name on all nodes. Resolves with a description of the result. */
       control(verb: NodeVerb, name: string | undefined): Promise<string>;

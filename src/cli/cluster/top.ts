@@ -2,6 +2,7 @@ import { InvalidArgumentError } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
+import { plain } from '../../terminal/styled-text.ts';
 import { LiveSource } from '../../tui/source/live-source.ts';
 import { unhealthyReason } from '../../tui/state/selectors.ts';
 import { initialState } from '../../tui/state/state.ts';
@@ -20,7 +21,7 @@ import type { Declaration, Run } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { colorLevel } from '../output/color.ts';
 import { isJson, write } from '../output/output.ts';
-import { environmentFor, shownContext } from '../repl/shell-environment.ts';
+import { shellEnvironment, shownContext } from '../repl/shell-environment.ts';
 import { dashboardSchema } from './top-schema.ts';
 
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
@@ -183,9 +184,13 @@ async function showScreen(
     import('../../tui/run-screen.tsx'),
     import('../repl/run-line.ts'),
   ]);
-  const environment = environmentFor(run.environment, run.options);
+  const environment = await shellEnvironment(run.environment, run.options);
   const shell = await openCommandShell({ ...run, environment, signal });
   const { dashboardHost: host } = run;
+  if (host !== undefined && 'welcome' in host) {
+    const [title = [], ...lines] = host.welcome.map((text) => plain(text, 'dim'));
+    store.dispatch({ type: 'consoleNoted', title, lines });
+  }
   const show = (): Promise<void> =>
     runScreen({
       store,

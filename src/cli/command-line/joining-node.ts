@@ -1,5 +1,4 @@
-import { mkdtemp } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
 import { issueIdentity } from '../../pki/authority.ts';
@@ -12,56 +11,63 @@ import {
 } from '../../pki/certificate-files.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { type HostPort, parseHostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
 import { freePorts } from '../../shared/listen.ts';
 import { nodeNameOfHost } from '../../shared/names.ts';
-import { quoted } from '../../shared/quoted.ts';
 import { configVariables } from '../environment.ts';
+import type { NodeFlags } from '../nodes/child-node.ts';
 
-/** A node that exists as long as a shell. Its directory is removed afterwards. */
-export interface JoiningNode {
-  readonly directory: string;
-  /** Flags of `mokv serve`, without those that a MOKV_* variable sets. */
-  readonly flags: Readonly<Record<string, string | boolean>>;
+/** A member whose gossip port has accepted a connection. */
+export interface Seed {
+  readonly member: HostPort;
+  /** This machine's address on that connection, at which the members can presumably reach it. */
+  readonly localHost: string;
 }
 
 /**
- * Prepares a non-voter that joins the member at `address` and leaves when it stops. Its
- * certificates, ACL files and gossip key come from the directory of the CA that the shell trusts.
+ * Prepares a non-voter that joins the member and leaves when it stops, with its files in `directory`. Its certificates,
+ * ACL files and gossip key come from the directory of the CA that the REPL trusts. A MOKV_* variable overrides a flag.
  */
-export async function prepareJoiningNode(
-  address: string,
+export async function joiningNodeFlags(
+  directory: string,
+  { member, localHost }: Seed,
   { security }: Pick<ResolvedConnection, 'security'>,
-): Promise<JoiningNode> {
-  const member = memberAt(address);
-  const directory = await mkdtemp(join(tmpdir(), 'mokv-repl-'));
+): Promise<NodeFlags> {
   const [rpc = 0, gossip = 0] = await freePorts(2);
   const name = nodeNameOfHost(`${hostname()}-repl-${process.pid}`);
   const flags = {
     'data-dir': join(directory, 'data'),
     'node-name': name,
-    'bind-addr': bindAddress(member, gossip),
+    'bind-addr': formatHostPort({ host: localHost, port: gossip }),
     'rpc-port': `${rpc}`,
     'metrics-port': '0',
-    'start-join-addrs': address,
+    'start-join-addrs': formatHostPort(member),
     bootstrap: false,
     'non-voter': true,
     'leave-on-terminate': true,
     ...(security.type === 'insecure'
       ? { insecure: true }
-      : await securityFlags(security.cacert.value, directory, name)),
+      : await securityFlags(security.cacert.value, directory, {
+          nodeId: name,
+          hosts: [localHost],
+        })),
   };
   const entries = Object.entries(flags).filter(([key]) => fixed.has(key) || !isGiven(key));
-  return { directory, flags: Object.fromEntries(entries) };
+  return Object.fromEntries(entries);
+}
+
+interface NodeNames {
+  readonly nodeId: string;
+  readonly hosts: readonly string[];
 }
 
 async function securityFlags(
   caFile: string,
   directory: string,
-  name: string,
+  names: NodeNames,
 ): Promise<Readonly<Record<string, string>>> {
   const home = dirname(caFile);
-  const ownFiles = isGiven('peer-tls-cert-file') ? {} : await issueFiles(directory, home, name);
+  const ownFiles = isGiven('peer-tls-cert-file') ? {} : await issueFiles(directory, home, names);
   return {
     'acl-model-file': join(home, 'model.conf'),
     'acl-policy-file': join(home, 'policy.csv'),
@@ -81,36 +87,24 @@ const fixed: ReadonlySet<string> = new Set([
   'leave-on-terminate',
 ]);
 
-function memberAt(address: string): HostPort {
-  const member = parseHostPort(address);
-  if (member !== undefined) return member;
-  throw new MokvError('USAGE', `${quoted(address)} is not an address of the form host:port`, {
-    hint: "it is the bind-addr of a member, which 'mokv gossip members' shows",
-  });
-}
-
-function bindAddress({ host }: HostPort, port: number): string {
-  const isLocal = host === 'localhost' || host === '::1' || host.startsWith('127.');
-  if (isLocal || isGiven('bind-addr')) return `127.0.0.1:${port}`;
-  throw new MokvError('USAGE', 'the other nodes must reach this one, and it does not know where', {
-    hint: 'set MOKV_BIND_ADDR to HOST:PORT, with an address of this machine',
-  });
-}
-
 async function issueFiles(
   directory: string,
   home: string,
-  nodeId: string,
+  names: NodeNames,
 ): Promise<Readonly<Record<string, string>>> {
   if (!(await isPresent(certificatePaths({ directory: home, base: authorityBase }).key))) {
-    throw new MokvError('CONFIG', `there is no key of a CA in ${home} to make certificates with`, {
-      hint: 'name certificates with MOKV_PEER_TLS_CERT_FILE and MOKV_SERVER_TLS_CERT_FILE',
-    });
+    throw new MokvError(
+      'CONFIG',
+      'a joining node needs certificates, and the CA key is not next to the CA certificate',
+      {
+        hint: "'mokv repl' without --join needs none; to join, set MOKV_PEER_TLS_CERT_FILE, MOKV_SERVER_TLS_CERT_FILE and their _KEY_FILE variables",
+      },
+    );
   }
   const authority = await readAuthority(home);
   const files: Record<string, string> = {};
   for (const type of ['server', 'peer'] as const) {
-    const identity = { type, nodeId, hosts: [] };
+    const identity = { type, ...names };
     const profile = builtInProfiles[type];
     const issued = await issueIdentity(authority, identity, { profile, now: new Date() });
     const place = { directory, base: type };

@@ -1,15 +1,13 @@
-import { rm } from 'node:fs/promises';
-import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { flag } from '../arguments/flags.ts';
-import type { CommandContext, Declaration, Run } from '../command-context.ts';
+import type { Declaration, Run } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
-import { runShell, type ShellRun } from '../repl/run-shell.ts';
-import { environmentFor } from '../repl/shell-environment.ts';
+import { runShell } from '../repl/run-shell.ts';
+import { shellEnvironment } from '../repl/shell-environment.ts';
 
 interface ReplOptions {
   readonly commands?: string;
   readonly continue?: boolean;
-  readonly join?: string;
+  readonly join?: string | true;
 }
 
 export const command: Declaration = {
@@ -19,7 +17,7 @@ export const command: Declaration = {
     "mokv repl -c 'get a; list b/'",
     'mokv repl < commands.txt',
     'mokv repl --continue < commands.txt',
-    'mokv repl --join 127.0.0.1:8401',
+    'mokv repl --join',
   ],
   exitCodes: [0, 2],
   notes: `The exit code is that of the first command that fails; what follows it does not
@@ -29,44 +27,24 @@ quicker. In the shell, help names all that it does.`,
   flags: [
     flag('-c, --commands <text>', 'run these commands, with ; between them, and end'),
     flag('--continue', 'go on after commands that fail; the exit code is still theirs'),
-    flag(
-      '--join <addr>',
-      'be a node of the cluster, without a vote, and leave it with the shell; the bind-addr of a member',
-    ),
+    flag('--join [addr]', "run a temporary non-voter; addr is a member's gossip address"),
   ],
   formats: [],
   action: repl,
 };
 
 async function repl(run: Run<ReplOptions>): Promise<void> {
-  // Flags become variables below, so a contradiction between the two must be found first.
-  await resolveConnection(run.environment, run.options);
   const isTimeoutGiven = run.options.timeoutSource === 'cli';
   const environment = {
-    ...environmentFor(run.environment, run.options),
+    ...(await shellEnvironment(run.environment, run.options)),
     ...(isTimeoutGiven ? { timeout: `${run.options.timeout}ms` } : {}),
   };
   const { commands, continue: continues = false, join: address } = run.options;
   const inside = { ...run, environment };
-  if (address !== undefined) return joinWithShell(inside, address, { commands, continues });
+  if (address !== undefined) {
+    const { joinCluster } = await import('./join-cluster.ts');
+    return joinCluster(inside, address, { commands, continues });
+  }
   const exit = await runShell(inside, { commands, continues });
   if (exit !== 0) throw new ReportedExit(exit);
-}
-
-async function joinWithShell(
-  context: CommandContext,
-  address: string,
-  shell: ShellRun,
-): Promise<void> {
-  const [{ prepareJoiningNode }, { serveWithShell }] = await Promise.all([
-    import('./joining-node.ts'),
-    import('../nodes/serve.ts'),
-  ]);
-  const connection = await resolveConnection(context.environment, {});
-  const { directory, flags } = await prepareJoiningNode(address, connection);
-  try {
-    await serveWithShell(context, flags, shell);
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
 }

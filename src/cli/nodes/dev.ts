@@ -17,13 +17,17 @@ import { KvClient } from '../../client/kv-client.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
+import { count } from '../../shared/quantity.ts';
 import { shellWord } from '../../shared/shell-word.ts';
 import { flag } from '../arguments/flags.ts';
 import type { CommandContext, Declaration, LocalRun } from '../command-context.ts';
-import { configVariables } from '../environment.ts';
+import { ReportedExit } from '../exit-codes.ts';
 import { printData, write } from '../output/output.ts';
+import { withStatusLine } from '../output/progress.ts';
+import { environmentFor } from '../repl/shell-environment.ts';
 import { configFileOf, type DevNode, portsPerNode, prepareDevCluster } from './dev-cluster.ts';
-import { DevProcess } from './dev-process.ts';
+import { DevNodes, exitError } from './dev-nodes.ts';
+import { openDashboard, requireTerminal } from './open-dashboard.ts';
 
 const limits = { nodesMax: 7, readyMs: 60_000, attemptMs: 2000, pollMs: 200 } as const;
 
@@ -32,6 +36,7 @@ interface DevOptions {
   readonly port?: number;
   readonly keep?: string;
   readonly tokens?: boolean;
+  readonly top?: boolean;
 }
 
 interface Place {
@@ -42,7 +47,7 @@ interface Place {
 interface RunningCluster {
   readonly place: Place;
   readonly nodes: readonly DevNode[];
-  readonly processes: readonly DevProcess[];
+  readonly processes: DevNodes['processes'];
   /** Whether commands reach it without its variables. */
   readonly isFound: boolean;
 }
@@ -50,6 +55,7 @@ interface RunningCluster {
 export const command: Declaration = {
   sentence: 'Run a throw-away cluster on this machine, with TLS and access control, until Ctrl-C.',
   examples: [
+    'mokv dev --top            # with the dashboard: K kills a node, U restarts it',
     'mokv dev                  # in another terminal: mokv status',
     'mokv dev > dev.env        # if you have another cluster, too: . ./dev.env',
     'mokv dev --nodes 5 --port 9000',
@@ -57,6 +63,7 @@ export const command: Declaration = {
   ],
   exitCodes: [0, 2, 6, 8],
   flags: [
+    flag('--top', 'open the dashboard, where you can kill and restart nodes'),
     flag('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount),
     flag('--port <port>', 'first port, of ten for each node (by default, free ones)', parsePort),
     flag('--keep <directory>', 'keep the data here; the next run goes on with it'),
@@ -97,11 +104,13 @@ function parsePort(text: string): number {
 }
 
 async function dev(run: LocalRun<DevOptions>): Promise<void> {
+  if (run.options.top) requireTerminal(run, 'dev');
   const place = await placeOf(run.options);
-  const processes: DevProcess[] = [];
+  const children = new DevNodes(place.directory);
+  const { processes } = children;
   // After a second Ctrl-C, or when stdout is closed, this process exits without the code below.
   const endAtOnce = (): void => {
-    for (const one of processes) one.kill();
+    children.killAll();
     withdraw(run);
     removeIfTemporary(place);
   };
@@ -109,17 +118,26 @@ async function dev(run: LocalRun<DevOptions>): Promise<void> {
   let ready: readonly DevNode[] = [];
   try {
     const { directory } = place;
-    const { nodes: count, port: basePort, tokens } = run.options;
-    const nodes = await prepareDevCluster({ directory, count, basePort, tokens });
-    for (const { name } of nodes) processes.push(startNode(directory, name));
-    await whileAllRun(processes, untilReady(run, directory, nodes));
+    const { port: basePort, tokens } = run.options;
+    const nodes = await prepareDevCluster({
+      directory,
+      count: run.options.nodes,
+      basePort,
+      tokens,
+    });
+    for (const { name } of nodes) children.spawn(name);
+    await withStatusLine(run, `starting ${count(nodes.length, 'node')}`, () =>
+      whileAllRun(processes, untilReady(run, directory, nodes)),
+    );
     ready = nodes;
     const isFound = await announce(run, directory, nodes);
-    await printCluster(run, { place, nodes, processes, isFound });
+    const cluster = { place, nodes, processes, isFound };
+    if (run.options.top) return await showDashboard(run, cluster, children);
+    await printCluster(run, cluster);
     await untilOver(run, directory, processes);
   } finally {
     withdraw(run);
-    await Promise.all(processes.map((one) => one.stop()));
+    await withStatusLine(run, 'stopping the nodes', () => children.close());
     // The user may have started a node again by hand, which still uses the data.
     if (!place.isTemporary || !(await isAnyServed(ready))) removeIfTemporary(place);
     else await write(run.stderr, `a node still runs, its data stays in ${place.directory}\n`);
@@ -136,20 +154,11 @@ function removeIfTemporary({ directory, isTemporary }: Place): void {
   if (isTemporary) rmSync(directory, { recursive: true, force: true });
 }
 
-function startNode(directory: string, name: string): DevProcess {
-  const isOwn = ([key]: [string, unknown]): boolean => key.startsWith('MOKV_');
-  const env = Object.fromEntries(Object.entries(configVariables()).filter((one) => !isOwn(one)));
-  const logFile = join(directory, `${name}.log`);
-  return new DevProcess({ name, configFile: configFileOf(directory, name), logFile, env });
-}
-
-/** Rejects when a node ends before `work` is done. */
-async function whileAllRun(processes: readonly DevProcess[], work: Promise<void>): Promise<void> {
+/** Rejects when a node exits before `work` is done. */
+async function whileAllRun(processes: DevNodes['processes'], work: Promise<void>): Promise<void> {
   const failure = Promise.race(
-    processes.map(async (one): Promise<never> => {
-      const how = await one.ended;
-      const words = await one.lastError();
-      throw new MokvError('UNAVAILABLE', `${one.name} ${how}: ${words}`);
+    [...processes].map(async ([name, child]): Promise<never> => {
+      throw await exitError(name, child);
     }),
   );
   failure.catch(() => undefined); // After the work is done, the end of a node is no failure.
@@ -239,14 +248,8 @@ async function printCluster(
   const { directory, isTemporary } = place;
   const { cacert, cert, key } = credentialFiles(directory);
   const endpoints = endpointsOf(nodes).join(',');
-  const variables = [
-    ['MOKV_ENDPOINTS', endpoints],
-    ['MOKV_CACERT', cacert],
-    ['MOKV_CERT', cert],
-    ['MOKV_KEY', key],
-  ] as const;
-  const text = variables.map(([name, value]) => `export ${name}=${shellWord(value)}`).join('\n');
-  const started = nodes.map((node, index) => ({ ...node, pid: processes[index]?.pid }));
+  const text = exportsText(directory, nodes);
+  const started = nodes.map((node) => ({ ...node, pid: processes.get(node.name)?.pid }));
   const record = { directory, endpoints, cacert, cert, key, nodes: started };
   await printData(run, { text, record });
   if (run.options.quiet) return;
@@ -259,18 +262,57 @@ async function printCluster(
   );
 }
 
+function exportsText(directory: string, nodes: readonly DevNode[]): string {
+  const { cacert, cert, key } = credentialFiles(directory);
+  const variables = [
+    ['MOKV_ENDPOINTS', endpointsOf(nodes).join(',')],
+    ['MOKV_CACERT', cacert],
+    ['MOKV_CERT', cert],
+    ['MOKV_KEY', key],
+  ] as const;
+  return variables.map(([name, value]) => `export ${name}=${shellWord(value)}`).join('\n');
+}
+
+async function showDashboard(
+  run: LocalRun<DevOptions>,
+  { place: { directory }, nodes, isFound }: RunningCluster,
+  children: DevNodes,
+): Promise<void> {
+  const path = join(directory, 'env');
+  const text = `${exportsText(directory, nodes)}\n`;
+  await writeNewFile({ path, text, access: 'public', ifPresent: 'replace', isTemporary: true });
+  const welcome = [
+    'K kills the selected node, U restarts it. Or type: set greeting hello',
+    isFound
+      ? `Other terminals reach this cluster too. Logs: ${directory}`
+      : `In other terminals, first run: . ${shellWord(path)}`,
+  ];
+  // Nothing of the user's variables and current context may apply, because they can be those of another cluster.
+  const environment = environmentFor(
+    { ...run.environment, context: undefined, access: undefined },
+    {
+      endpoints: endpointsOf(nodes).join(','),
+      serverName: 'localhost',
+      ...credentialFiles(directory),
+    },
+  );
+  const host = { type: 'dev', welcome, control: children.control.bind(children) } as const;
+  const exit = await openDashboard({ ...run, environment }, run.options, host);
+  if (exit !== 0 && !run.signal.aborted) throw new ReportedExit(exit);
+}
+
 /** Reports each node that ends. Rejects when none is left. */
 async function untilOver(
   { signal, stderr }: CommandContext,
   directory: string,
-  processes: readonly DevProcess[],
+  processes: DevNodes['processes'],
 ): Promise<void> {
   const signalled = signal.aborted ? undefined : once(signal, 'abort');
-  const reports = processes.map(async (one) => {
-    const how = await one.ended;
+  const reports = [...processes].map(async ([name, child]) => {
+    const { description } = await child.exited;
     if (signal.aborted) return;
-    const again = `mokv serve --config-file ${shellWord(configFileOf(directory, one.name))}`;
-    await write(stderr, `${one.name} ${how}; start it again with: ${again}\n`);
+    const again = `mokv serve --config-file ${shellWord(configFileOf(directory, name))}`;
+    await write(stderr, `${name} ${description}; start it again with: ${again}\n`);
   });
   const allEnded = Promise.all(reports).then(() => {
     if (!signal.aborted) throw new MokvError('UNAVAILABLE', 'all nodes have ended');

@@ -10,21 +10,20 @@ import {
 import type { ConfigInput } from '../../node/config/config-source.ts';
 import { type LoadedConfig, loadConfig } from '../../node/config/load-config.ts';
 import { reloadNode } from '../../node/start/reload-node.ts';
-import { formatHostPort, type HostPort, isEveryAddress } from '../../shared/host-port.ts';
 import { flag } from '../arguments/flags.ts';
 import type { CommandContext, Declaration, LocalRun } from '../command-context.ts';
 import { configVariables, workingDirectory } from '../environment.ts';
 import { ReportedExit } from '../exit-codes.ts';
-import { runShell, type ShellRun } from '../repl/run-shell.ts';
-import { environmentFor } from '../repl/shell-environment.ts';
-import { run as runCommand } from '../run.ts';
+import { logFileOf, reportFailure, reportStart, stopRequested } from './serve/attached.ts';
 import { checkConfig } from './serve/check-config.ts';
 import { leaveThreadsAtExit } from './serve/leave-threads.ts';
-import { type Foreground, runNode, unlessStopped } from './serve/run-node.ts';
+import { runNode, unlessStopped } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
 
 interface ServeOptions {
   readonly repl?: boolean;
+  readonly top?: boolean;
+  readonly attached?: string | true;
   readonly checkConfig?: boolean;
   readonly [configKey: string]: string | boolean | undefined;
 }
@@ -57,6 +56,7 @@ export const command: Declaration = {
   sentence: 'Run a node: by default a single one that keeps everything under ~/.mokv.',
   examples: [
     'mokv serve',
+    'mokv serve --top',
     'mokv serve --config-file example/config.yaml',
     'mokv serve --config-file example/config.yaml --check-config',
   ],
@@ -69,7 +69,9 @@ Under systemd, the node reports to a unit with Type=notify and NotifyAccess=all.
       '--check-config',
       'print each value and where it comes from, refuse what a start would, and change nothing',
     ),
-    flag('--repl', 'run a shell in this terminal, inside the node, which ends with it'),
+    flag('--top', 'open the dashboard; the node stops when you quit').conflicts('repl'),
+    flag('--repl', 'open the REPL; the node stops when you quit'),
+    flag('--attached [log-file]', 'run as the child process of another mokv command').hideHelp(),
     ...configFlags,
   ],
   formats: ['plain', 'json'],
@@ -96,54 +98,40 @@ async function serve(run: LocalRun<ServeOptions>): Promise<void> {
     configFlags.map((one) => [one.name(), run.options[one.attributeName()]]),
   );
   if (run.options.checkConfig) return checkConfig(run, await load(run, flags));
-  if (run.options.repl) {
-    return runNodeWithShell(run, await loadForStart(run, flags), (inside, home) =>
-      runShell(inside, { commands: undefined, continues: false, home }),
-    );
+  const { repl, top, attached } = run.options;
+  if (repl || top) {
+    const { serveWithDashboard, serveWithRepl } = await import('./serve-foreground.ts');
+    return top ? serveWithDashboard(run, flags) : serveWithRepl(run, flags);
   }
+  if (attached === undefined) return serveUntilStopped(run, flags);
+  const signal = AbortSignal.any([run.signal, stopRequested()]);
+  try {
+    await serveUntilStopped({ ...run, signal }, flags);
+  } catch (error) {
+    if (!(error instanceof ReportedExit)) await reportFailure(error);
+    throw error;
+  }
+}
+
+async function serveUntilStopped(
+  run: LocalRun<ServeOptions>,
+  flags: ConfigInput['flags'],
+): Promise<void> {
   // Listens before the first file is read, so that no change of a file goes unnoticed.
   const sighup = new SighupHandler();
-  const loaded = await loadForStart(run, flags);
-  const reload = { loaded, load: () => load(run, flags) };
-  const exit = await runNode(run, loaded, {
-    onStarted: (node, logger) => sighup.follow(() => reloadNode({ ...reload, node, logger })),
-  });
-  if (exit !== 0) throw new ReportedExit(exit);
-}
-
-/**
- * Runs a node with these flags. When the node has caught up, runs a shell that is connected to it.
- */
-export async function serveWithShell(
-  context: CommandContext,
-  flags: ConfigInput['flags'],
-  shell: ShellRun,
-): Promise<void> {
-  await runNodeWithShell(context, await loadForStart(context, flags), async (inside, home) => {
-    const exit = await runCommand({ ...inside, argv: ['wait', '--ready', '--quiet'] });
-    return exit === 0 ? runShell(inside, { ...shell, home }) : exit;
-  });
-}
-
-async function runNodeWithShell(
-  context: CommandContext,
-  loaded: LoadedConfig,
-  shell: (inside: CommandContext, home: HostPort) => Promise<number>,
-): Promise<void> {
-  const { host, port } = loaded.config.rpcAddress;
-  const home = { host: isEveryAddress(host) ? '127.0.0.1' : host, port };
-  const environment = environmentFor(context.environment, {
-    endpoints: formatHostPort(home),
-    insecure: loaded.config.security === undefined,
-  });
-  const foreground: Foreground = (signal) => shell({ ...context, environment, signal }, home);
-  const exit = await runNode(context, loaded, { foreground });
-  if (exit !== 0) throw new ReportedExit(exit);
-}
-
-function loadForStart(context: CommandContext, flags: ConfigInput['flags']): Promise<LoadedConfig> {
   leaveThreadsAtExit();
-  return unlessStopped(context.signal, load(context, flags));
+  const loaded = await unlessStopped(run.signal, load(run, flags));
+  const { attached } = run.options;
+  const logFile = attached === undefined ? undefined : logFileOf(loaded, attached);
+  const exit = await runNode(run, loaded, {
+    logFile,
+    onStarted: (node, logger) => {
+      sighup.follow(() => reloadNode({ loaded, load: () => load(run, flags), node, logger }));
+      if (logFile !== undefined) void reportStart({ loaded, logFile, node, logger });
+    },
+    onFailed: attached === undefined ? undefined : reportFailure,
+  });
+  if (exit !== 0) throw new ReportedExit(exit);
 }
 
 function load({ environment }: CommandContext, flags: ConfigInput['flags']): Promise<LoadedConfig> {

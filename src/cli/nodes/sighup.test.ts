@@ -2,9 +2,16 @@ import { expect, it } from 'vitest';
 import { reloadsOnSighup, SighupHandler } from './sighup.ts';
 
 it('tells a node without a terminal from what ends with its terminal', () => {
-  const lines = ['serve', '-o json serve --rpc-port 1', 'serve --repl', 'dev', 'get serve'];
+  const lines = [
+    'serve',
+    '-o json serve --rpc-port 1',
+    'serve --repl',
+    'serve --top',
+    'dev',
+    'get serve',
+  ];
   expect(lines.map((line) => reloadsOnSighup(line.split(' ')))).toEqual([
-    ...[true, true, false, false, false],
+    ...[true, true, false, false, false, false],
   ]);
 });
 

@@ -2,11 +2,13 @@ import { splitCommandLine } from '../arguments/argv.ts';
 
 /**
  * SIGHUP makes a node without a terminal read its files again, as it does for other daemons. For
- * every other command, and for a node with a shell, the signal means that the terminal is gone, and
+ * every other command, and for a node with the REPL or the dashboard, the signal means that the terminal is gone, and
  * ends the program.
  */
 export function reloadsOnSighup(argv: readonly string[]): boolean {
-  return splitCommandLine(argv).name === 'serve' && !argv.includes('--repl');
+  return (
+    splitCommandLine(argv).name === 'serve' && !argv.includes('--repl') && !argv.includes('--top')
+  );
 }
 
 /**

@@ -51,8 +51,7 @@ export function createProgress(
       const now = performance.now();
       if (now - drawnAt < limits.redrawMs) return;
       drawnAt = now;
-      const text = progressText(task, { done, elapsedMs: now - startedAt });
-      stderr.write(`${clearLine}${text.slice(0, (stderr.columns ?? 80) - 1)}`);
+      drawLine(stderr, progressText(task, { done, elapsedMs: now - startedAt }));
     },
     end: () => {
       if (drawnAt > startedAt) stderr.write(clearLine);
@@ -75,4 +74,24 @@ export function progressText(
   const head = `${label} ${amount(done)}${name} of ${amount(total)}, ${percent} %, ${rate}`;
   if (perSecond === 0) return head;
   return `${head}, ${formatAge((Math.max(total - done, 0) / perSecond) * 1000)} left`;
+}
+
+/** Shows what is going on while `work` runs, if stderr is a terminal. */
+export async function withStatusLine<Result>(
+  screen: ProgressScreen & { readonly options: OutputOptions },
+  text: string,
+  work: (update: (text: string) => void) => Promise<Result>,
+): Promise<Result> {
+  if (!showsProgress(screen, screen.options)) return work(() => undefined);
+  const update = (status: string): void => drawLine(screen.stderr, `${status}...`);
+  update(text);
+  try {
+    return await work(update);
+  } finally {
+    screen.stderr.write(clearLine);
+  }
+}
+
+function drawLine(stderr: OutputStream, text: string): void {
+  stderr.write(`${clearLine}${text.slice(0, (stderr.columns || 80) - 1)}`);
 }

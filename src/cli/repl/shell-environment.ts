@@ -1,6 +1,8 @@
-import type {
-  AddressOptions,
-  ResolvedConnection,
+import {
+  type AddressOptions,
+  devSource,
+  type ResolvedConnection,
+  resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import type { Environment } from '../environment.ts';
 
@@ -25,6 +27,34 @@ export function environmentFor(environment: Environment, options: AddressOptions
     // The certificates of flags replace an insecure setting of a variable, and the other way round.
     ...chosen({ insecure }, context !== undefined || isIdentityGiven),
   };
+}
+
+/** Like `environmentFor`, but it also rejects flags that contradict a variable, and keeps a `mokv dev` cluster in use. */
+export async function shellEnvironment(
+  environment: Environment,
+  options: AddressOptions,
+): Promise<Environment> {
+  const connection = await resolveConnection(environment, options);
+  const withFlags = environmentFor(environment, options);
+  const isChanged = Object.entries(withFlags).some(
+    ([key, value]) => value !== environment[key as keyof Environment],
+  );
+  return isChanged ? withDevSettings(withFlags, connection) : withFlags;
+}
+
+/** A `mokv dev` cluster is the default only while no connection variable is set, so its settings must become variables too. */
+export function withDevSettings(
+  environment: Environment,
+  { endpoints, security }: ResolvedConnection,
+): Environment {
+  const settings = Object.entries({
+    ...security,
+    endpoints: { ...endpoints, value: endpoints.value.join() },
+  });
+  const ofDev = settings.flatMap(([name, setting]) =>
+    typeof setting === 'object' && setting.source === devSource ? [[name, setting.value]] : [],
+  );
+  return { ...environment, ...Object.fromEntries(ofDev) };
 }
 
 /** The context to show as the name of the cluster. Endpoints from a flag or a variable may be those of any other. */

@@ -70,6 +70,7 @@ export interface RunningNode {
   isReady(): boolean;
   /** Whether the node is ready, and if not, why. */
   readiness(): ReadinessState;
+  hasLeader(): boolean;
   /** Reads certificates and access control files again. Errors are logged, and the old content stays in force. */
   reload(): Promise<void>;
   /** The metrics of the node in the text format of Prometheus, without those of the process. */
@@ -177,6 +178,7 @@ async function startParts(
   return {
     isReady: () => readiness.state().type === 'ready',
     readiness: () => readiness.state(),
+    hasLeader: () => replica.status().leader !== undefined,
     reload: () => administration.reload(),
     metrics: () => metrics.registry.metrics(),
     awaitTurnToStop: () => pod?.awaitTurnToStop(() => failure.reason() !== undefined),

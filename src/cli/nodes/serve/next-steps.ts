@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
@@ -10,6 +10,7 @@ import { formatHostPort } from '../../../shared/host-port.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables, type Environment } from '../../environment.ts';
+import type { RootFiles } from './node-report.ts';
 
 const limits = {
   pollMs: 100,
@@ -38,14 +39,27 @@ export async function tellNextSteps(
 
 type Setting = readonly [name: 'endpoints' | 'insecure' | 'cacert' | 'cert' | 'key', value: string];
 
-/** How root reaches the node. It has no certificate if that is not in cert-dir, as on the nodes of a cluster. */
-function settingsOf({ config: { advertised, security }, values }: LoadedConfig): Setting[] {
+/** Undefined without TLS, and on a machine that has no certificate for root, as is usual in production. */
+export function rootFilesOf({ config: { security }, values }: LoadedConfig): RootFiles | undefined {
+  if (security === undefined) return undefined;
+  const cacert = security.serverTls.caFile;
+  return [dirname(cacert), values['cert-dir']]
+    .map((directory) => ({
+      cacert,
+      cert: join(directory, 'root-client.pem'),
+      key: join(directory, 'root-client-key.pem'),
+    }))
+    .find(({ cert }) => existsSync(cert));
+}
+
+/** How root reaches the node. */
+function settingsOf(loaded: LoadedConfig): Setting[] {
+  const { advertised, security } = loaded.config;
   const endpoints = ['endpoints', formatHostPort(advertised.clients)] as const;
   if (security === undefined) return [endpoints, ['insecure', 'true']];
-  const cert = join(values['cert-dir'], 'root-client.pem');
-  if (!existsSync(cert)) return [endpoints];
-  const key = join(values['cert-dir'], 'root-client-key.pem');
-  return [endpoints, ['cacert', security.serverTls.caFile], ['cert', cert], ['key', key]];
+  const root = rootFilesOf(loaded);
+  if (root === undefined) return [endpoints];
+  return [endpoints, ['cacert', root.cacert], ['cert', root.cert], ['key', root.key]];
 }
 
 /** Names everything, because the reader of a log may be another user. */

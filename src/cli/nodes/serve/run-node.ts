@@ -1,6 +1,6 @@
 import { openSync } from 'node:fs';
 import { close, url } from 'node:inspector';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
@@ -41,38 +41,38 @@ const privateFiles = 0o077;
 
 const stderr = 2;
 
-/** Runs beside the node; the one that ends first ends the other. Resolves with the exit code. */
-export type Foreground = (signal: AbortSignal) => Promise<number>;
-
 interface NodeRunOptions {
-  readonly foreground?: Foreground;
-  readonly onStarted?: (node: RunningNode, logger: NodeLogger) => void;
+  /** Only for a node whose parent has the terminal. Other nodes log to stderr. */
+  readonly logFile: string | undefined;
+  readonly onStarted: (node: RunningNode, logger: NodeLogger) => void;
+  readonly onFailed: ((error: unknown) => Promise<void>) | undefined;
 }
 
 type NodeParts = Pick<StartNodeOptions, 'config' | 'logger' | 'reserve'>;
 
 /**
- * Resolves with the exit code: after a signal, when the node has left the cluster, when the foreground has ended, or
- * when the node could not start or has failed. A failed node is not drained, because it must not answer anybody. With a
- * foreground it rejects with the failure, because the log is not on the terminal then.
+ * Resolves with the exit code: after a signal, when the node has left the cluster, or when the node could not start or
+ * has failed. A failed node is not drained, because it must not answer anybody.
  */
 export async function runNode(
   context: CommandContext,
   loaded: LoadedConfig,
   options: NodeRunOptions,
 ): Promise<number> {
-  const isAlone = options.foreground === undefined;
-  const config = isAlone ? loaded.config : withoutStreams(loaded.config);
+  const { logFile } = options;
+  const config = logFile === undefined ? loaded.config : withoutStreams(loaded.config);
   const reserve = new Reserve();
-  const place = isAlone
-    ? { fileDescriptor: stderr, isTerminal: context.stderr.isTTY === true }
-    : await logFileOf(config);
+  const place =
+    logFile === undefined
+      ? { fileDescriptor: stderr, isTerminal: context.stderr.isTTY === true }
+      : await openLogFile(logFile);
   const logger = createLogger(config, { ...place, reserve });
   let lastText = '';
   try {
-    return await runUntilEnd(context, loaded, { ...options, config, logger, reserve });
+    await runUntilEnd(context, loaded, { ...options, config, logger, reserve });
+    return 0;
   } catch (error) {
-    if (!isAlone) throw error;
+    await options.onFailed?.(error);
     // Like the log, the reason must not wait for a stderr that takes nothing.
     const { argv, environment } = context;
     const json = wantsJson(argv, environment);
@@ -87,8 +87,8 @@ export async function runNode(
 async function runUntilEnd(
   context: CommandContext,
   loaded: LoadedConfig,
-  { foreground, onStarted, config, logger, reserve }: NodeRunOptions & NodeParts,
-): Promise<number> {
+  { onStarted, config, logger, reserve }: NodeRunOptions & NodeParts,
+): Promise<void> {
   const { signal } = context;
   const { log } = logger;
   const failure = Promise.withResolvers<never>();
@@ -101,7 +101,6 @@ async function runUntilEnd(
   keepHeapSteady(config.memory);
   const systemd = SystemdNotifier.open(log);
   const ending = new AbortController();
-  let beside: Promise<number> | undefined;
   try {
     const made = await unlessStopped(signal, prepareStart({ ...loaded, config }, log));
     logMade(log, made);
@@ -127,28 +126,22 @@ async function runUntilEnd(
       // The node may still wait for a name, or load its data for minutes. Its disk tolerates an end
       // at any moment.
       log.info({ reason: signal.reason }, 'stopped before it had started');
-      return 0;
+      return;
     }
     closeStrayDebugger();
-    onStarted?.(node, logger);
+    onStarted(node, logger);
     systemd?.started(statusOf(node, config, isFirst));
-    if (isFirst && !foreground)
-      void tellNextSteps(context, { loaded, node, logger }, ending.signal);
-    beside = foreground?.(AbortSignal.any([signal, ending.signal]));
-    const ends = [signalled(signal), departure.promise, failure.promise];
-    const over = beside?.then(() => 'the shell has ended');
-    const reason = await Promise.race(over === undefined ? ends : [...ends, over]);
+    if (isFirst) void tellNextSteps(context, { loaded, node, logger }, ending.signal);
+    const reason = await Promise.race([signalled(signal), departure.promise, failure.promise]);
     log.info({ reason }, 'stopping');
     systemd?.stopping();
     await Promise.race([failure.promise, node.stop()]);
     noteStorage('closed');
     log.info({}, 'stopped');
   } finally {
-    ending.abort('SIGTERM');
-    await beside?.catch(() => undefined);
+    ending.abort();
     await systemd?.close();
   }
-  return (await beside) ?? 0;
 }
 
 function logMade(log: Logger, paths: readonly string[]): void {
@@ -175,17 +168,15 @@ function statusOf(
   };
 }
 
-/** The shell owns the terminal, so audit records for stdout or stderr go to the default file. */
+/** The parent owns the terminal, so audit records for stdout or stderr go to the default file. */
 function withoutStreams(config: NodeConfig): NodeConfig {
   const { audit, dataDir } = config;
   if (audit.file !== 'stdout' && audit.file !== 'stderr') return config;
   return { ...config, audit: { ...audit, file: auditFileIn(dataDir) } };
 }
 
-/** The shell owns the terminal, so the log goes to a file. */
-async function logFileOf({ dataDir }: NodeConfig): Promise<Omit<LogDestination, 'reserve'>> {
-  const path = join(dataDir, 'mokv.log');
-  await makePrivateDirectory(dataDir);
+async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'>> {
+  await makePrivateDirectory(dirname(path));
   try {
     return { fileDescriptor: openSync(path, 'a', 0o600), isTerminal: false };
   } catch (error) {

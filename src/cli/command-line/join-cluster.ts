@@ -1,0 +1,130 @@
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
+import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
+import { formatContact } from '../../shared/quantity.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import type { Run } from '../command-context.ts';
+import type { ChildNode } from '../nodes/child-node.ts';
+import { runEmbeddedNode } from '../nodes/embedded-node.ts';
+import { writeLines } from '../output/output.ts';
+import { showsProgress, withStatusLine } from '../output/progress.ts';
+import { runShell, type ShellRun } from '../repl/run-shell.ts';
+import { withDevSettings } from '../repl/shell-environment.ts';
+import { joiningNodeFlags, type Seed } from './joining-node.ts';
+
+const limits = {
+  pollMs: 100,
+  /** Unless --timeout is given: how long the node may go without a leader. Catching up has no limit. */
+  leaderMs: 10_000,
+} as const;
+
+const addressHint =
+  "--join takes a member's gossip address; without one, it joins the cluster that 'mokv status' shows";
+
+/** Runs the REPL on a temporary non-voter. `address` is a member's gossip address, or `true` to ask the cluster for one. */
+export async function joinCluster(
+  run: Run,
+  address: string | true,
+  shell: ShellRun,
+): Promise<void> {
+  const connection = await resolveConnection(run.environment, run.options);
+  const isClientAddress = address === true || connection.endpoints.value.includes(address);
+  const members = isClientAddress ? await discoverMembers(run) : [parseAddress(address)];
+  const directory = await mkdtemp(join(tmpdir(), 'mokv-repl-'));
+  try {
+    const seed = await withStatusLine(run, 'contacting the cluster', () => reachSeed(run, members));
+    const flags = await joiningNodeFlags(directory, seed, connection);
+    const environment = withDevSettings(run.environment, connection);
+    await runEmbeddedNode({ ...run, environment }, flags, async (context, node, child) => {
+      await waitUntilJoined({ ...run, signal: context.signal }, child);
+      if (showsProgress(run, run.options)) {
+        await writeLines(run.stderr, [
+          `Joined as the non-voter ${node.name}, which leaves when you quit.`,
+        ]);
+      }
+      return runShell(context, { ...shell, home: node.address });
+    });
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+function parseAddress(address: string): HostPort {
+  const member = parseHostPort(address);
+  if (member !== undefined) return member;
+  throw new MokvError('USAGE', `${quoted(address)} is not an address of the form host:port`, {
+    hint: addressHint,
+  });
+}
+
+async function discoverMembers(run: Run): Promise<readonly HostPort[]> {
+  const { members } = await withClient(run, (client, call) => client.gossip.members(call));
+  return members.flatMap(
+    ({ status, addr }) => (status === 'alive' && parseHostPort(addr ?? '')) || [],
+  );
+}
+
+/** Retries until the timeout, because a script may have started the member a moment ago. */
+async function reachSeed({ signal, options }: Run, members: readonly HostPort[]): Promise<Seed> {
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(options.timeout)]);
+  let reason = 'no answer';
+  while (!deadline.aborted) {
+    try {
+      return await Promise.any(members.map((member) => dial(member, deadline)));
+    } catch (error) {
+      const [first] = error instanceof AggregateError ? error.errors : [error];
+      if (!deadline.aborted) reason = dialErrors[errnoCodeOf(first) ?? ''] ?? messageOf(first);
+      await delay(limits.pollMs);
+    }
+  }
+  signal.throwIfAborted();
+  const addresses = members.map(formatHostPort).join(', ');
+  throw new MokvError('UNAVAILABLE', `cannot join ${addresses}: ${reason}`, { hint: addressHint });
+}
+
+const dialErrors: Readonly<Record<string, string>> = {
+  ECONNREFUSED: 'connection refused',
+  ENOTFOUND: 'unknown host',
+};
+
+async function dial(member: HostPort, signal: AbortSignal): Promise<Seed> {
+  const socket = connect(member);
+  try {
+    await once(socket, 'connect', { signal });
+    return { member, localHost: socket.localAddress ?? '127.0.0.1' };
+  } finally {
+    socket.destroy();
+  }
+}
+
+function waitUntilJoined(run: Run, child: ChildNode): Promise<void> {
+  const { timeout, timeoutSource } = run.options;
+  const limitMs = timeoutSource === 'default' ? limits.leaderMs : timeout;
+  return withStatusLine(run, 'joining', async (update) => {
+    let deadline = performance.now() + limitMs;
+    while (child.progress.reason !== undefined) {
+      const { hasLeader, reason, warning } = child.progress;
+      if (hasLeader) deadline = performance.now() + limitMs;
+      if (performance.now() > deadline) {
+        const message = `no leader added this node within ${formatContact(limitMs)}`;
+        throw new MokvError(
+          'UNHEALTHY',
+          warning === undefined ? message : `${message}: ${warning}`,
+          {
+            hint: `check the quorum with 'mokv doctor'. ${addressHint}`,
+          },
+        );
+      }
+      update(hasLeader ? `joined; ${reason}` : 'waiting for the leader to add this node');
+      await delay(limits.pollMs, undefined, { signal: run.signal });
+    }
+  });
+}

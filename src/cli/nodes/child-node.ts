@@ -1,0 +1,99 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { isSea } from 'node:sea';
+import { text } from 'node:stream/consumers';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { nodeFlags } from './node-flags.ts';
+import type { NodeProgress, NodeReport, StartedNode } from './serve/node-report.ts';
+
+/** Flags of `mokv serve`, without the dashes. */
+export type NodeFlags = Readonly<Record<string, string | boolean | undefined>>;
+
+interface ChildNodeOptions {
+  readonly flags: NodeFlags;
+  /** By default mokv.log in the data directory. */
+  readonly logFile?: string;
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+interface NodeExit {
+  readonly isClean: boolean;
+  /** Such as "was killed by SIGKILL". */
+  readonly description: string;
+  /** What the node or its runtime reported. */
+  readonly reason: MokvError | undefined;
+}
+
+/**
+ * A node in a child process with its own session. Nothing that happens at the terminal can delay it: not a blocked
+ * write, not Ctrl-C in a pager, not Ctrl-Z. It shuts down gracefully when this process exits, for whatever reason.
+ */
+export class ChildNode {
+  /** Resolves when the node listens, or with undefined if it exits first. */
+  readonly started: Promise<StartedNode | undefined>;
+  readonly exited: Promise<NodeExit>;
+  readonly #child: ChildProcess;
+  #progress: NodeProgress = { hasLeader: false, reason: 'starting' };
+  #failure: MokvError | undefined;
+
+  constructor({ flags, logFile, env }: ChildNodeOptions) {
+    const script = isSea() ? [] : [...nodeFlags, ...process.argv.slice(1, 2)];
+    const args = Object.entries(flags).flatMap(([key, value]) =>
+      value === undefined ? [] : `--${key}=${value}`,
+    );
+    const attached = logFile === undefined ? '--attached' : `--attached=${logFile}`;
+    this.#child = spawn(process.execPath, [...script, 'serve', ...args, attached], {
+      env,
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      detached: true,
+    });
+    const started = Promise.withResolvers<StartedNode | undefined>();
+    this.#child.on('message', (report: NodeReport) => {
+      if (report.type === 'started') started.resolve(report);
+      else if (report.type === 'progress') this.#progress = report;
+      else this.#failure = new MokvError(report.code, report.message, { hint: report.hint });
+    });
+    this.started = started.promise;
+    this.exited = this.#waitForExit().finally(() => started.resolve(undefined));
+  }
+
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
+  get isRunning(): boolean {
+    return this.#child.exitCode === null && this.#child.signalCode === null;
+  }
+
+  get progress(): NodeProgress {
+    return this.#progress;
+  }
+
+  /** Shuts the node down gracefully. A signal would be the second one if the node got the user's too, and abort that. */
+  stop(): Promise<NodeExit> {
+    if (this.#child.connected) this.#child.send('stop', () => undefined);
+    return this.exited;
+  }
+
+  kill(): Promise<NodeExit> {
+    this.#child.kill('SIGKILL');
+    return this.exited;
+  }
+
+  async #waitForExit(): Promise<NodeExit> {
+    const { stderr } = this.#child;
+    const output = stderr ? text(stderr).catch(() => '') : '';
+    const [description, isClean] = await once(this.#child, 'close').then(
+      ([code, signal]): [string, boolean] => [
+        code === null ? `was killed by ${signal}` : `ended with exit code ${code}`,
+        code === 0,
+      ],
+      (error): [string, boolean] => [`could not be started: ${messageOf(error)}`, false],
+    );
+    // A crash of the runtime, such as a full heap, is reported only on stderr.
+    const crash = /^(?:FATAL ERROR|mokv): (.*)/m.exec(await output)?.[1];
+    const reason =
+      this.#failure ?? (crash === undefined ? undefined : new MokvError('INTERNAL', crash));
+    return { isClean, description, reason };
+  }
+}

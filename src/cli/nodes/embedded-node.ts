@@ -1,0 +1,52 @@
+import { MokvError } from '../../shared/errors.ts';
+import { formatHostPort } from '../../shared/host-port.ts';
+import type { CommandContext, LocalRun } from '../command-context.ts';
+import { ReportedExit } from '../exit-codes.ts';
+import { printNote } from '../output/output.ts';
+import { withStatusLine } from '../output/progress.ts';
+import { environmentFor } from '../repl/shell-environment.ts';
+import { ChildNode, type NodeFlags } from './child-node.ts';
+import type { StartedNode } from './serve/node-report.ts';
+
+/** Runs while the node does, and resolves with an exit code. Its context leads to the node, and aborts if that exits. */
+type Foreground = (context: CommandContext, node: StartedNode, child: ChildNode) => Promise<number>;
+
+/** Runs a node with the REPL or the dashboard in the foreground. When one of the two exits, so does the other. */
+export async function runEmbeddedNode(
+  run: LocalRun,
+  flags: NodeFlags,
+  foreground: Foreground,
+): Promise<void> {
+  const child = new ChildNode({ flags });
+  const stop = (): void => void child.stop();
+  run.signal.addEventListener('abort', stop, { once: true });
+  if (run.signal.aborted) stop();
+  const [result] = await Promise.allSettled([runForeground(run, child, foreground)]);
+  const { isClean, description, reason } = await withStatusLine(run, 'stopping the node', () =>
+    child.stop(),
+  );
+  // If both have failed, the node is the cause.
+  if (!isClean) throw reason ?? new MokvError('UNAVAILABLE', `the node ${description}`);
+  if (result.status === 'rejected') throw result.reason;
+  if (result.value !== 0) throw new ReportedExit(result.value);
+}
+
+async function runForeground(
+  run: LocalRun,
+  child: ChildNode,
+  foreground: Foreground,
+): Promise<number> {
+  const node = await withStatusLine(run, 'starting the node', () => child.started);
+  if (node === undefined) return 0;
+  const exited = new AbortController();
+  void child.exited.then(() => exited.abort('SIGTERM'));
+  const signal = AbortSignal.any([run.signal, exited.signal]);
+  const environment = environmentFor(run.environment, {
+    endpoints: formatHostPort(node.address),
+    insecure: node.isInsecure,
+  });
+  const exit = await foreground({ ...run, environment, signal }, node, child);
+  if (exited.signal.aborted && !run.signal.aborted && (await child.exited).isClean)
+    await printNote(run, `${node.name} has stopped`, `its log is ${node.logFile}`);
+  return exit;
+}

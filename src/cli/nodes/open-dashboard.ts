@@ -1,0 +1,24 @@
+import { MokvError } from '../../shared/errors.ts';
+import type { DashboardHost } from '../../terminal/dashboard-host.ts';
+import type { CommandContext, OutputOptions } from '../command-context.ts';
+import { run } from '../run.ts';
+
+/** Called before any node starts. */
+export function requireTerminal({ stdin, stdout }: CommandContext, command: 'dev' | 'serve'): void {
+  if (stdin.isTTY && stdout.isTTY) return;
+  throw new MokvError('USAGE', '--top needs a terminal on stdin and stdout', {
+    hint: `run 'mokv ${command}' without --top, and 'mokv top -b' for lines of text`,
+  });
+}
+
+/** Runs `mokv top` on behalf of a command that runs nodes, and returns its exit code. */
+export function openDashboard(
+  context: CommandContext,
+  { color = 'auto' }: OutputOptions,
+  dashboardHost: DashboardHost,
+): Promise<number> {
+  // An election takes about a second, so the default interval would skip it.
+  const interval = dashboardHost.type === 'dev' ? ['--interval=500ms'] : [];
+  const argv = ['top', '--output=plain', `--color=${color}`, ...interval];
+  return run({ ...context, argv, dashboardHost });
+}

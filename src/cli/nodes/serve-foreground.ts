@@ -1,0 +1,69 @@
+import { isIncompatible } from '../../client/connection/connection-failure.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { formatHostPort } from '../../shared/host-port.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { type CommandContext, type LocalRun, withOptions } from '../command-context.ts';
+import { writeLines } from '../output/output.ts';
+import { showsProgress } from '../output/progress.ts';
+import { runShell } from '../repl/run-shell.ts';
+import { environmentFor } from '../repl/shell-environment.ts';
+import type { NodeFlags } from './child-node.ts';
+import { runEmbeddedNode } from './embedded-node.ts';
+import { openDashboard, requireTerminal } from './open-dashboard.ts';
+import type { StartedNode } from './serve/node-report.ts';
+
+const limits = { probeMs: 2000 } as const;
+
+export function serveWithRepl(run: LocalRun, flags: NodeFlags): Promise<void> {
+  return runEmbeddedNode(run, flags, async (outer, node) => {
+    // Without credentials the REPL still opens, because `.use` can select some.
+    const context = (await withCredentials(outer, node)) ?? outer;
+    if (showsProgress(run, run.options)) await writeLines(run.stderr, welcome(node));
+    return runShell(context, { commands: undefined, continues: false, home: node.address });
+  });
+}
+
+export function serveWithDashboard(run: LocalRun, flags: NodeFlags): Promise<void> {
+  requireTerminal(run, 'serve');
+  return runEmbeddedNode(run, flags, async (outer, node) => {
+    const context = await withCredentials(outer, node);
+    if (context === undefined) {
+      throw new MokvError('CONFIG', `the dashboard has no credentials for ${node.name}`, {
+        hint: "import an access file with 'mokv context import', set MOKV_CACERT, MOKV_CERT and MOKV_KEY, or leave out --top",
+      });
+    }
+    return openDashboard(context, run.options, { type: 'serve', welcome: welcome(node) });
+  });
+}
+
+function welcome({ name, address, logFile }: StartedNode): readonly string[] {
+  return [
+    `${name} is listening on ${formatHostPort(address)}, and stops when you quit.`,
+    `Log: ${logFile}`,
+  ];
+}
+
+/**
+ * If the default credentials or those of the current context don't fit the node, uses its root certificate, or returns
+ * undefined if it has none. Credentials from a variable are never replaced.
+ */
+async function withCredentials(
+  context: CommandContext,
+  { root }: StartedNode,
+): Promise<CommandContext | undefined> {
+  const { cert, key, token, tokenFile, access, context: name } = context.environment;
+  const isExplicit = (cert ?? key ?? token ?? tokenFile ?? access ?? name) !== undefined;
+  if (isExplicit || !(await areCredentialsRejected(context))) return context;
+  return root && { ...context, environment: environmentFor(context.environment, root) };
+}
+
+async function areCredentialsRejected(context: CommandContext): Promise<boolean> {
+  const run = withOptions(context, { timeout: limits.probeMs });
+  try {
+    await withClient(run, (client, call) => client.cluster.status(call));
+    return false;
+  } catch (error) {
+    if (!(error instanceof MokvError)) throw error;
+    return isIncompatible(error) || ['CONFIG', 'USAGE', 'UNAUTHENTICATED'].includes(error.code);
+  }
+}

@@ -1,0 +1,78 @@
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import type { NodeLogger } from '../../../node/observability/logger.ts';
+import type { RunningNode } from '../../../node/start/start-node.ts';
+import { isEveryAddress } from '../../../shared/host-port.ts';
+import { asMokvError } from '../../report-error.ts';
+import { rootFilesOf } from './next-steps.ts';
+import type { NodeReport } from './node-report.ts';
+
+/** The child's side of child-node.ts. */
+
+const limits = { pollMs: 100, logLines: 50 } as const;
+
+/** Aborts when the parent asks the node to stop, or when the kernel closes the channel because the parent is gone. */
+export function stopRequested(): AbortSignal {
+  const controller = new AbortController();
+  const orphaned = (): void => controller.abort('the parent process has exited');
+  process.once('message', () => controller.abort('requested by the parent process'));
+  if (process.connected) process.once('disconnect', orphaned);
+  else orphaned();
+  return controller.signal;
+}
+
+/** `path` is the value of `--attached`. */
+export function logFileOf({ config }: LoadedConfig, path: string | true): string {
+  return path === true ? join(config.dataDir, 'mokv.log') : path;
+}
+
+interface Started {
+  readonly loaded: LoadedConfig;
+  readonly logFile: string;
+  readonly node: RunningNode;
+  readonly logger: NodeLogger;
+}
+
+/** Reports the start, and then the progress until the node is ready. */
+export async function reportStart({ loaded, logFile, node, logger }: Started): Promise<void> {
+  const { nodeName: name, rpcAddress, security } = loaded.config;
+  const { host, port } = rpcAddress;
+  const address = { host: isEveryAddress(host) ? '127.0.0.1' : host, port };
+  const isInsecure = security === undefined;
+  await send({ type: 'started', name, address, logFile, isInsecure, root: rootFilesOf(loaded) });
+  for (let last = ''; process.connected; await delay(limits.pollMs)) {
+    const state = node.readiness();
+    if (state.type === 'ready') return send({ type: 'progress', hasLeader: true });
+    const progress = {
+      hasLeader: node.hasLeader(),
+      reason: state.reason,
+      warning: lastWarning(logger),
+    };
+    const text = JSON.stringify(progress);
+    if (text !== last) await send({ type: 'progress', ...progress });
+    last = text;
+  }
+}
+
+/** The parent prints the error, once it has restored the terminal. */
+export async function reportFailure(error: unknown): Promise<void> {
+  const { code, message, hint } = asMokvError(error);
+  await send({ type: 'failed', code, message, hint });
+}
+
+function lastWarning(logger: NodeLogger): string | undefined {
+  const warning = logger
+    .lines(limits.logLines)
+    .map((line): { level: string; msg: string; reason?: string } => JSON.parse(line))
+    .findLast(({ level }) => level === 'warn' || level === 'error');
+  return warning && [warning.msg, warning.reason ?? []].flat().join(': ');
+}
+
+/** A report that cannot be sent is dropped, because the parent is gone. */
+function send(report: NodeReport): Promise<void> {
+  return new Promise((resolve) => {
+    if (process.send === undefined) resolve();
+    else process.send(report, () => resolve());
+  });
+}

@@ -1,0 +1,38 @@
+import type { ErrorCode } from '../../../shared/errors.ts';
+import type { HostPort } from '../../../shared/host-port.ts';
+
+/** What `serve --attached` sends to its parent process. */
+export type NodeReport =
+  | ({ readonly type: 'started' } & StartedNode)
+  | ({ readonly type: 'progress' } & NodeProgress)
+  | {
+      readonly type: 'failed';
+      readonly code: ErrorCode;
+      readonly message: string;
+      readonly hint?: string | undefined;
+    };
+
+export interface StartedNode {
+  readonly name: string;
+  /** Where clients on this machine reach the node. */
+  readonly address: HostPort;
+  readonly logFile: string;
+  readonly isInsecure: boolean;
+  readonly root: RootFiles | undefined;
+}
+
+/** The files with which the user root connects. */
+export interface RootFiles {
+  readonly cacert: string;
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** Sent on every change until the node is ready for the first time. */
+export interface NodeProgress {
+  readonly hasLeader: boolean;
+  /** Why the node is not ready; undefined when it is. */
+  readonly reason?: string | undefined;
+  /** The latest warning in its log. */
+  readonly warning?: string | undefined;
+}
