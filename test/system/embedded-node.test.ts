@@ -224,7 +224,8 @@ describe('with mokv dev running', () => {
   });
 
   it('repl finds its credentials with and without --join, for any of its addresses', async () => {
-    const [gossip, rpc] = [member.gossipPort, member.rpcPort].map((port) => `127.0.0.1:${port}`);
+    const gossip = `127.0.0.1:${member.gossipPort}`;
+    const rpc = `127.0.0.1:${member.rpcPort}`;
     for (const words of [['--join'], ['--join', gossip], ['--join', rpc], ['-e', rpc]]) {
       const result = await mokv(['repl', ...words, '-c', 'get greeting'], { env });
       expect(result, words.join(' ')).toEqual({ code: 0, stdout: 'hello', stderr: '' });

@@ -6,7 +6,10 @@ import { keyActions } from './key-actions.ts';
 import { screenCommandActions } from './screen-commands.ts';
 
 function dashboard(host: Setup['host'], view: View = 'keys') {
-  const state = reduce(exampleDashboard({ setup: { host } }), { type: 'viewChosen', view });
+  const state = reduce(exampleDashboard({ size: { columns: 80, rows: 24 }, setup: { host } }), {
+    type: 'viewChosen',
+    view,
+  });
   return reduce(state, { type: 'selectionMoved', to: 'down', page: 1 });
 }
 
