@@ -7,6 +7,8 @@ const unused = [
   // Without the package `long`, protobufjs makes a number of a 64-bit field, which is what all of ours are
   // (StrictReader). It brings along WebAssembly too, which takes 2 ms to compile.
   { import: 'long', by: /\/protobufjs\//, contents: 'module.exports = undefined;' },
+  // grpc-js loads it only for the channelz and ORCA services.
+  { import: '@grpc/proto-loader', by: /\/@grpc\/grpc-js\//, contents: 'module.exports = {};' },
 ] as const;
 
 const prefix = '\0unused:';

@@ -15,6 +15,8 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'api/': ['shared/**', 'node:*', 'npm:{@grpc/grpc-js,protobufjs}'],
   'pki/': ['shared/**', 'node:*', 'npm:{@peculiar/x509,reflect-metadata}'],
   'client/': ['{shared,api}/**', 'node:*', 'npm:{yaml,zod}'],
+  // Only `mokv from-etcd` uses it, so grpc-js stays out of the client library.
+  'client/etcd/': ['{shared,api,client}/**', 'node:*', 'npm:@grpc/grpc-js'],
   'grpc-js/': ['{shared,api}/**', 'npm:@grpc/grpc-js'],
 
   // The dashboard and the command line reach a cluster only through client/. The dashboard gets the shell as a

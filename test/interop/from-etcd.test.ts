@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { EtcdBackup } from '../../src/client/etcd/etcd-backup.ts';
-import { EtcdConnection } from '../../src/client/etcd/etcd-connection.ts';
+import { EtcdClient } from '../../src/client/etcd/etcd-client.ts';
 import { EtcdReader } from '../../src/client/etcd/etcd-reader.ts';
 import { until } from '../support/poll.ts';
 import type { Etcdctl } from './etcd/etcdctl.ts';
@@ -25,7 +25,7 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     await old.run(`put gone v --lease ${ending}`);
 
     // The steps of the command, so that the lease can end between them.
-    using connection = await EtcdConnection.open({
+    using connection = await EtcdClient.open({
       ...{ endpoints: [old.node.url], cacert: undefined, identity: undefined, user: undefined },
       ...{ patienceMs: 30_000, signal },
     });
@@ -61,6 +61,18 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     await old.node.kill();
     expect(await move('-y')).toMatchObject(refusal(6, 'cannot connect to etcd'));
     expect(await fresh.json('get busy')).toEqual(before);
+  });
+
+  it('copies pages of more than 4 MiB over TLS, and reports what TLS lacks', async () => {
+    const { old, fresh, move, node, tls } = await prepareMigration('TLS');
+    for (const key of 'abcd') await old.run(`put ${key}`, Buffer.alloc(1_400_000, key));
+    expect(await move()).toMatchObject({ code: 0, stderr: '' });
+    expect(await fresh.run('get d --print-value-only')).toHaveLength(1_400_001);
+    const moveWith = (...flags: string[]) => node.run(['from-etcd', old.node.url, ...flags]);
+    expect(await moveWith()).toMatchObject(refusal(6, 'certificate'));
+    expect(await moveWith(`--etcd-cacert=${tls?.ca}`)).toMatchObject(
+      refusal(6, 'certificate required'),
+    );
   });
 });
 

@@ -51,9 +51,8 @@ describe('the installed package', () => {
     const installed = join(directory, 'node_modules/mokv');
     const bill = JSON.parse(readFileSync(join(installed, 'dist/sbom.cdx.json'), 'utf8'));
     const names = bill.components.map(({ name }: { readonly name: string }) => name);
-    expect(names).toEqual(expect.arrayContaining(['casbin', 'ink', 'protobufjs']));
+    expect(names).toEqual(expect.arrayContaining(['@grpc/grpc-js', 'casbin', 'ink', 'protobufjs']));
     expect(names).not.toContain('vitest');
-    expect(names).not.toContain('@grpc/grpc-js');
     const sums = readFileSync(join(installed, 'dist/SHA256SUMS'), 'utf8').trim().split('\n');
     const files = readdirSync(installed, { recursive: true, withFileTypes: true });
     // Beside the sums themselves. The bill has those of LevelDB's packages.
@@ -66,6 +65,16 @@ describe('the installed package', () => {
       const content = readFileSync(join(installed, path));
       expect(createHash('sha256').update(content).digest('hex')).toBe(digest);
     }
+  });
+
+  it('runs grpc-js without the optional peer', async () => {
+    const [port] = await freePorts(1);
+    const args = ['node_modules/mokv/dist/mokv.js', 'from-etcd', `127.0.0.1:${port}`];
+    const options = { cwd: directory, encoding: 'utf8', env: { HOME: directory } } as const;
+    expect(spawnSync(process.execPath, args, options)).toMatchObject({
+      status: 6,
+      stderr: expect.stringContaining(`connect ECONNREFUSED 127.0.0.1:${port}\n`),
+    });
   });
 
   it('has a client in one file, in plain code', () => {

@@ -30,6 +30,12 @@ export interface LoadResult {
   readonly errors: ReadonlyMap<ErrorCode, number>;
 }
 
+/** What sends the measured requests: mokv's client, or a grpc-js channel. Failures are MokvErrors. */
+export interface Driver {
+  get(key: string, options: { readonly signal: AbortSignal }): Promise<unknown>;
+  set(key: string, value: Uint8Array, options: { readonly signal: AbortSignal }): Promise<unknown>;
+}
+
 /** Called after each operation. */
 type OnOperation = () => void;
 
@@ -55,7 +61,7 @@ export async function prepareKeys(
  * Reads and writes random keys until the time is over or the signal comes. Failures are counted.
  */
 export async function runLoad(
-  client: KvClient,
+  driver: Driver,
   load: Load,
   signal: AbortSignal,
   onOperation: OnOperation,
@@ -70,7 +76,7 @@ export async function runLoad(
     const key = keyOf(load, Math.floor(Math.random() * load.keys));
     const isRead = Math.random() < load.readShare;
     const startedMs = performance.now();
-    const call = isRead ? client.get(key, { signal }) : client.set(key, value, { signal });
+    const call = isRead ? driver.get(key, { signal }) : driver.set(key, value, { signal });
     const answer = await orFailure<unknown>(call);
     const took = (performance.now() - startedMs) * 1000;
     if (!(answer instanceof MokvError))

@@ -14,7 +14,14 @@ import { orFailure } from '../errors.ts';
 import { formatTable } from '../output/format-table.ts';
 import { printResult, writeLines } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
-import { keyOf, type Load, type LoadResult, prepareKeys, runLoad } from './bench-load.ts';
+import {
+  type Driver,
+  keyOf,
+  type Load,
+  type LoadResult,
+  prepareKeys,
+  runLoad,
+} from './bench-load.ts';
 
 const limits = {
   clientsMax: 10_000,
@@ -23,11 +30,14 @@ const limits = {
   cleanUpMs: 30_000,
 } as const;
 
+const drivers = ['mokv', 'grpc-js'] as const;
+
 export const command: Declaration = {
   sentence: 'Measure a live cluster under load, on keys of its own that are gone afterwards.',
   examples: [
     'mokv bench',
     'mokv bench --duration 30s --clients 64 --read 50%',
+    'mokv bench --driver grpc-js',
     'mokv bench --value-size 4096 --keys 10000 -j',
   ],
   exitCodes: [0, 2, 5, 6, 7, 9],
@@ -40,6 +50,9 @@ export const command: Declaration = {
     flag('--read <percent>', 'share of reads', parsePercent).default(0.8, '80%'),
     flag('--keys <n>', 'how many keys', numberUpTo(limits.keysMax)).default(1000),
     flag('--prefix <prefix>', 'what its keys start with').default('mokv-bench/'),
+    flag('--driver <name>', "mokv's own client, or grpc-js with the mokv:/// resolver")
+      .choices(drivers)
+      .default('mokv'),
     ...confirmFlags,
   ],
   schema: ({ z }) => {
@@ -54,6 +67,7 @@ export const command: Declaration = {
       max_us: z.number(),
     });
     return z.object({
+      driver: z.enum(drivers),
       clients: z.number(),
       keys: z.number(),
       value_bytes: z.number(),
@@ -90,6 +104,7 @@ interface BenchOptions extends ConfirmOptions {
   readonly read: number;
   readonly keys: number;
   readonly prefix: string;
+  readonly driver: (typeof drivers)[number];
 }
 
 /** Puts load on a live cluster. Its keys are deleted afterwards, also after an interruption. */
@@ -124,8 +139,8 @@ async function bench(run: Run<BenchOptions>): Promise<void> {
     );
   }
   await printResult(run, {
-    text: benchText(load, result),
-    record: benchRecord(load, result),
+    text: (options.driver === 'mokv' ? '' : `${options.driver}, `) + benchText(load, result),
+    record: { driver: options.driver, ...benchRecord(load, result) },
   });
 }
 
@@ -134,8 +149,18 @@ async function measure(run: Run<BenchOptions>, client: KvClient, load: Load): Pr
   const task = { label: 'preparing', unit: 'keys', total: load.keys } as const;
   const preparing = createProgress(run, task);
   await prepareKeys(client, load, signal, () => preparing.add(1)).finally(() => preparing.end());
+  using channel = run.options.driver === 'grpc-js' ? await openGrpcJs(run, load) : undefined;
   const running = createProgress(run, { label: 'measuring', unit: 'requests' });
-  return runLoad(client, load, signal, () => running.add(1)).finally(() => running.end());
+  return await runLoad(channel ?? client, load, signal, () => running.add(1)).finally(() =>
+    running.end(),
+  );
+}
+
+async function openGrpcJs(run: Run, load: Load): Promise<Driver & Disposable> {
+  const { GrpcJsDriver } = await import('./bench-grpc-js.ts');
+  const connection = await resolveConnection(run.environment, run.options);
+  const limit = { timeoutMs: run.options.timeout, signal: run.signal };
+  return GrpcJsDriver.open(connection, keyOf(load, 0), limit);
 }
 
 /** Goes on after an interruption, but gives up when there is no leader. */

@@ -1,6 +1,6 @@
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import { EtcdBackup, emptyBackup } from '../../client/etcd/etcd-backup.ts';
-import { type EtcdAccess, EtcdConnection } from '../../client/etcd/etcd-connection.ts';
+import type { EtcdAccess } from '../../client/etcd/etcd-client.ts';
 import { EtcdReader } from '../../client/etcd/etcd-reader.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -65,7 +65,9 @@ interface Target {
 async function moveFromEtcd(run: Run<Options>, endpoints: string | undefined): Promise<void> {
   const { allowWrites, dryRun = false, yes } = run.options;
   const access = accessOf(run, endpoints);
-  using connection = await EtcdConnection.open(access);
+  // Help and completion load this file, and should not load grpc-js.
+  const { EtcdClient } = await import('../../client/etcd/etcd-client.ts');
+  using connection = await EtcdClient.open(access);
   await withTransferClient(run, async ({ cluster }, call) => {
     const target = { cluster, call };
     const { keys: present } = await cluster.leaderStatus(call);

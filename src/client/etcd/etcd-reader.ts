@@ -3,7 +3,7 @@ import { mvccpb, etcdserverpb as pb } from '../../api/gen/etcd.js';
 import { method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import type { EtcdConnection } from './etcd-connection.ts';
+import type { EtcdClient } from './etcd-client.ts';
 
 const limits = {
   /**
@@ -38,13 +38,13 @@ type Writes = 'refused' | 'allowed';
 export class EtcdReader {
   readonly revision: number;
   readonly keys: number;
-  readonly #etcd: EtcdConnection;
+  readonly #etcd: EtcdClient;
   readonly #writes: Writes;
   readonly #begunMs = performance.now();
   /** Up to here nothing has happened but the end of leases. */
   #quietRevision: number;
 
-  private constructor(etcd: EtcdConnection, writes: Writes, { header, count }: pb.RangeResponse) {
+  private constructor(etcd: EtcdClient, writes: Writes, { header, count }: pb.RangeResponse) {
     this.#etcd = etcd;
     this.#writes = writes;
     this.revision = header?.revision ?? 0;
@@ -52,7 +52,7 @@ export class EtcdReader {
     this.#quietRevision = this.revision;
   }
 
-  static async begin(etcd: EtcdConnection, writes: Writes): Promise<EtcdReader> {
+  static async begin(etcd: EtcdClient, writes: Writes): Promise<EtcdReader> {
     const all = await etcd.unary(methods.range, { ...allKeys, countOnly: true });
     return new EtcdReader(etcd, writes, all);
   }

@@ -18,5 +18,12 @@ export async function prepareMigration(security: ClusterShape['security']) {
     : ['--insecure'];
   const [node] = mokv.processes as [NodeProcess];
   const move = (...flags: string[]) => node.run(['from-etcd', old.node.url, ...access, ...flags]);
-  return { old, fresh: new Etcdctl(program, mokv, await mokv.leader()), move, client: mokv.client };
+  return {
+    old,
+    fresh: new Etcdctl(program, mokv, await mokv.leader()),
+    move,
+    node,
+    tls,
+    client: mokv.client,
+  };
 }

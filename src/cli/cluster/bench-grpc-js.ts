@@ -1,0 +1,136 @@
+import {
+  type ChannelCredentials,
+  type ChannelOptions,
+  Client,
+  type ClientUnaryCall,
+  credentials,
+  Metadata,
+} from '@grpc/grpc-js';
+import { kvService, type Method } from '../../api/services.ts';
+import { errorOfStatus } from '../../api/status.ts';
+import { readSecurity, type TlsSecurity, tlsOptions } from '../../client/connection/credentials.ts';
+import type { ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
+import '../../grpc-js/index.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/host-port.ts';
+import { orFailure, reworded, unreachableCodes } from '../errors.ts';
+import type { Driver } from './bench-load.ts';
+
+const limits = {
+  /** While no server is reachable, calls fail without any I/O, and a loop of them would block the event loop. */
+  pauseAfterFailureMs: 10,
+} as const;
+
+interface CallLimit {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Sends unary calls through a grpc-js channel to `mokv:///`, as a program with generated stubs does. */
+export class GrpcJsDriver implements Driver, Disposable {
+  readonly #client: Client;
+  readonly #limit: CallLimit;
+  readonly #inFlight = new Set<ClientUnaryCall>();
+
+  private constructor(client: Client, limit: CallLimit) {
+    this.#client = client;
+    this.#limit = limit;
+    limit.signal.addEventListener('abort', this.#cancelAll);
+  }
+
+  /** Reads `key` once, so that connecting is not measured and a failure to connect is reported with its cause. */
+  static async open(
+    connection: ResolvedConnection,
+    key: string,
+    limit: CallLimit,
+  ): Promise<GrpcJsDriver> {
+    const endpoints = connection.endpoints.value.map(parseEndpoint);
+    const security = await readSecurity(connection);
+    const target = `mokv:///${endpoints.map(formatHostPort).join(',')}`;
+    // The resolver does not work through a proxy, and mokv's own client ignores the proxy variables too.
+    const options: ChannelOptions = { 'grpc.enable_http_proxy': 0 };
+    const client =
+      security === 'insecure'
+        ? new Client(target, credentials.createInsecure(), options)
+        : new Client(target, channelCredentials(endpoints, security), {
+            ...options,
+            ...serverNameOptions(endpoints, security),
+          });
+    const driver = new GrpcJsDriver(client, limit);
+    const answer = await orFailure(driver.get(key));
+    if (!(answer instanceof MokvError && unreachableCodes.includes(answer.code))) return driver;
+    driver[Symbol.dispose]();
+    throw reworded(answer, {
+      message: `grpc-js cannot reach the cluster: ${answer.message}`,
+      hint: 'if the server certificates lack the name server.mokv.internal, pass --server-name',
+    });
+  }
+
+  get(key: string): Promise<unknown> {
+    return this.#call(kvService.get, { key });
+  }
+
+  set(key: string, value: Uint8Array): Promise<unknown> {
+    return this.#call(kvService.set, { key, value });
+  }
+
+  [Symbol.dispose](): void {
+    this.#limit.signal.removeEventListener('abort', this.#cancelAll);
+    this.#client.close();
+  }
+
+  readonly #cancelAll = (): void => {
+    for (const call of this.#inFlight) call.cancel();
+  };
+
+  #call<Request>(
+    { path, requestSerialize, responseDeserialize }: Method<Request, unknown, never, unknown>,
+    request: Request,
+  ): Promise<unknown> {
+    const options = { deadline: Date.now() + this.#limit.timeoutMs };
+    return new Promise((resolve, reject) => {
+      const call = this.#client.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        request,
+        options,
+        (error, response) => {
+          this.#inFlight.delete(call);
+          if (error === null) resolve(response);
+          else setTimeout(reject, limits.pauseAfterFailureMs, errorOfStatus(error));
+        },
+      );
+      this.#inFlight.add(call);
+    });
+  }
+}
+
+function channelCredentials(
+  endpoints: readonly HostPort[],
+  security: TlsSecurity,
+): ChannelCredentials {
+  const checks = endpoints.map((endpoint) => tlsOptions(endpoint, security).checkServerIdentity);
+  const tls = credentials.createFromSecureContext(security.secureContext(), {
+    rejectUnauthorized: true,
+    // grpc-js does not say which server it has dialed, so the certificate may be that of any endpoint.
+    checkServerIdentity: (name, certificate) => {
+      const errors = checks.map((check) => check?.(name, certificate));
+      return errors.includes(undefined) ? undefined : errors[0];
+    },
+  });
+  const { token } = security;
+  if (token === undefined) return tls;
+  const bearer = credentials.createFromMetadataGenerator((_, done) => {
+    const metadata = new Metadata();
+    metadata.set('authorization', `Bearer ${token()}`);
+    done(null, metadata);
+  });
+  return credentials.combineChannelCredentials(tls, bearer);
+}
+
+/** A proxy in front of the cluster may route by the server name. */
+function serverNameOptions([first]: readonly HostPort[], security: TlsSecurity): ChannelOptions {
+  const name = first && tlsOptions(first, security).servername;
+  return name ? { 'grpc.ssl_target_name_override': name, 'grpc.default_authority': name } : {};
+}

@@ -1,0 +1,89 @@
+import { once } from 'node:events';
+import { createServer, type ServerHttp2Stream } from 'node:http2';
+import type { AddressInfo } from 'node:net';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { freePorts } from '../../../test/support/free-port.ts';
+import { etcdserverpb as pb } from '../../api/gen/etcd.js';
+import { frameOf } from '../../api/message-frame.ts';
+import { method } from '../../api/services.ts';
+import { type EtcdAccess, EtcdClient } from './etcd-client.ts';
+
+const range = method('/etcdserverpb.KV/Range', pb.RangeRequest, pb.RangeResponse);
+
+/** Returns the endpoint of a server that has sent the response headers when it calls `answer`. */
+async function serve(answer: (stream: ServerHttp2Stream) => void): Promise<string> {
+  const server = createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  server.on('stream', (stream: ServerHttp2Stream) => {
+    stream.on('error', () => undefined).resume();
+    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+    stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+    answer(stream);
+  });
+  await once(server, 'listening');
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+async function read(
+  endpoints: string[],
+  access: Partial<EtcdAccess> = {},
+): Promise<pb.RangeResponse> {
+  const { signal } = new AbortController();
+  const anonymous = { cacert: undefined, identity: undefined, user: undefined };
+  using client = await EtcdClient.open({
+    ...anonymous,
+    endpoints,
+    patienceMs: 20_000,
+    signal,
+    ...access,
+  });
+  return await client.unary(range, {});
+}
+
+function responseOf(valueBytes: number): Buffer {
+  return frameOf(range.responseSerialize({ kvs: [{ value: Buffer.alloc(valueBytes) }] }));
+}
+
+it('skips a dead endpoint, ignores proxy variables, and accepts more than 4 MiB', async () => {
+  const [dead] = await freePorts(1);
+  vi.stubEnv('grpc_proxy', `http://127.0.0.1:${dead}`);
+  vi.stubEnv('no_grpc_proxy', 'none.invalid');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const endpoint = await serve((stream) => stream.end(responseOf(5_000_000)));
+  const { kvs } = await read([`127.0.0.1:${dead}`, endpoint]);
+  expect(kvs[0]?.value).toHaveLength(5_000_000);
+});
+
+it('does not time out while a response keeps arriving', async () => {
+  const endpoint = await serve((stream) => {
+    const bytes = [...responseOf(60)];
+    const timer = setInterval(() => {
+      stream.write(Buffer.from(bytes.splice(0, 1)));
+      if (bytes.length === 0) stream.end();
+    }, 20);
+    stream.on('finish', () => clearInterval(timer)).on('close', () => clearInterval(timer));
+  });
+  expect((await read([endpoint], { patienceMs: 1000 })).kvs).toHaveLength(1);
+});
+
+it('times out when etcd is silent', async () => {
+  await expect(read([await serve(() => undefined)], { patienceMs: 1000 })).rejects.toMatchObject({
+    code: 'DEADLINE_EXCEEDED',
+    message: expect.stringContaining('no answer for 1 s'),
+  });
+});
+
+it('reports a lost connection as UNAVAILABLE', async () => {
+  await expect(read([await serve((stream) => stream.session?.destroy())])).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+    message: expect.stringContaining('the connection was lost'),
+  });
+});
+
+it('cancels a call when it is interrupted', async () => {
+  const interruption = new AbortController();
+  const endpoint = await serve(() => interruption.abort());
+  await expect(read([endpoint], { signal: interruption.signal })).rejects.toMatchObject({
+    code: 'CANCELLED',
+  });
+});
