@@ -53,7 +53,12 @@ function bundledPackages(chunks: readonly OutputChunk[]): BundledPackage[] {
 }
 
 function licenseOf({ directory, name, version, license }: BundledPackage): string {
-  const files = globSync(`${directory}/{LICEN[CS]E,licen[cs]e,NOTICE}*`).sort();
+  // scripts/build/licenses/ has the texts that packages leave out of their tarballs.
+  const patterns = [
+    `${directory}/{LICEN[CS]E,licen[cs]e,NOTICE}*`,
+    `scripts/build/licenses/${name}.txt`,
+  ];
+  const files = globSync(patterns).sort();
   if (files.length === 0 && license === undefined) {
     throw new Error(`${directory} does not say under which licence it is`);
   }

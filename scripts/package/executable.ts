@@ -14,6 +14,7 @@ import { nodeFlags } from '../../src/cli/nodes/node-flags.ts';
 import { protoSources } from '../../src/node/server/grpc/file-descriptors.ts';
 import { entryWith } from '../build/bundle-program.ts';
 import { joinLicenses, licensesOf } from '../build/package-contents.ts';
+import { billOfMaterials, licenseSection, nativeComponents } from './native-components.ts';
 
 /** The processors, by the names that Debian and container images have for them, with their prebuilt parts. */
 export const architectures = {
@@ -31,14 +32,14 @@ export function addonOf(architecture: Architecture): string {
 const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 /**
- * Writes Node with the program of dist/ inside to `path`, and returns the licences of all that it holds. `scratch` is an
- * empty directory. https://nodejs.org/api/single-executable-applications.html
+ * Writes Node with the program of dist/ inside to `path`, and returns the licenses and the SBOM of all that it holds.
+ * `scratch` is an empty directory. https://nodejs.org/api/single-executable-applications.html
  */
 export async function writeExecutable(
   path: string,
   architecture: Architecture,
   scratch: string,
-): Promise<string> {
+): Promise<{ readonly licenses: string; readonly sbom: string }> {
   const inScratch = (name: string): string => join(scratch, name);
   await writeScript(entryWith('src/cli/bundle/executable.ts'), inScratch('main.cjs'));
   const levelDb = await writeScript(
@@ -69,15 +70,13 @@ export async function writeExecutable(
   const inject = [path, 'NODE_SEA_BLOB', inScratch('blob'), '--sentinel-fuse', fuse];
   execFileSync(process.execPath, ['node_modules/postject/dist/cli.js', ...inject], quiet);
   chmodSync(path, 0o755);
-  const text = (file: string): string => readFileSync(file, 'utf8');
-  const nativeParts = 'node_modules/classic-level/deps';
-  return joinLicenses([
-    `Node.js ${process.versions.node}\n\n${text(join(node, 'LICENSE'))}`,
-    `LevelDB\n\n${text(`${nativeParts}/leveldb/leveldb-1.20/LICENSE`)}`,
-    `Snappy\n\n${text(`${nativeParts}/snappy/snappy/COPYING`)}`,
+  const native = nativeComponents(node);
+  const licenses = joinLicenses([
+    ...native.map(licenseSection),
     ...licensesOf([levelDb]),
-    text('dist/THIRD-PARTY-LICENSES.txt'),
+    readFileSync('dist/THIRD-PARTY-LICENSES.txt', 'utf8'),
   ]);
+  return { licenses, sbom: billOfMaterials(native) };
 }
 
 function assetsIn(directory: string, patterns: string[]): Record<string, string> {

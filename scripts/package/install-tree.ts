@@ -14,7 +14,6 @@ const copies = {
   'share/mokv/prometheus-rules.yaml': 'deploy/prometheus/rules.yaml',
   'share/mokv/grafana-dashboard.json': 'deploy/grafana/mokv.json',
   'share/doc/mokv/copyright': 'LICENSE',
-  'share/doc/mokv/sbom.cdx.json': 'dist/sbom.cdx.json',
 } as const;
 
 /** Writes all that is installed, laid out as under /usr or /usr/local. `scratch` is an empty directory. */
@@ -28,9 +27,10 @@ export async function writeInstallTree(
     writeFileSync(join(tree, path), content);
   };
   mkdirSync(join(tree, 'bin'), { recursive: true });
-  const licenses = await writeExecutable(join(tree, 'bin/mokv'), architecture, scratch);
+  const { licenses, sbom } = await writeExecutable(join(tree, 'bin/mokv'), architecture, scratch);
   write('lib/mokv/classic-level.node', readFileSync(addonOf(architecture)));
   write('share/doc/mokv/THIRD-PARTY-LICENSES.txt', licenses);
+  write('share/doc/mokv/sbom.cdx.json', sbom);
   for (const [path, source] of Object.entries(copies)) write(path, readFileSync(source));
   for (const page of globSync(['*.md', 'docs/**/*.md'])) {
     write(`share/doc/mokv/${page}`, readFileSync(page));

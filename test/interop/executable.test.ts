@@ -95,6 +95,42 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     return child;
   }
 
+  it('lists its native parts in the SBOM and the license file, with their versions', () => {
+    const read = (name: string) =>
+      readFileSync(join(root, installed, '../../share/doc/mokv', name), 'utf8');
+    const { components } = JSON.parse(read('sbom.cdx.json'));
+    const licenses = read('THIRD-PARTY-LICENSES.txt');
+    const header = readFileSync(
+      globSync('node_modules/classic-level/deps/leveldb/*/include/leveldb/db.h')[0] ?? '',
+      'utf8',
+    );
+    const versions = {
+      'Node.js': process.versions.node,
+      OpenSSL: process.versions.openssl,
+      LevelDB: header.match(/(?<=kM..orVersion = )\d+/g)?.join('.'),
+      'yoga-layout': JSON.parse(readFileSync('node_modules/yoga-layout/package.json', 'utf8'))
+        .version,
+    };
+    for (const [name, version] of Object.entries(versions)) {
+      expect(components).toContainEqual(expect.objectContaining({ name, version }));
+      expect(licenses).toContain(`${name} ${version} (`);
+    }
+    expect(readFileSync(join(root, installed)).includes(`OpenSSL ${versions.OpenSSL} `)).toBe(true);
+    expect(licenses).toContain('OpenSSL, located at deps/openssl, is licensed as follows');
+    expect(licenses).toMatch(/yoga-layout .*\s+MIT License\s+Copyright \(c\) Meta/);
+  });
+
+  it('has grpc-js built in', async () => {
+    const { flags, endpoint } = await serveFlags();
+    const env = ['HOME=/bench', `MOKV_ENDPOINTS=${endpoint}`];
+    await serve(installed, env, flags);
+    const bench = 'bench --driver grpc-js --keys 1 --duration 200ms'.split(' ');
+    expect(run(installed, env, ...bench)).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining('errors: none'),
+    });
+  });
+
   it('gives V8 a helper thread for each further core', async () => {
     const { pid } = await serve(installed, ['HOME=/threads'], (await serveFlags()).flags);
     const names = globSync(`/proc/${pid}/task/*/comm`).map((path) => readFileSync(path, 'utf8'));
