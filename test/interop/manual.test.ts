@@ -76,7 +76,9 @@ it('the samples in TypeScript have the right types', async () => {
 
 /** Unless the page starts its first node itself, one runs already, with the settings of the samples marked `config`. */
 function withNode(ofRun: readonly Sample[], situation: string): Sample[] {
-  if (ofRun.some(({ marks }) => marks.background === '')) return [...ofRun];
+  const startsNode = ({ marks, code }: Sample): boolean =>
+    marks.background === '' || code.includes('mokv serve --top');
+  if (ofRun.some(startsNode)) return [...ofRun];
   const isConfig = ({ marks }: Sample): boolean => 'config' in marks;
   const config = ofRun.filter(isConfig).map(({ code }) => code);
   const first = { ...(ofRun[0] as Sample), marks: {} };

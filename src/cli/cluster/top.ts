@@ -88,6 +88,8 @@ async function runTop(run: Run<TopOptions>): Promise<void> {
     environment: run.environment,
     isTerminal: () => Boolean(run.stdout.isTTY && run.stdin.isTTY),
   });
+  // Loading Ink blocks the event loop. On a busy machine, polls in flight would time out and show healthy nodes as down.
+  if (mode === 'screen') await import('../../tui/run-screen.tsx');
   const store = await createStore(run);
   await withClient(run, async (client) => {
     const ending = new AbortController();
@@ -175,7 +177,6 @@ function unreachable(store: DashboardStore): MokvError {
   });
 }
 
-/** Only this function loads React and Ink. */
 async function showScreen(
   run: Run<TopOptions>,
   { store, source, signal }: Dashboard,
