@@ -15,6 +15,8 @@ export function noClusterHint(
   connection: ResolvedConnection,
   environment: Environment,
 ): string | undefined {
+  // Only the generic "check ..." is replaced. A command may have given a more specific hint.
+  if (error.hint?.startsWith('check ') === false && !isMissingFile(error)) return undefined;
   const { endpoints, security } = connection;
   const missing = missingFileSource(error, connection);
   if (endpoints.source === devSource || (missing === undefined && !isRefused(error, connection))) {
