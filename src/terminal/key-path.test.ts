@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pathTo, repeatsFolder, resolvePath } from './key-path.ts';
+import { looksLikeFullKey, pathTo, resolvePath } from './key-path.ts';
 
 it.each([
   ['a/b/', 'c', 'a/b/c'],
@@ -27,7 +27,7 @@ it('finds a path for every key from every folder', () => {
     for (const key of [...names, ...names.map((name) => folder + name)]) {
       const path = pathTo(folder, key);
       expect(resolvePath(folder, path)).toBe(key);
-      expect(path.startsWith('-') || repeatsFolder(folder, path), path).toBe(false);
+      expect(path.startsWith('-') || looksLikeFullKey(folder, path), path).toBe(false);
     }
   }
 });

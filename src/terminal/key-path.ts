@@ -25,16 +25,17 @@ export function resolvePath(folder: string, path: string): string {
   return base + rest;
 }
 
-/** Whether a path looks like the full key of something in the folder, such as one copied from the output of `list`. */
-export function repeatsFolder(folder: string, path: string): boolean {
-  return folder !== '' && !path.startsWith('/') && path.startsWith(folder);
+/** Whether a path starts with the top level of the folder, as a full key from a listing or a hint does. */
+export function looksLikeFullKey(folder: string, path: string): boolean {
+  const top = folder.slice(0, folder.indexOf('/') + 1);
+  return top.length > 1 && path.startsWith(top) && !/^(~|\.\.?)\/$/.test(top);
 }
 
 /** The path that names a key from this folder. It never starts with `-`, which would make it a flag. */
 export function pathTo(folder: string, key: string): string {
   if (!key.startsWith(folder)) return key.startsWith('/') ? key : `~/${key}`;
   const name = key.slice(folder.length);
-  const isPlain = /^[^-]/.test(name) && !repeatsFolder(folder, name);
+  const isPlain = /^[^-]/.test(name) && !looksLikeFullKey(folder, name);
   return isPlain && resolvePath(folder, name) === key ? name : `./${name}`;
 }
 

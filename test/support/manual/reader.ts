@@ -96,7 +96,7 @@ cat "$log"; kill $!`;
 
 /** The lines behind the prompts of `mokv repl`. */
 function shellStep({ place, code }: Sample): Step {
-  const prompted = /^n1\*> (.*\n)/gm;
+  const prompted = /^n1\*(?: \S+)?> (.*\n)/gm;
   const typed = [...code.matchAll(prompted)].map(([, line]) => line).join('');
   const shown = code.replaceAll(prompted, '');
   const command = `mokv repl --continue ${input(typed)}`;

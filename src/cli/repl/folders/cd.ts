@@ -7,7 +7,7 @@ import { onlyKey } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { hasKey } from '../../keys/read-keys.ts';
-import { writeLines } from '../../output/output.ts';
+import { printNote, writeLines } from '../../output/output.ts';
 import { findFolder, folderArgument, folderNotFound, folderOf } from './find-folder.ts';
 
 interface CdOptions {
@@ -52,7 +52,10 @@ async function targetOf(run: Run<CdOptions>, path: string): Promise<string> {
       'UNIMPLEMENTED',
     ]);
     // A user may be allowed to write keys but not to list them.
-    if (found instanceof MokvError) return folder;
+    if (found instanceof MokvError) {
+      await printNote(run, `cannot check that ${quoted(folder)} exists: ${found.message}`);
+      return folder;
+    }
     if (found !== undefined) return found;
     const key = folder.slice(0, -1);
     const isKey = key !== '' && (await orFailure(hasKey(client, onlyKey(key), call))) === true;

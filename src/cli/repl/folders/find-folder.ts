@@ -2,7 +2,7 @@ import type { ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { asFolder, repeatsFolder, resolvePath } from '../../../terminal/key-path.ts';
+import { asFolder, looksLikeFullKey, resolvePath } from '../../../terminal/key-path.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkText } from '../../arguments/key-argument.ts';
 import { hasKey } from '../../keys/read-keys.ts';
@@ -33,7 +33,7 @@ export async function findFolder(
     ...(path === '/' && current === '' ? ['/'] : []),
     folderOf(current, path),
     ...(/^\/./.test(path) ? [asFolder(path.slice(1))] : []),
-    ...(repeatsFolder(current, asFolder(path)) && path.includes('/') ? [asFolder(path)] : []),
+    ...(looksLikeFullKey(current, path) ? [asFolder(path)] : []),
   ];
   for (const prefix of candidates) {
     // The way up stays open, even if the cluster is down or the keys are gone.

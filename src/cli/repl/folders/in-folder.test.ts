@@ -107,10 +107,14 @@ describe('a command in a folder', () => {
     ['import a --prefix ~', { options: { prefix: '' } }],
     ['gossip keys use a', { values: ['a'] }],
     ['set a b', { values: ['app/a', 'b'], stderr: 'key "app/a"\n' }],
-    ['set /a b', { values: ['/a', 'b'], stderr: '' }],
+    ['set /a b', { values: ['/a', 'b'], stderr: 'key "/a"\n' }],
     ['get a', { stderr: '' }],
   ])('%s', async (line, expected) => {
     expect(await receivedBy(line)).toMatchObject(expected);
+  });
+
+  it('rejects the full key of a sibling folder', async () => {
+    expect((await receivedBy('set app/db/a 1', 'app/api/')).stderr).toContain("write '~/app/db/a'");
   });
 
   it('takes the pattern characters of a folder literally', async () => {

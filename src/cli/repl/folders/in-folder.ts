@@ -3,7 +3,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { escapePattern } from '../../../shared/key-pattern.ts';
 import { jsonText, quoted } from '../../../shared/quoted.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
-import { pathTo, repeatsFolder, resolvePath, splitPath } from '../../../terminal/key-path.ts';
+import { looksLikeFullKey, pathTo, resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { wantsJson } from '../../arguments/argv.ts';
 import { placeholderOf } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
@@ -134,7 +134,7 @@ export async function resolveKeys<
   return resolved;
 }
 
-/** Resolves the paths of one command, and remembers those that differ from what was typed. */
+/** Resolves the paths of one command, and remembers the results to show them. */
 class Paths {
   readonly folder: string;
   /** The folder in which --match searches. */
@@ -160,7 +160,7 @@ class Paths {
     const { base, rest } = splitPath(this.folder, path);
     if (kind === 'pattern') this.patternBase = base;
     const full = (kind === 'pattern' ? escapePattern(base) : base) + rest;
-    if (full !== path) this.#resolved.push(`${kind} ${jsonText(full)}`);
+    if (full !== path || this.folder !== '') this.#resolved.push(`${kind} ${jsonText(full)}`);
     return full;
   }
 
@@ -170,7 +170,7 @@ class Paths {
     return prefix;
   }
 
-  /** A line such as `key "config/a"`, unless every path was a full key. */
+  /** A line such as `key "config/a"`, unless the user typed full keys at the root. */
   summary(): readonly string[] {
     return this.#resolved.length === 0 ? [] : [this.#resolved.join(', ')];
   }
@@ -183,10 +183,14 @@ class Paths {
       });
     }
     // Listings and hints print full keys, and people paste them.
-    if (!this.#isTyped || !repeatsFolder(folder, path)) return;
+    if (!this.#isTyped || !looksLikeFullKey(folder, path)) return;
     const nested = quoted(resolvePath(folder, path));
-    throw new MokvError('USAGE', `${quoted(path)} repeats the current folder`, {
-      hint: `write ${shellWord(pathTo(folder, path))}, or ${shellWord(`./${path}`)} if you mean ${nested}`,
-    });
+    throw new MokvError(
+      'USAGE',
+      `${quoted(path)} looks like a full key, but keys are relative here`,
+      {
+        hint: `write ${shellWord(pathTo(folder, path))}, or ${shellWord(`./${path}`)} if you mean ${nested}`,
+      },
+    );
   }
 }

@@ -4,6 +4,7 @@ import { escapePattern, hasPatternCharacters } from '../../../shared/key-pattern
 import { wordToPaste } from '../../../shared/shell-word.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { pathTo, resolvePath, splitPath } from '../../../terminal/key-path.ts';
+import { quoteWord } from '../../../terminal/shell-words.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
 import { widthOf } from '../../../terminal/terminal-text.ts';
 import { withReadClient } from '../../arguments/consistency-option.ts';
@@ -131,9 +132,9 @@ function nameOf(entry: ListedEntry): string {
 /** Fills the columns from top to bottom, as ls does. */
 function inColumns(entries: readonly ListedEntry[], columns: number): Line[] {
   const cells = entries.map((entry) => {
-    const name = escapeLine(nameOf(entry));
+    const name = escapeLine(quoteWord(nameOf(entry)));
     const tone = entry.type === 'group' ? ('name' as const) : ('normal' as const);
-    return { text: /\s/.test(name) ? `"${name}"` : name, tone };
+    return { text: name, tone };
   });
   const widest = cells.reduce((most, { text }) => Math.max(most, widthOf(text)), 0);
   const width = widest + limits.gapColumns;
