@@ -36,6 +36,30 @@ it('keeps its prompt, and what was typed and answered', async () => {
   expect(await at.shows('▸users/')).toContain('output of get a');
 });
 
+it('shows the folder of cd, and applies it only to typed lines', async () => {
+  const state = at.store.getState();
+  await at.end();
+  const shell = exampleShell([]);
+  const ran: string[] = [];
+  at = await startExampleScreen(state, {
+    shell: {
+      ...shell,
+      run: (line, terminal) => {
+        ran.push(`${line.split(' ')[0]} ${terminal.hasFullKeys}`);
+        return shell.run(line, terminal);
+      },
+    },
+  });
+  await at.press(':cd cfg\r');
+  await at.shows('cfg/> ');
+  await at.press(esc);
+  await at.shows('cfg/> press :');
+  await at.press('Wd');
+  await at.shows('output of delete');
+  await at.press('\t\r');
+  await expect.poll(() => ran).toEqual(['cd false', 'delete true', 'delete true']);
+});
+
 it('says which node has answered, in the role that the node names, and which was tried before', async () => {
   await at.press(':failover\r');
   expect(await at.shows('tried n1')).toMatch(/> failover +tried n1 {2}n2 leader +[\d.]+m?s/);
