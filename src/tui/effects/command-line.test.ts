@@ -56,7 +56,7 @@ it('shows the folder of cd, and applies it only to typed lines', async () => {
   await at.shows('cfg/> press :');
   await at.press('Wd');
   await at.shows('output of delete');
-  await at.press('\t\r');
+  await at.press('\x1b[C\r');
   await expect.poll(() => ran).toEqual(['cd false', 'delete true', 'delete true']);
 });
 
