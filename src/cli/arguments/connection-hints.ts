@@ -1,3 +1,4 @@
+import { unreachableHint } from '../../client/connection/connection-failure.ts';
 import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
 import { devSource, type ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
 import type { MokvError } from '../../shared/errors.ts';
@@ -15,8 +16,8 @@ export function noClusterHint(
   connection: ResolvedConnection,
   environment: Environment,
 ): string | undefined {
-  // Only the generic "check ..." is replaced. A command may have given a more specific hint.
-  if (error.hint?.startsWith('check ') === false && !isMissingFile(error)) return undefined;
+  // A command may have given a more specific hint.
+  if (error.hint !== unreachableHint && !isMissingFile(error)) return undefined;
   const { endpoints, security } = connection;
   const missing = missingFileSource(error, connection);
   if (endpoints.source === devSource || (missing === undefined && !isRefused(error, connection))) {
@@ -57,8 +58,7 @@ function fixFor(
   what: 'address' | 'path',
 ): string | undefined {
   const [kind, name] = source.split(' ');
-  const check =
-    what === 'path' ? 'check the path' : 'check that the node is running, and the address';
+  const check = what === 'path' ? 'check the path' : unreachableHint;
   if (kind === 'flag') return `${check} in ${name}`;
   if (kind === 'context') return `${check} in context ${name} ('mokv context show ${name}')`;
   if (kind === 'env') {

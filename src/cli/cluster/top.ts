@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from 'commander';
+import { unreachableHint } from '../../client/connection/connection-failure.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
@@ -173,7 +174,7 @@ function unreachable(store: DashboardStore): MokvError {
   const { connection } = store.getState();
   const reason = connection.type === 'stale' ? connection.reason : 'no answer in time';
   return new MokvError('UNAVAILABLE', reason, {
-    hint: 'check the endpoints and that the nodes run',
+    hint: unreachableHint,
   });
 }
 

@@ -10,11 +10,13 @@ import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
 import { tokenEnding } from '../../client/contexts/parse-contexts.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { isMissingFile } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { refuseSecret } from '../../shared/secret-text.ts';
 import { readDocument } from '../arguments/read-input.ts';
 import type { LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
+import { reworded } from '../errors.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
 
@@ -28,7 +30,13 @@ export async function importContext(run: LocalRun<ImportOptions>, file: string):
   const { environment, options } = run;
   refuseSecret(file, 'the argument');
   const from = file === '-' ? 'stdin' : file;
-  const access = parseAccess(await readDocument(run, file), from);
+  const text = await readDocument(run, file).catch((error: unknown) => {
+    if (!(error instanceof MokvError && isMissingFile(error))) throw error;
+    throw reworded(error, {
+      hint: "an administrator creates an access file with 'mokv user add NAME --out FILE'",
+    });
+  });
+  const access = parseAccess(text, from);
   checkCredential(access, from);
   const { user, endpoints } = access;
   const name =

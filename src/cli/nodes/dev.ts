@@ -255,7 +255,9 @@ async function printCluster(
   if (run.options.quiet) return;
   const names = started.map(({ name, pid }) => `${name} (pid ${pid})`).join(', ');
   const end = isTemporary ? 'ends and removes everything' : 'ends them, the data stays';
-  const next = isFound ? "try 'mokv status'" : 'commands reach it once you set its variables';
+  const next = isFound
+    ? `try '${programOf(run)} status'`
+    : 'commands reach it once you set its variables';
   await write(
     run.stderr,
     `ready: ${names}; logs in ${directory}; Ctrl-C ${end}\nin another terminal, ${next}\n`,
@@ -303,15 +305,16 @@ async function showDashboard(
 
 /** Reports each node that ends. Rejects when none is left. */
 async function untilOver(
-  { signal, stderr }: CommandContext,
+  context: CommandContext,
   directory: string,
   processes: DevNodes['processes'],
 ): Promise<void> {
+  const { signal, stderr } = context;
   const signalled = signal.aborted ? undefined : once(signal, 'abort');
   const reports = [...processes].map(async ([name, child]) => {
     const { description } = await child.exited;
     if (signal.aborted) return;
-    const again = `mokv serve --config-file ${shellWord(configFileOf(directory, name))}`;
+    const again = `${programOf(context)} serve --config-file ${shellWord(configFileOf(directory, name))}`;
     await write(stderr, `${name} ${description}; start it again with: ${again}\n`);
   });
   const allEnded = Promise.all(reports).then(() => {
@@ -331,6 +334,10 @@ async function isAnyServed(nodes: readonly DevNode[]): Promise<boolean> {
     return isServed;
   });
   return (await Promise.all(answers)).includes(true);
+}
+
+function programOf({ environment }: CommandContext): string {
+  return shellWord(environment.program ?? 'mokv');
 }
 
 function endpointsOf(nodes: readonly DevNode[]): readonly string[] {

@@ -17,6 +17,9 @@ const wrongPortHint = "use the node's rpc-port (default: 8400), not its gossip o
 /** The `reason` in the metadata of such an error. */
 const incompatible = 'misfit';
 
+/** The command line replaces it, because it knows where the address came from. */
+export const unreachableHint = 'check that the node is running, and the address';
+
 /** Whether client and server cannot talk to each other, for instance because only one of them wants TLS. */
 export function isIncompatible({ metadata }: MokvError): boolean {
   return metadata.reason === incompatible;
@@ -172,8 +175,7 @@ function authorityHint(cacert: string): string {
 
 function networkError(error: NodeJS.ErrnoException, where: string): MokvError {
   if (error.code === 'ECONNREFUSED') {
-    const hint = 'check that the node is running, and the address';
-    return unavailable(where, 'connection refused', hint, error);
+    return unavailable(where, 'connection refused', unreachableHint, error);
   }
   if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') {
     return unavailable(where, 'the host name is not known', 'check the endpoint', error);

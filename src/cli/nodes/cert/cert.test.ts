@@ -215,7 +215,7 @@ describe('mokv cert inspect', () => {
     expect(await cert(['inspect', '--dir', home])).toEqual({
       exit: 3,
       stdout: '',
-      stderr: `mokv: there are no certificates in ${home}\nhint: make them with 'mokv cert init'\n`,
+      stderr: `mokv: there are no certificates in ${home}\nhint: name certificate files, or their directory with --dir\n`,
     });
   });
 

@@ -9,6 +9,7 @@ import { count, formatDate } from '../../../shared/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { argument } from '../../arguments/flags.ts';
 import type { Declaration, LocalRun } from '../../command-context.ts';
+import { reworded } from '../../errors.ts';
 import { isJson, printJsonList, write } from '../../output/output.ts';
 import { type CertOptions, directoryOf, dirFlag } from './directory.ts';
 
@@ -55,8 +56,9 @@ async function inspectCertificates(
 }
 
 async function certificatesIn(directory: string): Promise<string[]> {
+  const hint = 'name certificate files, or their directory with --dir';
   const names = await readdir(directory).catch((error: unknown) => {
-    throw fileErrorOf(error, 'read', directory);
+    throw reworded(fileErrorOf(error, 'read', directory), { hint });
   });
   const certificates = names.filter((name) => name.endsWith('.pem') && !name.endsWith('-key.pem'));
   const paths = certificates.sort().map((name) => join(directory, name));
@@ -64,7 +66,7 @@ async function certificatesIn(directory: string): Promise<string[]> {
   const others = paths.filter((_, at) => !blocks[at]?.some(isRevocationList));
   if (others.length > 0) return others;
   throw new MokvError('NOT_FOUND', `there are no certificates in ${directory}`, {
-    hint: "make them with 'mokv cert init'",
+    hint,
   });
 }
 

@@ -76,7 +76,10 @@ async function stepsText(loaded: LoadedConfig, environment: Environment): Promis
   const exports = settings
     .filter(([name, value]) => inUse[name] !== value)
     .map(([name, value]) => `export ${variableNames[name]}=${shellWord(value)}`);
-  const mokv = configVariables().npm_command === 'exec' ? 'npx mokv' : 'mokv';
+  const mokv =
+    configVariables().npm_command === 'exec'
+      ? 'npx mokv'
+      : shellWord(environment.program ?? 'mokv');
   const commands = ['set greeting hello', 'get greeting', 'status'].map(
     (rest) => `${mokv} ${rest}`,
   );
