@@ -3,20 +3,10 @@ import { rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
+import { join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { readCredentials } from '../../client/connection/credentials.ts';
-import {
-  type DevCluster,
-  devClusterPath,
-  readDevCluster,
-} from '../../client/contexts/dev-cluster-file.ts';
-import { devSource, resolveConnection } from '../../client/contexts/resolve-connection.ts';
-import { KvClient } from '../../client/kv-client.ts';
-import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
+import { writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
 import { count } from '../../shared/quantity.ts';
 import { shellWord } from '../../shared/shell-word.ts';
 import { flag } from '../arguments/flags.ts';
@@ -25,11 +15,18 @@ import { ReportedExit } from '../exit-codes.ts';
 import { printData, write } from '../output/output.ts';
 import { withStatusLine } from '../output/progress.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
-import { configFileOf, type DevNode, portsPerNode, prepareDevCluster } from './dev-cluster.ts';
-import { DevNodes, exitError } from './dev-nodes.ts';
+import { announce, credentialFiles, endpointsOf, exportsText, withdraw } from './dev/connection.ts';
+import { DevNodes } from './dev/dev-nodes.ts';
+import {
+  configFileOf,
+  type DevNode,
+  portsPerNode,
+  prepareDevCluster,
+} from './dev/prepare-cluster.ts';
+import { untilReady, whileAllRun } from './dev/wait-until-ready.ts';
 import { openDashboard, requireTerminal } from './open-dashboard.ts';
 
-const limits = { nodesMax: 7, readyMs: 60_000, attemptMs: 2000, pollMs: 200 } as const;
+const limits = { nodesMax: 7 } as const;
 
 interface DevOptions {
   readonly nodes?: number;
@@ -154,93 +151,6 @@ function removeIfTemporary({ directory, isTemporary }: Place): void {
   if (isTemporary) rmSync(directory, { recursive: true, force: true });
 }
 
-/** Rejects when a node exits before `work` is done. */
-async function whileAllRun(processes: DevNodes['processes'], work: Promise<void>): Promise<void> {
-  const failure = Promise.race(
-    [...processes].map(async ([name, child]): Promise<never> => {
-      throw await exitError(name, child);
-    }),
-  );
-  failure.catch(() => undefined); // After the work is done, the end of a node is no failure.
-  work.catch(() => undefined);
-  await Promise.race([work, failure]);
-}
-
-/** Resolves when every node is a voter and serves. */
-async function untilReady(
-  { signal }: CommandContext,
-  directory: string,
-  nodes: readonly DevNode[],
-): Promise<void> {
-  const credentials = await readCredentials(credentialFiles(directory));
-  const client = new KvClient(endpointsOf(nodes).map(parseEndpoint), credentials);
-  const deadline = Date.now() + limits.readyMs;
-  try {
-    for (;;) {
-      const call = { deadline: Date.now() + limits.attemptMs, signal };
-      const missing = await unreadyReason(client, nodes.length, call);
-      if (missing === undefined) return;
-      if (Date.now() > deadline) {
-        const waited = `${limits.readyMs / 1000} s`;
-        throw new MokvError('UNHEALTHY', `the cluster was not ready after ${waited}: ${missing}`);
-      }
-      await delay(limits.pollMs, undefined, { signal });
-    }
-  } finally {
-    client.close();
-  }
-}
-
-/** Why the cluster is not ready; undefined when it is. */
-async function unreadyReason(
-  { cluster }: KvClient,
-  count: number,
-  call: { readonly deadline: number; readonly signal: AbortSignal },
-): Promise<string | undefined> {
-  try {
-    const { servers } = await cluster.leaderStatus(call);
-    const voters = servers.filter(({ voter }) => voter).length;
-    if (voters < count) return `${voters} of ${count} nodes are voters`;
-    await cluster.checkReady(call);
-    return undefined;
-  } catch (error) {
-    if (call.signal.aborted) throw interruption(error);
-    if (error instanceof MokvError) return error.message;
-    throw error;
-  }
-}
-
-function interruption(cause: unknown): MokvError {
-  return new MokvError('CANCELLED', 'interrupted before the cluster was ready', { cause });
-}
-
-/** Writes the cluster down for other terminals, unless an earlier one still runs. Returns whether they will call it. */
-async function announce(
-  { environment }: CommandContext,
-  directory: string,
-  nodes: readonly DevNode[],
-): Promise<boolean> {
-  const path = devClusterPath(environment);
-  if (path === undefined || readDevCluster(environment) !== undefined) return false;
-  const endpoints = endpointsOf(nodes).join(',');
-  const cluster: DevCluster = { pid: process.pid, endpoints, ...credentialFiles(directory) };
-  try {
-    await makePrivateDirectory(dirname(path));
-    const text = `${JSON.stringify(cluster)}\n`;
-    await writeNewFile({ path, text, access: 'private', ifPresent: 'replace', isTemporary: true });
-    return (await resolveConnection(environment, {})).endpoints.source === devSource;
-  } catch (error) {
-    // With a read-only home, the variables still work.
-    if (error instanceof MokvError) return false;
-    throw error;
-  }
-}
-
-function withdraw({ environment }: CommandContext): void {
-  const path = devClusterPath(environment);
-  if (path !== undefined && readDevCluster(environment)?.pid === process.pid) rmSync(path);
-}
-
 async function printCluster(
   run: LocalRun<DevOptions>,
   { place, nodes, processes, isFound }: RunningCluster,
@@ -262,17 +172,6 @@ async function printCluster(
     run.stderr,
     `ready: ${names}; logs in ${directory}; Ctrl-C ${end}\nin another terminal, ${next}\n`,
   );
-}
-
-function exportsText(directory: string, nodes: readonly DevNode[]): string {
-  const { cacert, cert, key } = credentialFiles(directory);
-  const variables = [
-    ['MOKV_ENDPOINTS', endpointsOf(nodes).join(',')],
-    ['MOKV_CACERT', cacert],
-    ['MOKV_CERT', cert],
-    ['MOKV_KEY', key],
-  ] as const;
-  return variables.map(([name, value]) => `export ${name}=${shellWord(value)}`).join('\n');
 }
 
 async function showDashboard(
@@ -338,17 +237,4 @@ async function isAnyServed(nodes: readonly DevNode[]): Promise<boolean> {
 
 function programOf({ environment }: CommandContext): string {
   return shellWord(environment.program ?? 'mokv');
-}
-
-function endpointsOf(nodes: readonly DevNode[]): readonly string[] {
-  return nodes.map(({ rpcPort }) => `127.0.0.1:${rpcPort}`);
-}
-
-function credentialFiles(directory: string): Pick<DevCluster, 'cacert' | 'cert' | 'key'> {
-  const file = (name: string): string => join(directory, name);
-  return {
-    cacert: file('ca.pem'),
-    cert: file('root-client.pem'),
-    key: file('root-client-key.pem'),
-  };
 }

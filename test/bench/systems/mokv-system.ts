@@ -6,7 +6,7 @@ import {
   configFileOf,
   portsPerNode,
   prepareDevCluster,
-} from '../../../src/cli/nodes/dev-cluster.ts';
+} from '../../../src/cli/nodes/dev/prepare-cluster.ts';
 import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
 import { connect } from '../../../src/client/index.ts';
 import { buildText, version } from '../../../src/shared/version.ts';

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { issueIdentity } from '../../pki/authority.ts';
-import { isPresent, readAuthority, writeKeyedCertificate } from '../../pki/certificate-files.ts';
-import { makeIdentitySet } from '../../pki/identity-set.ts';
-import { writeNewFile } from '../../pki/private-file.ts';
-import { builtInProfiles } from '../../pki/profiles.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { freePorts } from '../../shared/listen.ts';
-import { readSmallText } from '../../shared/small-file.ts';
+import { issueIdentity } from '../../../pki/authority.ts';
+import { isPresent, readAuthority, writeKeyedCertificate } from '../../../pki/certificate-files.ts';
+import { makeIdentitySet } from '../../../pki/identity-set.ts';
+import { writeNewFile } from '../../../pki/private-file.ts';
+import { builtInProfiles } from '../../../pki/profiles.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { freePorts } from '../../../shared/listen.ts';
+import { readSmallText } from '../../../shared/small-file.ts';
 
 /** One node of a development cluster; it listens on 127.0.0.1 only. */
 export interface DevNode {

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { within } from '../../shared/within.ts';
-import type { NodeVerb } from '../../terminal/dashboard-host.ts';
-import { configVariables } from '../environment.ts';
-import { ChildNode } from './child-node.ts';
-import { configFileOf } from './dev-cluster.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { within } from '../../../shared/within.ts';
+import type { NodeVerb } from '../../../terminal/dashboard-host.ts';
+import { configVariables } from '../../environment.ts';
+import { ChildNode } from '../child-node.ts';
+import { configFileOf } from './prepare-cluster.ts';
 
 const limits = { stopMs: 10_000 } as const;
 

@@ -1,0 +1,66 @@
+import { rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import {
+  type DevCluster,
+  devClusterPath,
+  readDevCluster,
+} from '../../../client/contexts/dev-cluster-file.ts';
+import { devSource, resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { shellWord } from '../../../shared/shell-word.ts';
+import type { CommandContext } from '../../command-context.ts';
+import type { DevNode } from './prepare-cluster.ts';
+
+/** How commands reach a development cluster. */
+
+/** Writes the cluster down for other terminals, unless an earlier one still runs. Returns whether they will call it. */
+export async function announce(
+  { environment }: CommandContext,
+  directory: string,
+  nodes: readonly DevNode[],
+): Promise<boolean> {
+  const path = devClusterPath(environment);
+  if (path === undefined || readDevCluster(environment) !== undefined) return false;
+  const endpoints = endpointsOf(nodes).join(',');
+  const cluster: DevCluster = { pid: process.pid, endpoints, ...credentialFiles(directory) };
+  try {
+    await makePrivateDirectory(dirname(path));
+    const text = `${JSON.stringify(cluster)}\n`;
+    await writeNewFile({ path, text, access: 'private', ifPresent: 'replace', isTemporary: true });
+    return (await resolveConnection(environment, {})).endpoints.source === devSource;
+  } catch (error) {
+    // With a read-only home, the variables still work.
+    if (error instanceof MokvError) return false;
+    throw error;
+  }
+}
+
+export function withdraw({ environment }: CommandContext): void {
+  const path = devClusterPath(environment);
+  if (path !== undefined && readDevCluster(environment)?.pid === process.pid) rmSync(path);
+}
+
+export function exportsText(directory: string, nodes: readonly DevNode[]): string {
+  const { cacert, cert, key } = credentialFiles(directory);
+  const variables = [
+    ['MOKV_ENDPOINTS', endpointsOf(nodes).join(',')],
+    ['MOKV_CACERT', cacert],
+    ['MOKV_CERT', cert],
+    ['MOKV_KEY', key],
+  ] as const;
+  return variables.map(([name, value]) => `export ${name}=${shellWord(value)}`).join('\n');
+}
+
+export function endpointsOf(nodes: readonly DevNode[]): readonly string[] {
+  return nodes.map(({ rpcPort }) => `127.0.0.1:${rpcPort}`);
+}
+
+export function credentialFiles(directory: string): Pick<DevCluster, 'cacert' | 'cert' | 'key'> {
+  const file = (name: string): string => join(directory, name);
+  return {
+    cacert: file('ca.pem'),
+    cert: file('root-client.pem'),
+    key: file('root-client-key.pem'),
+  };
+}

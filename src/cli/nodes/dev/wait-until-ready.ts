@@ -1,0 +1,74 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { readCredentials } from '../../../client/connection/credentials.ts';
+import { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { parseEndpoint } from '../../../shared/host-port.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { credentialFiles, endpointsOf } from './connection.ts';
+import { type DevNodes, exitError } from './dev-nodes.ts';
+import type { DevNode } from './prepare-cluster.ts';
+
+const limits = { readyMs: 60_000, attemptMs: 2000, pollMs: 200 } as const;
+
+/** Rejects when a node exits before `work` is done. */
+export async function whileAllRun(
+  processes: DevNodes['processes'],
+  work: Promise<void>,
+): Promise<void> {
+  const failure = Promise.race(
+    [...processes].map(async ([name, child]): Promise<never> => {
+      throw await exitError(name, child);
+    }),
+  );
+  failure.catch(() => undefined); // After the work is done, the end of a node is no failure.
+  work.catch(() => undefined);
+  await Promise.race([work, failure]);
+}
+
+/** Resolves when every node is a voter and serves. */
+export async function untilReady(
+  { signal }: CommandContext,
+  directory: string,
+  nodes: readonly DevNode[],
+): Promise<void> {
+  const credentials = await readCredentials(credentialFiles(directory));
+  const client = new KvClient(endpointsOf(nodes).map(parseEndpoint), credentials);
+  const deadline = Date.now() + limits.readyMs;
+  try {
+    for (;;) {
+      const call = { deadline: Date.now() + limits.attemptMs, signal };
+      const missing = await unreadyReason(client, nodes.length, call);
+      if (missing === undefined) return;
+      if (Date.now() > deadline) {
+        const waited = `${limits.readyMs / 1000} s`;
+        throw new MokvError('UNHEALTHY', `the cluster was not ready after ${waited}: ${missing}`);
+      }
+      await delay(limits.pollMs, undefined, { signal });
+    }
+  } finally {
+    client.close();
+  }
+}
+
+/** Why the cluster is not ready; undefined when it is. */
+async function unreadyReason(
+  { cluster }: KvClient,
+  count: number,
+  call: { readonly deadline: number; readonly signal: AbortSignal },
+): Promise<string | undefined> {
+  try {
+    const { servers } = await cluster.leaderStatus(call);
+    const voters = servers.filter(({ voter }) => voter).length;
+    if (voters < count) return `${voters} of ${count} nodes are voters`;
+    await cluster.checkReady(call);
+    return undefined;
+  } catch (error) {
+    if (call.signal.aborted) throw interruption(error);
+    if (error instanceof MokvError) return error.message;
+    throw error;
+  }
+}
+
+function interruption(cause: unknown): MokvError {
+  return new MokvError('CANCELLED', 'interrupted before the cluster was ready', { cause });
+}
