@@ -1,7 +1,6 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { jsonText } from '../shared/quoted.ts';
 import { withoutSecrets } from '../shared/secret-text.ts';
-import { shellWord } from '../shared/shell-word.ts';
 import { plain } from '../terminal/styled-text.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';
@@ -44,13 +43,8 @@ export function errorReport(
   const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
   const lines = json
     ? `${jsonText({ error: { code, exit, message, hint, request_id } })}\n`
-    : messageLines(message, hint && withProgram(hint, program));
+    : messageLines(message, hint, program);
   return { text: withoutSecrets(stack + lines), exit };
-}
-
-/** Makes the commands in a hint runnable for a user who does not have mokv on PATH. */
-function withProgram(hint: string, program = 'mokv'): string {
-  return hint.replaceAll(/(?<='|: )mokv(?= [a-z-])/g, () => shellWord(program));
 }
 
 /** Any other error is a bug. */

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
+import { unreachableHint } from '../../client/connection/connection-failure.ts';
 import {
   type AddressOptions,
   resolveConnection,
@@ -20,7 +21,9 @@ afterEach(() => rmSync(home, { recursive: true }));
 
 async function hintFor(refused: string, flags: AddressOptions = {}): Promise<string | undefined> {
   const { environment } = commandContext([], { environment: { home } });
-  const error = new MokvError('UNAVAILABLE', `cannot connect to ${refused}: connection refused`);
+  const error = new MokvError('UNAVAILABLE', `cannot connect to ${refused}: connection refused`, {
+    hint: unreachableHint,
+  });
   return noClusterHint(error, await resolveConnection(environment, flags), environment);
 }
 

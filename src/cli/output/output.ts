@@ -1,4 +1,5 @@
 import { jsonText } from '../../shared/quoted.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 import { escapeBytes, escapeLine } from '../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun, OutputFormat, OutputStream } from '../command-context.ts';
 
@@ -80,12 +81,14 @@ export async function printNote(run: LocalRun, note: string, hint?: string): Pro
 
 /** Prints a note that a script with JSON on stdout must hear, too. */
 export async function printWarning(run: LocalRun, warning: string, hint?: string): Promise<void> {
-  if (!run.options.quiet) await write(run.stderr, messageLines(warning, hint));
+  if (!run.options.quiet)
+    await write(run.stderr, messageLines(warning, hint, run.environment.program));
 }
 
-/** An error or a note as stderr shows it. */
-export function messageLines(message: string, hint?: string): string {
-  const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
+/** An error or a note as stderr shows it. `program` makes the hint runnable for a user who has no mokv on PATH. */
+export function messageLines(message: string, hint?: string, program = 'mokv'): string {
+  const runnable = hint?.replaceAll(/(?<='|: )mokv(?= [a-z-])/g, () => shellWord(program));
+  const hintLine = runnable === undefined ? '' : `hint: ${escapeLine(runnable)}\n`;
   return `mokv: ${escapeLine(message)}\n${hintLine}`;
 }
 

@@ -92,6 +92,8 @@ export class ServerLinkMonitor {
   /** Index of the endpoint that answered last. */
   #endpoint = 0;
   #isPolling = false;
+  /** Each denied request is an audit record and a cluster event, so it is not repeated with the same credentials. */
+  #denied: Session['connection'] | undefined;
 
   constructor(session: WatchedSession, onChange: (now: ServerLink, before: ServerLink) => void) {
     this.#session = session;
@@ -105,7 +107,7 @@ export class ServerLinkMonitor {
 
   /** Resolves after the answer or the timeout. */
   async refresh(): Promise<void> {
-    if (this.#isPolling) return;
+    if (this.#isPolling || this.#denied === this.#session.connection) return;
     this.#isPolling = true;
     const link = await this.#request();
     this.#isPolling = false;
@@ -121,6 +123,7 @@ export class ServerLinkMonitor {
   }
 
   async #request(): Promise<ServerLink> {
+    const { connection } = this.#session;
     const options = { timeout: limits.statusMs };
     const run = { ...this.#session.context, signal: this.#closed.signal, options };
     try {
@@ -128,6 +131,7 @@ export class ServerLinkMonitor {
       return linkTo(status);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
+      if (error.code === 'PERMISSION_DENIED') this.#denied = connection;
       const mayNotAsk = error.code === 'PERMISSION_DENIED' || error.code === 'UNIMPLEMENTED';
       return { type: mayNotAsk ? 'unknown' : 'lost' };
     }

@@ -24,7 +24,7 @@ export async function runCommand(
   const words = await withLowerCaseNames({ commands: session.commands }, typed);
   const start = commandIndex(words);
   const translation = translate(withFlags(words.slice(start), words.slice(0, start)));
-  if (translation === undefined) return runOwn(session, words);
+  if (translation === undefined) return runOwn(session, await withListForLs(words));
   const line = lineInShell(translation);
   if (translation.caveat !== undefined) throw writeItAs(line, translation.caveat);
   if (!isRepeated) await write(session.context.stderr, `= ${escapeLine(line)}\n`);
@@ -32,6 +32,13 @@ export async function runCommand(
   session.refuseIfReadOnly(words[start] ?? '');
   await session.transactions.run(session.context, translation.operations);
   return 0;
+}
+
+/** A typed `ls` shows one level, and leaves the flags that it lacks to `list`. */
+async function withListForLs(words: readonly string[]): Promise<readonly string[]> {
+  const at = commandIndex(words);
+  const isList = words[at] === 'ls' && (await import('./folders/ls.ts')).needsList(words);
+  return isList ? words.with(at, 'list') : words;
 }
 
 async function runOwn(session: Session, words: readonly string[]): Promise<number> {

@@ -129,6 +129,8 @@ export class Session {
     const { mode, consistency, 'complete keys': completeKeys } = this.settings;
     const environment = {
       ...this.#environment,
+      // Hints are typed in here, where only the word mokv may precede a command.
+      program: undefined,
       ...(mode === 'auto' ? {} : { output: mode }),
       ...(consistency === 'linearizable' ? {} : { consistency }),
       ...(completeKeys === 'on' ? {} : { completeKeys }),

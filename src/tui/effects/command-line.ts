@@ -81,11 +81,11 @@ export class CommandLine {
     store.dispatch({ type: 'costReceived', change, cost });
   }
 
-  async make({ command, made }: Change): Promise<void> {
+  async make({ command, retry, made }: Change): Promise<void> {
     const { store, shell } = this.#options;
     if (this.#refuses()) return;
-    // Up brings back a value that could not be set. The blank keeps it out of the file of the history.
-    if (command.startsWith('set ')) await shell.history.add(` ${command}`);
+    // The leading space keeps the value out of the history file.
+    if (retry !== undefined) await shell.history.add(` ${retry}`);
     const exitCode = await this.#inTurn(() => this.#runInShell(command, true));
     if (exitCode !== 0) store.dispatch(noticed('warning', 'it has failed: press : to see why'));
     else if (made !== undefined) store.dispatch({ type: 'keyShown', key: made });

@@ -8,6 +8,8 @@ export interface Change {
   readonly command: string;
   /** A line that changes nothing, and says what the change would cost. */
   readonly cost?: string | undefined;
+  /** For the console's history, so that Up brings back a value that could not be set. It works in any folder. */
+  readonly retry?: string;
   /** The key that is selected afterwards. */
   readonly made?: string | undefined;
   /** Nothing changes until the user saves there, so Enter alone confirms. */
@@ -21,6 +23,7 @@ export function setKey(key: string, value: string, revision: number | undefined)
   return {
     title: `Set ${key}`,
     command: line(`set ${flags}`, key, value),
+    retry: line(`set ${flags}`, `~/${key}`, value),
     made: isNew ? key : undefined,
   };
 }

@@ -130,3 +130,7 @@ describe('a script', () => {
     expect(await script('cd new; set -q a 1; ls; get ~/app/a')).toBe('new/a\n1');
   });
 });
+
+it('ls with a flag that only list has runs list, in the current folder', async () => {
+  expect(await type("cd app; ls --match 'db/*'")).toBe('app/db/host\napp/db/port');
+});

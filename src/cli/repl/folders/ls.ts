@@ -7,6 +7,7 @@ import { pathTo, resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { quoteWord } from '../../../terminal/shell-words.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
 import { widthOf } from '../../../terminal/terminal-text.ts';
+import { endOfFlags } from '../../arguments/argv.ts';
 import { withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
@@ -36,8 +37,8 @@ export const command: Declaration = {
   sentence: 'List the keys and folders directly in a folder.',
   examples: ['ls', 'ls -l config/api', 'ls *.json'],
   exitCodes: [0, 2, 3, 5, 6],
-  notes: `A pipe gets full keys. 'list' prints all levels and has more flags; in a script,
-ls is an alias of list.`,
+  notes: `A pipe gets full keys. 'list' prints all levels. In a script, and with a flag
+that only list has, ls is an alias of list.`,
   arguments: [argument('[entry]', 'a folder, the start of a name, or a pattern')],
   flags: [
     flag('-l, --long', 'show values, and how many keys each folder has'),
@@ -50,6 +51,14 @@ ls is an alias of list.`,
   ],
   action: ls,
 };
+
+/** Whether a line has a flag that only `list` accepts. */
+export function needsList(words: readonly string[]): boolean {
+  const namesOf = ({ flags = [] }: Declaration) =>
+    flags.flatMap(({ short, long }) => [short, long]);
+  const given = words.slice(0, endOfFlags(words)).map((word) => word.replace(/=.*/s, ''));
+  return given.some((name) => namesOf(list).includes(name) && !namesOf(command).includes(name));
+}
 
 async function ls(typed: Run<LsOptions>, path: string | undefined): Promise<void> {
   const { long, values = long && !typed.options.meta } = typed.options;
