@@ -94,6 +94,7 @@ const known: Readonly<
   clientId: isText,
   timeoutMs: isTime,
   failFast: isBoolean,
+  monitoring: isBoolean,
   pipeline: isBoolean,
   onState: isFunction,
   trace: isFunction,

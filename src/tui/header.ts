@@ -52,7 +52,7 @@ export function oneLine(state: DashboardState, width: number): string {
   if (cluster === undefined) return clip(printable(connectionText(state), charset), width, charset);
   const { leaderId, term, quorum, nodes } = cluster;
   const lag = Math.max(0, ...nodes.map((node) => node.lag ?? 0));
-  const writes = loadSummary(state, undefined, limits.loadSeconds)?.writes.perSecond;
+  const writes = loadSummary(state, undefined, limits.loadSeconds)?.keysWritten.perSecond;
   const parts = [
     ...(state.connection.type === 'live' ? [] : ['STALE']),
     leaderId === undefined ? 'no leader' : `leader ${leaderId}`,
@@ -143,8 +143,9 @@ function quorumTone({ canLose, healthy, voters }: Quorum): Tone {
 function loadSegments(state: DashboardState): readonly Segment[] {
   const summary = loadSummary(state, undefined, limits.loadSeconds);
   if (summary === undefined) return [];
-  const { perSecond, p99Us } = summary.writes;
-  const latency = perSecond > 0 ? ` p99 ${formatMicros(p99Us)}` : '';
+  const { perSecond } = summary.keysWritten;
+  const { p99Us } = summary.writes;
+  const latency = p99Us > 0 ? ` p99 ${formatMicros(p99Us)}` : '';
   return [segment(`writes ${formatCount(perSecond)}/s${latency}`, 'normal', 5)];
 }
 

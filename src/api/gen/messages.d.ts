@@ -5807,6 +5807,9 @@ export namespace mokv {
 
             /** StatsBucket cpuPermille */
             cpuPermille?: (number|null);
+
+            /** StatsBucket keysWritten */
+            keysWritten?: (number|null);
         }
 
         /** Represents a StatsBucket. */
@@ -5847,6 +5850,9 @@ export namespace mokv {
 
             /** StatsBucket cpuPermille. */
             public cpuPermille: number;
+
+            /** StatsBucket keysWritten. */
+            public keysWritten?: (number|null);
 
             /**
              * Creates a new StatsBucket instance using the specified properties.

@@ -15384,6 +15384,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [appliedIndex] StatsBucket appliedIndex
              * @property {number|null} [watchEvents] StatsBucket watchEvents
              * @property {number|null} [cpuPermille] StatsBucket cpuPermille
+             * @property {number|null} [keysWritten] StatsBucket keysWritten
              */
 
             /**
@@ -15483,6 +15484,23 @@ export const mokv = $root.mokv = (() => {
             StatsBucket.prototype.cpuPermille = 0;
 
             /**
+             * StatsBucket keysWritten.
+             * @member {number|null|undefined} keysWritten
+             * @memberof mokv.v1.StatsBucket
+             * @instance
+             */
+            StatsBucket.prototype.keysWritten = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatsBucket.prototype, "_keysWritten", {
+                get: $util.oneOfGetter($oneOfFields = ["keysWritten"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new StatsBucket instance using the specified properties.
              * @function create
              * @memberof mokv.v1.StatsBucket
@@ -15531,6 +15549,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.watchEvents);
                 if (message.cpuPermille != null && Object.hasOwnProperty.call(message, "cpuPermille"))
                     writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.cpuPermille);
+                if (message.keysWritten != null && Object.hasOwnProperty.call(message, "keysWritten"))
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.keysWritten);
                 return writer;
             };
 
@@ -15608,6 +15628,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 10: {
                             message.cpuPermille = reader.uint64();
+                            break;
+                        }
+                    case 11: {
+                            message.keysWritten = reader.uint64();
                             break;
                         }
                     default:

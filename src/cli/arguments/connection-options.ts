@@ -69,9 +69,18 @@ export function withTransferClient<Result>(
   return withOpenClient(run, (client) => use(client, call));
 }
 
+/** Like withClient, but with a client whose reads do not count as load. */
+export function withMonitoringClient<Result>(
+  run: Run,
+  use: (client: KvClient) => Promise<Result>,
+): Promise<Result> {
+  return withOpenClient(run, use, { monitoring: true });
+}
+
 async function withOpenClient<Result>(
   run: Run,
   use: (client: KvClient) => Promise<Result>,
+  { monitoring = false }: Pick<ClientOptions, 'monitoring'> = {},
 ): Promise<Result> {
   const { environment, clients, options } = run;
   const traceAloud = (attempt: AttemptTrace): void => {
@@ -85,10 +94,11 @@ async function withOpenClient<Result>(
       trace: options.verbose ? traceAloud : clients?.trace,
       // A pipeline is one attempt, which outlasts its command and carries the next ones unseen.
       pipeline: clients?.trace === undefined,
+      monitoring,
     });
   let client: KvClient | undefined;
   try {
-    client = await (clients?.open(targetName(run), open) ?? open());
+    client = await (clients?.open(targetName(run, monitoring), open) ?? open());
     return await use(client);
   } catch (error) {
     throw await withConnectionHint(error, run);
@@ -113,7 +123,7 @@ async function withConnectionHint(error: unknown, { environment, options }: Run)
 }
 
 /** The key of the client in the pool. Commands for the same cluster and the same user share a client. */
-function targetName({ environment, options }: Run): string {
+function targetName({ environment, options }: Run, monitoring: boolean): string {
   const both = [
     'context',
     'endpoints',
@@ -125,7 +135,7 @@ function targetName({ environment, options }: Run): string {
     'insecure',
   ] as const;
   const values = both.map((name) => [environment[name], options[name]]);
-  return JSON.stringify([values, options.addr, options.verbose, options.pin]);
+  return JSON.stringify([values, options.addr, options.verbose, options.pin, monitoring]);
 }
 
 /** The client library names its options in hints. The command line replaces these names by its flags. */

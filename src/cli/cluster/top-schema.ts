@@ -69,6 +69,7 @@ export function dashboardSchema({ z, unixMs }: SchemaParts) {
         end_second: z.number().describe('Unix seconds'),
         all: z.object(rates),
         kinds: z.array(z.object({ kind: z.string(), ...rates })),
+        keys_written_per_second: z.number().describe('by any request, over the last 5 seconds'),
         loop_delay_us: z.number().describe('the longest in the last minute'),
       })
       .nullable()

@@ -16,7 +16,7 @@ import {
   type TextOptions,
   whenAnswered,
 } from '../../tui/text/run-text.ts';
-import { withClient } from '../arguments/connection-options.ts';
+import { withMonitoringClient } from '../arguments/connection-options.ts';
 import { flag, parseDuration } from '../arguments/flags.ts';
 import type { Declaration, Run } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
@@ -92,7 +92,7 @@ async function runTop(run: Run<TopOptions>): Promise<void> {
   // Loading Ink blocks the event loop. On a busy machine, polls in flight would time out and show healthy nodes as down.
   if (mode === 'screen') await import('../../tui/run-screen.tsx');
   const store = await createStore(run);
-  await withClient(run, async (client) => {
+  await withMonitoringClient(run, async (client) => {
     const ending = new AbortController();
     const signal = AbortSignal.any([run.signal, ending.signal]);
     const source = new LiveSource({

@@ -9,10 +9,12 @@ import type { ClientSecurity } from './credentials.ts';
 export class ConnectionPool {
   readonly pin: ClusterPin;
   readonly #security: ClientSecurity;
+  readonly #isMonitoring: boolean;
   readonly #connections = new Map<string, Connection>();
   #isClosed = false;
 
-  constructor(security: ClientSecurity, clusterId: string | undefined) {
+  constructor(security: ClientSecurity, clusterId: string | undefined, isMonitoring = false) {
+    this.#isMonitoring = isMonitoring;
     this.#security = security;
     this.pin = new ClusterPin(clusterId);
   }
@@ -22,7 +24,8 @@ export class ConnectionPool {
     if (this.#isClosed) throw new MokvError('CANCELLED', 'the client was closed');
     const address = formatHostPort(endpoint);
     const connection =
-      this.#connections.get(address) ?? new Connection(endpoint, this.#security, this.pin);
+      this.#connections.get(address) ??
+      new Connection(endpoint, this.#security, this.pin, this.#isMonitoring);
     this.#connections.set(address, connection);
     await connection.ready(call, wait).catch((cause: unknown) => {
       const isDropped = !this.#isClosed && this.#connections.get(address) !== connection;

@@ -43,6 +43,7 @@ export class Connection {
   readonly #security: ClientSecurity;
   readonly #target: CallTarget;
   readonly #pin: ClusterPin;
+  readonly #isMonitoring: boolean;
   readonly #subchannel: Subchannel;
   readonly #calls = new Set<{ cancel(): void }>();
   readonly #closing = new AbortController();
@@ -50,7 +51,8 @@ export class Connection {
   #diagnosis: Promise<MokvError | undefined> | undefined;
   #isMokv = false;
 
-  constructor(endpoint: HostPort, security: ClientSecurity, pin: ClusterPin) {
+  constructor(endpoint: HostPort, security: ClientSecurity, pin: ClusterPin, isMonitoring = false) {
+    this.#isMonitoring = isMonitoring;
     this.#endpoint = endpoint;
     this.#pin = pin;
     this.#security = security;
@@ -191,6 +193,7 @@ export class Connection {
     const headers = callHeaders(this.#target, method.path, callLimits.deadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
+    if (this.#isMonitoring) headers['mokv-monitoring'] = 'true';
     const token = this.#security === 'insecure' ? undefined : this.#security.token?.();
     // nghttp2 never indexes `authorization`, and to decode that each time costs a server a sixth more for a Get.
     if (token !== undefined) headers.token = token;

@@ -50,6 +50,8 @@ export interface RoutingOptions {
    * deadline, because the servers may start together with this program.
    */
   readonly failFast?: boolean | undefined;
+  /** Excludes this client's reads from the load that `mokv top` and `mokv status` show. Metrics still count them. */
+  readonly monitoring?: boolean | undefined;
   /** Called when the cluster begins or ceases to answer, with the new `state`. */
   readonly onState?: ((state: ClientState) => void) | undefined;
   /** Called after each attempt of a call. */
@@ -114,7 +116,7 @@ export class RoutedCalls {
     options: RoutingOptions = {},
   ) {
     this.state = new StateReport(options.onState);
-    this.#connections = new ConnectionPool(security, options.clusterId);
+    this.#connections = new ConnectionPool(security, options.clusterId, options.monitoring);
     this.#table = new ServerTable(endpoints, Date.now);
     this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state);
     this.#options = options;

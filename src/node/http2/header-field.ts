@@ -11,6 +11,7 @@ export type FieldKind =
   | 'clusterId'
   | 'forwardClusterId'
   | 'requiresLeader'
+  | 'monitoring'
   | 'token'
   | 'plain'
   | 'other'
@@ -58,6 +59,7 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   ['mokv-forward-cluster-id', 'forwardClusterId'],
   ['hasleader', 'requiresLeader'],
   ['grpc-metadata-hasleader', 'requiresLeader'],
+  ['mokv-monitoring', 'monitoring'],
   ['authorization', 'token'],
   // The clients of etcd send these two.
   ['token', 'token'],

@@ -24,6 +24,7 @@ export class RequestFields {
   token: string | undefined;
   asksToForward = false;
   requiresLeader = false;
+  isMonitoring = false;
   /** Undefined if there is none, as in gRPC. */
   plain: Record<string, string> | undefined;
   authority: string | undefined;
@@ -44,6 +45,7 @@ export class RequestFields {
     this.token = undefined;
     this.asksToForward = false;
     this.requiresLeader = false;
+    this.isMonitoring = false;
     this.plain = undefined;
     this.authority = undefined;
     this.#hasPseudo = false;
@@ -95,6 +97,9 @@ export class RequestFields {
         break;
       case 'requiresLeader':
         this.requiresLeader = field.value === 'true';
+        break;
+      case 'monitoring':
+        this.isMonitoring = field.value === 'true';
         break;
       case 'token':
         this.token ??= field.value;

@@ -36,6 +36,19 @@ describe('statistics', () => {
     expect(set).toMatchObject({ kind: 'set', count: 1, errors: 1 });
   });
 
+  it('count monitoring reads only in the totals, and never hide a write', async () => {
+    for (const { path } of [keysService.range, keysService.txn])
+      statistics.callEnded({
+        method: path,
+        code: 0,
+        durationMs: 1,
+        error: undefined,
+        isMonitoring: true,
+      });
+    expect((await nextBucket()).operations.map(({ kind }) => kind)).toEqual(['txn']);
+    expect(statistics.totals().find(({ kind }) => kind === 'range')?.outcomes.ok).toBe(1);
+  });
+
   /** How the call is counted: the kind and the outcome. */
   function countedAs(method: string, error: unknown, code = statusOf(error).code): string[] {
     statistics.callEnded({ method, code, durationMs: 1, error });

@@ -38,6 +38,7 @@ export interface StatisticsBucket extends NodeGauges {
   readonly second: number;
   /** Only contains the kinds of operations that occurred. */
   readonly operations: readonly OperationBucket[];
+  readonly keysWritten: number;
   /** The longest delay of the event loop. */
   readonly loopDelayUs: number;
   readonly rssBytes: number;
@@ -50,7 +51,10 @@ interface Ended {
   readonly code: number;
   readonly durationMs: number;
   readonly error: unknown;
+  readonly isMonitoring?: boolean | undefined;
 }
+
+const readKinds: ReadonlySet<OperationKind> = new Set(['get', 'range', 'watch']);
 
 const kindOfMethod = new Map(
   Object.entries<OperationKind>({
@@ -94,6 +98,7 @@ export class Statistics {
   readonly #buckets: StatisticsBucket[] = [];
   readonly #followers = new Set<(bucket: StatisticsBucket) => void>();
   readonly #timer: NodeJS.Timeout;
+  #keysWritten = 0;
   #cpu = process.cpuUsage();
   #cpuReadMs = performance.now();
 
@@ -105,13 +110,27 @@ export class Statistics {
   /** Counts a call that is one operation. Batches, pipelines and imports count each of their operations themselves. */
   callEnded(call: Ended): void {
     const kind = kindOfMethod.get(call.method);
-    if (kind !== undefined) this.operationEnded(kind, call.durationMs, failureOf(call, kind));
+    if (kind !== undefined)
+      this.operationEnded(kind, call.durationMs, failureOf(call, kind), call.isMonitoring);
   }
 
-  operationEnded(kind: OperationKind, durationMs: number, failure: Failure | undefined): void {
+  /** Monitoring reads count only in the totals, so that the dashboard does not chart its own requests. */
+  operationEnded(
+    kind: OperationKind,
+    durationMs: number,
+    failure: Failure | undefined,
+    isMonitoring = false,
+  ): void {
     this.loopDelay.noteCall();
     const outcome = outcomeOf(failure);
-    if (outcome !== undefined) this.#counters.get(kind)?.record(durationMs, outcome);
+    if (outcome === undefined) return;
+    const counter = this.#counters.get(kind);
+    counter?.addToTotals(durationMs, outcome);
+    if (!isMonitoring || !readKinds.has(kind)) counter?.addToSecond(durationMs, outcome);
+  }
+
+  countWrittenKeys(keys: number): void {
+    this.#keysWritten += keys;
   }
 
   totals(): readonly OperationTotals[] {
@@ -140,11 +159,13 @@ export class Statistics {
       ...this.#gauges(),
       second: Math.floor(Date.now() / 1000) - 1,
       operations: [...this.#counters.values()].flatMap((counter) => counter.take()),
+      keysWritten: this.#keysWritten,
       loopDelayUs: this.loopDelay.takeLongestUs(),
       rssBytes: rss,
       heapBytes: heapUsed,
       cpuPermille: this.#takeCpu(),
     };
+    this.#keysWritten = 0;
     this.#buckets.push(bucket);
     if (this.#buckets.length > limits.bucketsMax) this.#buckets.shift();
     for (const follower of this.#followers) follower(bucket);
@@ -181,9 +202,12 @@ class OperationCounter implements OperationTotals {
     this.kind = kind;
   }
 
-  record(durationMs: number, outcome: Outcome): void {
+  addToSecond(durationMs: number, outcome: Outcome): void {
     this.#ofSecond.record(Math.max(1, Math.round(durationMs * 1000)));
     if (outcome === 'failed') this.#errors += 1;
+  }
+
+  addToTotals(durationMs: number, outcome: Outcome): void {
     this.outcomes[outcome] += 1;
     this.durations.observe(durationMs);
   }

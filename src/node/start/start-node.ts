@@ -275,6 +275,16 @@ function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
   );
   const statistics = new Statistics(() => node.status());
   shutdown.add(() => statistics.close());
+  shutdown.add(
+    node.followChanges({
+      changed: (changes) => {
+        // Every node applies every write, and applies it again when it replays its log after a start.
+        if (node.leader?.id !== node.id || !readiness.hasCaughtUp) return;
+        for (const { events } of changes) statistics.countWrittenKeys(events.length);
+      },
+      restored: () => undefined,
+    }),
+  );
   return statistics;
 }
 

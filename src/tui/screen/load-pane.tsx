@@ -17,7 +17,7 @@ import { ThemeContext, useStyle } from './theme.ts';
 
 const limits = { seconds: 900, labelCells: 8, numbersCells: 48 } as const;
 
-/** The rates of `set` and `get`, with a cell for each second. */
+/** The write and read rates, with a cell for each second. */
 export function LoadStrip({ state, area }: PaneProps): ReactNode {
   const { width, height } = inside(area);
   const seconds = width - 2 * limits.labelCells;
@@ -136,15 +136,16 @@ interface Chart {
 
 const chartTones: readonly Tone[] = ['name', 'string', 'literal'];
 
-/** The charts of sets, of gets, and of the p99 of all operations. */
-function chartsOf({ kinds, p99sUs, all }: LoadSummary): readonly Chart[] {
+/** The charts of written keys, of read requests, and of the p99 of all operations. */
+function chartsOf({ keysWritten, reads, p99sUs, all }: LoadSummary): readonly Chart[] {
   return [
-    ...kinds.slice(0, 2).map(({ kind, counts, perSecond }) => ({
-      name: `${kind}/s`,
-      values: counts,
-      now: perSecond,
+    {
+      name: 'write/s',
+      values: keysWritten.counts,
+      now: keysWritten.perSecond,
       format: formatCount,
-    })),
+    },
+    { name: 'read/s', values: reads.counts, now: reads.perSecond, format: formatCount },
     { name: 'p99', values: p99sUs, now: all.p99Us, format: latency },
   ];
 }

@@ -211,7 +211,11 @@ describe('the pane of nodes', () => {
       n1: answered({ ...leader, peers }),
       n2: answered({ ...follower, ...own }, rttMs),
     };
-    const bucket = { ...mokv.v1.StatsBucket.create({ loopDelayUs }), operations: [] };
+    const bucket = {
+      ...mokv.v1.StatsBucket.create({ loopDelayUs }),
+      operations: [],
+      keysWritten: 0,
+    };
     const load = new Map([['n2', [bucket, bucket, bucket]]]);
     const results = { ...heardOf({ nodes, members: [{ ...member('n2'), rttMs }] }), load };
     expect(rowOf('n2', results)).toBe(`! follower alive 98 10 ${cause}`);

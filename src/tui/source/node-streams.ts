@@ -93,11 +93,13 @@ export class NodeStreams {
   }
 }
 
-function bucketOf({ second, revision, loopDelayUs, operations }: mokv.v1.StatsBucket): LoadBucket {
+function bucketOf(bucket: mokv.v1.StatsBucket): LoadBucket {
+  const { second, revision, loopDelayUs, operations, keysWritten } = bucket;
   return {
     second,
     revision,
     loopDelayUs,
+    keysWritten: keysWritten ?? undefined,
     operations: operations.flatMap((one) => loadOf(one) ?? []),
   };
 }

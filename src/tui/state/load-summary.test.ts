@@ -63,9 +63,19 @@ describe('loadSummary', () => {
       ],
       all: expect.objectContaining({ perSecond: 35 }),
       writes: expect.objectContaining({ perSecond: 35, p99Us: 900 }),
+      keysWritten: { counts: [undefined, 30, undefined, 40], perSecond: 35 },
+      reads: { counts: [undefined, 0, undefined, 0], perSecond: 0 },
       p99sUs: [undefined, 200, undefined, 900],
       loopDelayUs: 8,
     });
+  });
+
+  it('counts the keys that transactions write, or their requests on an older node', () => {
+    const transactions = bucket(999, sets(4, { kind: 'txn' }));
+    const writtenOf = (one: LoadBucket) =>
+      loadSummary(stateWith({ n1: [one] }), undefined, 1)?.keysWritten;
+    expect(writtenOf({ ...transactions, keysWritten: 3084 })?.counts).toEqual([3084]);
+    expect(writtenOf(transactions)?.counts).toEqual([4]);
   });
 
   it('is of one node when one is named', () => {

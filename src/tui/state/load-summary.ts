@@ -26,6 +26,10 @@ export interface LoadSummary {
   readonly all: Rates;
   /** The operations set, delete and txn. */
   readonly writes: Rates;
+  /** Keys that were set or deleted. A transaction or a range delete counts once for each key. */
+  readonly keysWritten: Throughput;
+  /** The operations get and range. */
+  readonly reads: Throughput;
   /** The number of operations in each second, oldest first; undefined without data. */
   readonly counts: readonly (number | undefined)[];
   /** The largest p99 of each second, oldest first; undefined without data. */
@@ -34,10 +38,14 @@ export interface LoadSummary {
   readonly loopDelayUs: number;
 }
 
-export interface KindSummary extends Rates {
-  readonly kind: OperationKind;
+export interface Throughput {
+  readonly perSecond: number;
   /** One count for each second, oldest first; undefined without data. */
   readonly counts: readonly (number | undefined)[];
+}
+
+export interface KindSummary extends Rates, Throughput {
+  readonly kind: OperationKind;
 }
 
 /**
@@ -55,6 +63,7 @@ export interface Rates {
 
 /** A watch lasts until the client ends it, so its duration is no latency. */
 const answeredKinds = operationKinds.filter((kind) => kind !== 'watch');
+const writeKinds: readonly OperationKind[] = ['set', 'delete', 'txn'];
 
 /**
  * The load of one node; of all nodes together when `nodeId` is undefined. Undefined without data.
@@ -77,15 +86,15 @@ export function loadSummary(
       bySecond.some((buckets) => operationsOf(buckets, [kind]).length > 0),
   );
   const countsOf = (some: readonly OperationKind[]): LoadSummary['counts'] =>
-    bySecond.map((buckets) =>
-      buckets.length === 0 ? undefined : sum(operationsOf(buckets, some), ({ count }) => count),
-    );
+    throughputOf(bySecond, (bucket) => countOf(bucket, some)).counts;
   return {
     endSecond,
     counts: countsOf(answeredKinds),
     kinds: kinds.map((kind) => ({ kind, counts: countsOf([kind]), ...ratesOf(bySecond, [kind]) })),
     all: ratesOf(bySecond, answeredKinds),
-    writes: ratesOf(bySecond, ['set', 'delete', 'txn']),
+    writes: ratesOf(bySecond, writeKinds),
+    keysWritten: throughputOf(bySecond, (one) => one.keysWritten ?? countOf(one, writeKinds)),
+    reads: throughputOf(bySecond, (one) => countOf(one, ['get', 'range'])),
     p99sUs: bySecond.map((buckets) =>
       buckets.length === 0
         ? undefined
@@ -130,6 +139,21 @@ function operationsOf(
   return buckets.flatMap(({ operations }) => operations.filter(({ kind }) => kinds.includes(kind)));
 }
 
+function countOf(bucket: LoadBucket, kinds: readonly OperationKind[]): number {
+  return sum(operationsOf([bucket], kinds), ({ count }) => count);
+}
+
+function throughputOf(
+  bySecond: readonly (readonly LoadBucket[])[],
+  numberOf: (bucket: LoadBucket) => number,
+): Throughput {
+  const counts = bySecond.map((buckets) =>
+    buckets.length === 0 ? undefined : sum(buckets, numberOf),
+  );
+  const recent = counts.slice(-limits.rateSeconds).filter((count) => count !== undefined);
+  return { counts, perSecond: sum(recent, (count) => count) / Math.max(recent.length, 1) };
+}
+
 function ratesOf(
   bySecond: readonly (readonly LoadBucket[])[],
   kinds: readonly OperationKind[],
@@ -137,9 +161,9 @@ function ratesOf(
   const all = operationsOf(bySecond.flat(), kinds);
   const recent = operationsOf(bySecond.slice(-limits.rateSeconds).flat(), kinds);
   const count = sum(recent, (one) => one.count);
-  const known = bySecond.slice(-limits.rateSeconds).filter((buckets) => buckets.length > 0).length;
   return {
-    perSecond: count / Math.max(known, 1),
+    perSecond: throughputOf(bySecond.slice(-limits.rateSeconds), (one) => countOf(one, kinds))
+      .perSecond,
     p50Us: count === 0 ? 0 : sum(recent, (one) => one.p50Us * one.count) / count,
     p99Us: Math.max(0, ...recent.map(({ p99Us }) => p99Us)),
     maxUs: Math.max(0, ...all.map(({ maxUs }) => maxUs)),

@@ -97,6 +97,8 @@ export interface LoadBucket {
   readonly revision: number;
   /** Only the kinds that occurred. */
   readonly operations: readonly OperationLoad[];
+  /** Keys that the node set or deleted as the leader; older nodes do not report it. */
+  readonly keysWritten?: number | undefined;
   readonly loopDelayUs: number;
 }
 

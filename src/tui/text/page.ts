@@ -151,6 +151,7 @@ function loadRecord(state: DashboardState): object | null {
     end_second: summary.endSecond,
     all: ratesRecord(summary.all),
     kinds: summary.kinds.map((kind) => ({ kind: kind.kind, ...ratesRecord(kind) })),
+    keys_written_per_second: summary.keysWritten.perSecond,
     loop_delay_us: summary.loopDelayUs,
   };
 }

@@ -45,6 +45,7 @@ export class Gateway {
         encoding: undefined,
         clusterId: undefined,
         asksToForward: false,
+        isMonitoring: false,
       };
       this.#server.open(new HttpCall(exchange, body, form, this.#server.pacer), head, connection);
     } else {

@@ -63,6 +63,8 @@ export interface CallRecord {
   readonly key: string | undefined;
   /** Whether the leader executed the call for this node, and has recorded why it failed. */
   readonly isForwarded?: boolean;
+  /** Whether the caller is a monitoring client, such as the dashboard. */
+  readonly isMonitoring?: boolean | undefined;
 }
 
 /** The checks and records that every call passes. */
@@ -88,6 +90,7 @@ interface Call {
   readonly clusterId: string | undefined;
   readonly asksToForward?: boolean;
   readonly requiresLeader?: boolean;
+  readonly isMonitoring?: boolean;
   readonly memory: ConnectionMemory;
   /** Undefined for a call that came from another node. */
   keepRequest?(): Disposable | undefined;
@@ -270,6 +273,7 @@ export class CallContext {
       error,
       key: this.#key,
       isForwarded: this.#isForwarded,
+      isMonitoring: this.#call.isMonitoring,
     });
   }
 

@@ -85,6 +85,7 @@ type CallHead = Pick<
   | 'clusterId'
   | 'asksToForward'
   | 'requiresLeader'
+  | 'isMonitoring'
 >;
 
 type Accept = (call: TransportCall, connection: Connection) => void;

@@ -59,6 +59,7 @@ export class TransportCall implements Transfer {
   readonly asksToForward: boolean;
   /** The caller wants no answer from a node that knows no leader. */
   readonly requiresLeader: boolean;
+  readonly isMonitoring: boolean;
   dialect: Dialect | undefined;
   readonly memory: ConnectionMemory;
   readonly #auth: AuthContext;
@@ -85,7 +86,11 @@ export class TransportCall implements Transfer {
       clusterId,
       asksToForward,
       requiresLeader,
-    }: Pick<RequestFields, 'encoding' | 'clusterId' | 'asksToForward' | 'requiresLeader'>,
+      isMonitoring,
+    }: Pick<
+      RequestFields,
+      'encoding' | 'clusterId' | 'asksToForward' | 'requiresLeader' | 'isMonitoring'
+    >,
     connection: Connection,
     auth: AuthContext,
   ) {
@@ -94,6 +99,7 @@ export class TransportCall implements Transfer {
     this.clusterId = clusterId;
     this.asksToForward = asksToForward;
     this.requiresLeader = requiresLeader;
+    this.isMonitoring = isMonitoring;
     this.#stream = stream;
     this.#connection = connection;
     const bytesMax =
