@@ -5,6 +5,8 @@ export type Tone = keyof typeof styles;
 export interface Span {
   readonly text: string;
   readonly tone: Tone;
+  /** Marks the indentation, possibly empty, with which a wrapped line continues. */
+  readonly isContinuation?: true;
 }
 
 export type Line = readonly Span[];
@@ -14,6 +16,8 @@ export interface Style {
   readonly color?: 'red' | 'green' | 'magenta' | 'cyan';
   readonly bold?: boolean;
   readonly dimColor?: boolean;
+  readonly underline?: boolean;
+  readonly inverse?: boolean;
 }
 
 /** The colours are readable on light and dark backgrounds, which yellow and blue are not. */
@@ -29,6 +33,9 @@ export const styles = {
   name: { color: 'cyan' },
   string: { color: 'green' },
   literal: { color: 'magenta' },
+  // A search match, and the current match or the cursor within a text.
+  match: { color: 'magenta', bold: true, underline: true },
+  current: { color: 'magenta', bold: true, inverse: true },
 } as const satisfies Record<string, Style>;
 
 /** A line in one tone. */
@@ -38,4 +45,14 @@ export function plain(text: string, tone: Tone = 'normal'): Line {
 
 export function textOf(line: Line): string {
   return line.map(({ text }) => text).join('');
+}
+
+/** Like `String.slice`, with offsets into the text of the whole line. */
+export function sliceLine(line: Line, start: number, end: number = Number.POSITIVE_INFINITY): Line {
+  let at = 0;
+  return line.flatMap(({ text, tone }) => {
+    const part = text.slice(Math.max(start - at, 0), Math.max(end - at, 0));
+    at += text.length;
+    return part === '' ? [] : plain(part, tone);
+  });
 }

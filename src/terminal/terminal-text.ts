@@ -15,6 +15,12 @@ export function printable(text: string, charset: Charset): string {
   return escapeLine(text).replace(pattern, escaped);
 }
 
+/** Like `printable`, for text that the user typed or pasted, where line ends and tabs are ordinary. */
+export function printableInput(text: string, charset: Charset): string {
+  const [lineEnd, tab] = charset === 'ascii' ? ['\\n', '\\t'] : ['↵', '⇥'];
+  return printable(text.replaceAll('\n', lineEnd).replaceAll('\t', tab), charset);
+}
+
 /** Width in terminal cells. */
 export function widthOf(text: string): number {
   return isAscii(text) ? text.length : stringWidth(text);

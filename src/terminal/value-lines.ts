@@ -1,6 +1,6 @@
 import { formatSize } from '../shared/quantity.ts';
 import { isJson, isJsonHead, jsonLines } from './json-lines.ts';
-import { type Line, plain, type Span, textOf } from './styled-text.ts';
+import { type Line, plain, type Span, sliceLine, textOf } from './styled-text.ts';
 import { type Charset, expandTabs, printable, wrapLine } from './terminal-text.ts';
 import { decodedText, type ValueFormat, type ValuePreview } from './value-preview.ts';
 import { yamlLines } from './yaml-lines.ts';
@@ -112,18 +112,10 @@ function wrapped(line: Line, width: number): readonly Line[] {
   const parts = wrapLine(text.slice(indent), width - indent);
   if (parts.length === 1) return [line];
   const blanks = indent === 0 ? [] : plain(' '.repeat(indent));
+  const continuation: Line = [{ text: ' '.repeat(indent), tone: 'normal', isContinuation: true }];
   let end = indent;
-  return parts.map(({ length }) => {
+  return parts.map(({ length }, at) => {
     end += length;
-    return [...blanks, ...sliceLine(line, end - length, end)];
-  });
-}
-
-function sliceLine(line: Line, start: number, end: number): Line {
-  let at = 0;
-  return line.flatMap(({ text, tone }) => {
-    const part = text.slice(Math.max(start - at, 0), Math.max(end - at, 0));
-    at += text.length;
-    return part === '' ? [] : plain(part, tone);
+    return [...(at === 0 ? blanks : continuation), ...sliceLine(line, end - length, end)];
   });
 }

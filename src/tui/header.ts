@@ -10,11 +10,12 @@ import type { Charset } from '../terminal/terminal-text.ts';
 import { clip, printable, widthOf } from '../terminal/terminal-text.ts';
 import { cellGap } from './lists/table.ts';
 import { loadSummary } from './state/load-summary.ts';
-import type { ClusterState, Quorum, Resource } from './state/model.ts';
+import type { ClusterState, Part, Quorum, Resource } from './state/model.ts';
 import { shownAtMs, shownCluster } from './state/selectors.ts';
+import { outageOf, staleAgeMs } from './state/staleness.ts';
 import type { DashboardState } from './state/state.ts';
 
-const limits = { loadSeconds: 60 } as const;
+const limits = { loadSeconds: 60, clusterIdDigits: 8 } as const;
 
 interface Segment extends Span {
   /**
@@ -23,15 +24,24 @@ interface Segment extends Span {
   readonly hideOrder: number;
 }
 
+/** The context or else the short cluster ID. An endpoint would name a node, which may be down. */
+export function clusterLabel({ setup, cluster }: DashboardState): string {
+  return (
+    setup.clusterName ||
+    cluster.latest?.value.clusterId.slice(0, limits.clusterIdDigits) ||
+    'cluster'
+  );
+}
+
 /** The first line of a page of text. */
 export function pageHeader(state: DashboardState, width: number): string {
-  const { clusterName, charset } = state.setup;
+  const { charset } = state.setup;
   const cluster = shownCluster(state);
   const connected = cluster ? ` ${charset === 'ascii' ? '>' : '▸'} ${cluster.connectedId}` : '';
   const segments = [
     segment('mokv top', 'dim', 1),
-    segment(clusterName + connected, 'normal', 0),
-    ...stateSegments(state),
+    segment(clusterLabel(state) + connected, 'normal', 0),
+    ...stateSegments(state, 'withReason'),
     ...loadSegments(state),
     segment(`${charset === 'ascii' ? 'every ' : '⟳'}${state.ui.intervalMs / 1000}s`, 'dim', 2),
     state.ui.writes === 'on' ? segment('WRITES ON', 'warning', 9) : segment('READ-ONLY', 'dim', 6),
@@ -49,7 +59,8 @@ export function pageHeader(state: DashboardState, width: number): string {
 export function oneLine(state: DashboardState, width: number): string {
   const { charset } = state.setup;
   const cluster = shownCluster(state);
-  if (cluster === undefined) return clip(printable(connectionText(state), charset), width, charset);
+  if (cluster === undefined)
+    return clip(printable(connectionText(state, 'withReason'), charset), width, charset);
   const { leaderId, term, quorum, nodes } = cluster;
   const lag = Math.max(0, ...nodes.map((node) => node.lag ?? 0));
   const writes = loadSummary(state, undefined, limits.loadSeconds)?.keysWritten.perSecond;
@@ -82,13 +93,44 @@ export function failureText(
   return `no answer${age}: ${message}`;
 }
 
+/** What a pane says about its data. */
+export interface PaneStatus {
+  /** The age of data that may be out of date. */
+  readonly staleMs: number | undefined;
+  /** Why no data arrives, escaped. During an outage the header says so, and the last known data keeps its room. */
+  readonly failure: string | undefined;
+}
+
+/** `hasData` is false while the part still holds another folder or key than the pane is about. */
+export function paneStatus(
+  state: DashboardState,
+  part: Part,
+  hasData: boolean = state[part].latest !== undefined,
+): PaneStatus {
+  const { connection } = state;
+  const lost =
+    connection.type === 'stale'
+      ? ({ type: 'failed', message: connection.reason } as const)
+      : undefined;
+  const failure = state[part].failure ?? lost;
+  const staleMs = hasData ? staleAgeMs(state, part) : undefined;
+  const isExplained = hasData && failure?.type === 'failed' && outageOf(state) !== undefined;
+  return {
+    staleMs,
+    failure: isExplained ? undefined : failureText({ failure, latest: undefined }, state),
+  };
+}
+
+/** The reason for a lost connection lists addresses, which the screen shows in a pane instead. */
+type Detail = 'brief' | 'withReason';
+
 /** What the header says on the screen and on a page. */
-export function stateSegments(state: DashboardState): readonly Segment[] {
+export function stateSegments(state: DashboardState, detail: Detail): readonly Segment[] {
   const cluster = shownCluster(state);
   const { connection, ui } = state;
   const isFrozen = ui.position.type === 'frozen';
   return [
-    ...(connection.type === 'live' ? [] : [segment(connectionText(state), 'bad', 0)]),
+    ...(connection.type === 'live' ? [] : [segment(connectionText(state, detail), 'bad', 0)]),
     ...(isFrozen
       ? [segment(`FROZEN ${formatClock(state.nowMs - shownAtMs(state))}`, 'warning', 0)]
       : []),
@@ -96,7 +138,7 @@ export function stateSegments(state: DashboardState): readonly Segment[] {
   ];
 }
 
-function connectionText({ connection, nowMs }: DashboardState): string {
+function connectionText({ connection, nowMs }: DashboardState, detail: Detail): string {
   switch (connection.type) {
     case 'live':
       return 'connected';
@@ -105,7 +147,7 @@ function connectionText({ connection, nowMs }: DashboardState): string {
     case 'stale': {
       const { sinceMs, retryAtMs, reason } = connection;
       const retry = Math.max(Math.ceil((retryAtMs - nowMs) / 1000), 0);
-      return `STALE ${formatAge(Math.max(nowMs - sinceMs, 0))}, retry in ${retry}s (${reason})`;
+      return `STALE ${formatAge(Math.max(nowMs - sinceMs, 0))}, retry in ${retry}s (${detail === 'brief' ? 'no node answers' : reason})`;
     }
   }
 }

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { exampleDashboard } from '../../test/support/tui/example-dashboard.ts';
-import { startExampleScreen } from '../../test/support/tui/example-screen.ts';
+import { exampleShell, startExampleScreen } from '../../test/support/tui/example-screen.ts';
 
 const looks = {
   color: { colors: 'on', charset: 'unicode' },
@@ -29,5 +29,40 @@ describe('the first frame', () => {
     const frame = screen.terminal.styledText();
     await screen.end();
     await expect(`${frame}\n`).toMatchFileSnapshot(`screen/golden/first-${size}-${look}.txt`);
+  });
+});
+
+describe('the terminal', () => {
+  const state = exampleDashboard({ size: { columns: 80, rows: 24 } });
+
+  it('reports the mouse until M is pressed, and not while it is lent', async () => {
+    const editor = Promise.withResolvers<number>();
+    const shell = exampleShell([]);
+    const { terminal, press, end } = await startExampleScreen(state, {
+      shell: { ...shell, run: async (_, { lend }) => (await lend?.(() => editor.promise)) ?? 1 },
+    });
+    const reports = () => expect.poll(() => terminal.reportsMouse);
+    await reports().toBe(true);
+    await press('M');
+    await reports().toBe(false);
+    await press('M');
+    await reports().toBe(true);
+    terminal.press(':edit a\r');
+    await reports().toBe(false);
+    editor.resolve(0);
+    await reports().toBe(true);
+    await end();
+  });
+
+  it('and the process are left as they were, so that the screen can run again', async () => {
+    const listeners = (): readonly string[] =>
+      process.eventNames().map((name) => `${String(name)} ${process.listenerCount(name)}`);
+    const before = listeners();
+    const { terminal, ended } = await startExampleScreen(state);
+    terminal.press('q');
+    await ended;
+    await expect.poll(() => terminal.reportsMouse || terminal.isAlternate).toBe(false);
+    expect([terminal.stdin.isRaw, terminal.stdin.listenerCount('data')]).toEqual([false, 0]);
+    expect(listeners().toSorted()).toEqual(before.toSorted());
   });
 });

@@ -5,6 +5,7 @@ import { createEffects } from './effects/effects.ts';
 import type { ScreenOptions, TerminalControl } from './effects/screen-options.ts';
 import { keyActions } from './input/key-actions.ts';
 import { Keyboard } from './input/keyboard.ts';
+import { mouseActions } from './input/mouse-actions.ts';
 import { pasteActions } from './input/prompt-keys.ts';
 import { TypeAhead } from './input/type-ahead.ts';
 import { TypedWords } from './input/typed-words.ts';
@@ -17,6 +18,7 @@ import { Dashboard } from './screen/dashboard.tsx';
 export async function runScreen(options: ScreenOptions): Promise<void> {
   const { store, stdin, stdout, signal } = options;
   // Ink styles with this chalk, which would guess. The theme leaves colours out where they are not wanted.
+  const { level } = chalk;
   chalk.level = 1;
   const resize = (): void =>
     store.dispatch({ type: 'resized', columns: stdout.columns, rows: stdout.rows });
@@ -39,6 +41,7 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
   try {
     await screen.waitUntilExit();
   } finally {
+    chalk.level = level;
     stdout.off('resize', resize);
     signal.removeEventListener('abort', end);
   }
@@ -47,7 +50,7 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
 function Screen({ options }: { readonly options: ScreenOptions }): ReactNode {
   const { store, colors } = options;
   const state = useSyncExternalStore(store.subscribe, store.getState);
-  const { repaint } = useKeyboard(options);
+  const { repaint } = useKeyboard(options, state.ui.mouse);
   useEffect(() => {
     // A job that is stopped is not told of a new size.
     const measure = (): void => void process.kill(process.pid, 'SIGWINCH');
@@ -59,8 +62,8 @@ function Screen({ options }: { readonly options: ScreenOptions }): ReactNode {
   return <Dashboard state={state} colors={colors} />;
 }
 
-/** Connects the keys with what they do. */
-function useKeyboard(options: ScreenOptions): TerminalControl {
+/** Connects the keys and the mouse with what they do. */
+function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalControl {
   const { exit, suspendTerminal, waitUntilRenderFlush } = useApp();
   const { write } = useStdout();
   const { control, keyboard } = useMemo(() => {
@@ -77,6 +80,10 @@ function useKeyboard(options: ScreenOptions): TerminalControl {
         if (key !== 'ctrl-c') return typeAhead.take(act);
         typeAhead.clear();
         act();
+      },
+      mouse: (event) => {
+        words.forget();
+        carryOut(mouseActions(store.getState(), event));
       },
       paste: (text) => typeAhead.take(() => carryOut(pasteActions(store.getState(), text))),
     });
@@ -111,5 +118,6 @@ function useKeyboard(options: ScreenOptions): TerminalControl {
     keyboard.start();
     return () => keyboard.stop();
   }, [keyboard]);
+  useLayoutEffect(() => keyboard.setMouse(mouse), [keyboard, mouse]);
   return control;
 }

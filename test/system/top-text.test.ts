@@ -1,6 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -69,6 +69,25 @@ it('one page tells who leads, who follows, and what is done', async () => {
   ]);
   expect(stdout).toMatch(/^set +\S+\/s +p50/m);
   expect(stdout).toMatch(/^\d\d:\d\d:\d\d +leader +n\d leads term/m);
+});
+
+it('the load has each key that a transaction writes, once', async () => {
+  const file = join(home, 'keys.json');
+  await writeFile(
+    file,
+    JSON.stringify(Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`k${at}`, 'v']))),
+  );
+  const top = start(['-o', 'json', '-d', '0.5']);
+  await first().run(['apply', file, '--prefix', 'many/', '-y']);
+  const rates = (): number[] =>
+    Array.from(top.stdout().matchAll(/"keys_written_per_second": ?([\d.]+)/g), ([, rate]) =>
+      Number(rate),
+    );
+  await until('the writes in the load', () => rates().find((rate) => rate >= 100));
+  top.child.kill('SIGTERM');
+  await top.ended;
+  // An average over 5 seconds, or over fewer in a cluster that has just started.
+  expect(Math.max(...rates())).toBeLessThan(300);
 });
 
 it('a batch has as many lines as were asked for, below their header', async () => {

@@ -80,6 +80,21 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.shows('seen');
   });
 
+  it('does not count its own reads as load', async () => {
+    const at = await top();
+    await at.type('/=no such value\r');
+    await at.shows('no key has no such value');
+    const searchedMs = Date.now();
+    const load = await until('the load of that second', async () => {
+      const { stdout } = await nodes[0].run(['top', '--once', '-o', 'json']);
+      const { load } = JSON.parse(stdout) as {
+        load: { end_second: number; kinds: { kind: string }[] } | null;
+      };
+      return load && load.end_second > searchedMs / 1000 ? load : undefined;
+    });
+    expect(load.kinds.map(({ kind }) => kind)).not.toContain('range');
+  });
+
   it('makes, edits, renames and deletes a key, and shows that beside the keys', async () => {
     // As vim does, it asks the terminal what it is, and ends only when it has read the answer. Its SIGINT is
     // that of a Ctrl-C for a program that the editor runs.
@@ -132,6 +147,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(await readFile(path, 'utf8')).toBe('unsaved\n');
     await rm(dirname(path), { recursive: true });
     expect(await at.flags()).toBe('0 1');
+    expect(await at.reportsMouse()).toBe(false);
   });
 
   it('shows who holds a lock and who has written, and breaks the lock', async () => {
@@ -201,23 +217,28 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     async (signal) => {
       const at = await top();
       expect(await at.flags()).toBe('1 0');
+      expect(await at.reportsMouse()).toBe(true);
       process.kill(await at.pid(), `SIG${signal}`);
       await at.shows('ended with');
       expect(await at.flags()).toBe('0 1');
+      expect(await at.reportsMouse()).toBe(false);
     },
   );
 
   it.each([
     ['an error that nobody catches', "throw new Error('thrown')"],
+    ['process.exit', 'process.exit(1)'],
     ['a rejection that nobody handles', "Promise.reject(new Error('thrown'))"],
   ])('leaves the terminal as it was after %s', async (_, code) => {
     const trigger = join(home, 'fault.mjs');
     await writeFile(trigger, `process.on('SIGUSR2', () => { ${code} });`);
     const at = await top(undefined, `--import ${trigger}`);
     expect(await at.flags()).toBe('1 0');
+    expect(await at.reportsMouse()).toBe(true);
     process.kill(await at.pid(), 'SIGUSR2');
     await at.shows('ended with 1');
     expect(await at.flags()).toBe('0 1');
+    expect(await at.reportsMouse()).toBe(false);
   });
 
   it('stops on Ctrl-Z with the terminal as it was, and goes on with "fg" at its new size', async () => {
@@ -230,13 +251,16 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await terminal.keys('C-z');
     await terminal.shows('Stopped');
     expect(await terminal.flags()).toBe('0 1');
+    expect(await terminal.reportsMouse()).toBe(false);
     await terminal.resize(70, 20);
     await terminal.type('until [ "$(stty size)" = "20 70" ]; do :; done; fg\r');
     await terminal.shows(/quorum 3\/3.*\n╭.{68}╮/);
     expect(await terminal.flags()).toBe('1 0');
+    expect(await terminal.reportsMouse()).toBe(true);
     await terminal.keys('q');
     await terminal.ends('$ ');
     expect(await terminal.flags()).toBe('0 1');
+    expect(await terminal.reportsMouse()).toBe(false);
   });
 
   it('shows a follower that is paused as lost, without numbers, and then as well again', async () => {

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import { unreachableHint } from '../../client/connection/connection-failure.ts';
-import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import { devSource, resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { plain } from '../../terminal/styled-text.ts';
@@ -54,6 +54,7 @@ export const command: Declaration = {
     flag('--write', 'start as after W: single keys may change something'),
     flag('--read-only', 'allow no changes, typed or not').conflicts('write'),
     flag('--ascii', 'draw with ASCII only'),
+    flag('--no-mouse', 'leave the mouse to the terminal; M toggles it'),
   ],
   schema: dashboardSchema,
   action: runTop,
@@ -76,6 +77,7 @@ interface TopOptions extends Omit<TopModeOptions, 'output'> {
   /** Milliseconds. */
   readonly interval: number;
   readonly ascii?: boolean;
+  readonly mouse?: boolean;
   readonly write?: boolean;
   readonly readOnly?: boolean;
 }
@@ -122,16 +124,18 @@ async function runTop(run: Run<TopOptions>): Promise<void> {
 async function createStore(run: Run<TopOptions>): Promise<DashboardStore> {
   const { environment, options } = run;
   const connection = await resolveConnection(environment, options);
+  const isDev = run.dashboardHost?.type === 'dev' || connection.endpoints.source === devSource;
   return createDashboardStore(
     initialState({
       setup: {
-        clusterName: shownContext(connection) ?? connection.endpoints.value[0] ?? '',
+        clusterName: shownContext(connection) ?? (isDev ? 'dev' : ''),
         isProduction: connection.production,
         charset: options.ascii ? 'ascii' : charsetOf(environment),
         host: run.dashboardHost?.type,
       },
       nowMs: Date.now(),
       intervalMs: options.interval,
+      mouse: options.mouse === false ? 'off' : 'on',
       writes: options.readOnly ? 'forbidden' : options.write ? 'on' : 'off',
     }),
   );

@@ -138,7 +138,7 @@ it.each([
 ])('lets %j in a pane change nothing', async (text) => {
   const dialogs = new Set<unknown>();
   at.store.subscribe(() => dialogs.add(at.store.getState().ui.dialog?.type));
-  await at.press(`Wjj${text}:last\r`);
+  await at.press(`Wjj${text}\x1b\x1b:last\r`);
   await at.shows('output of last');
   expect(dialogs).toContain('confirm');
   expect(at.asked.filter((one) => /^run(?!.*--dry-run)/.test(one))).toEqual(['run last']);

@@ -7,7 +7,7 @@ import {
   screenCommandHint,
   screenCommandNames,
 } from '../input/screen-commands.ts';
-import { noticed } from '../state/actions.ts';
+import { noticed, refusedText } from '../state/actions.ts';
 import type { Change } from '../state/changes.ts';
 import { commandLine, consoleColumns } from '../state/reduce-console.ts';
 import { refusalOfChanges, refusalOfCommands } from '../state/selectors.ts';
@@ -159,8 +159,11 @@ export class CommandLine {
     const refusal = shell.isInTransaction()
       ? 'the console is in a transaction: exec or discard ends it'
       : refusalOfChanges(store.getState());
-    if (refusal !== undefined) store.dispatch(noticed('warning', refusal));
-    return refusal !== undefined;
+    if (refusal === undefined) return false;
+    // An open prompt keeps its text, and covers a notice.
+    const { prompt } = store.getState().ui;
+    store.dispatch(prompt ? refusedText(prompt, refusal) : noticed('warning', refusal));
+    return true;
   }
 
   #inTurn(run: () => Promise<number>): Promise<number> {

@@ -1,6 +1,5 @@
-import { detailLines, linesOfVersion } from '../screen/detail-pane.tsx';
-import { helpLines } from '../screen/help-pane.tsx';
-import { bandsOf, detailArea, inside, isTiny } from '../screen/layout.ts';
+import { detailText, linesOfVersion } from '../screen/detail-text.ts';
+import { detailArea, inside, isTiny } from '../screen/layout.ts';
 import { noticed } from '../state/actions.ts';
 import { listedVersions } from '../state/selectors.ts';
 import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
@@ -8,6 +7,7 @@ import { effect, type KeyAction, propose } from './key-action.ts';
 import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 import { listActions } from './list-keys.ts';
 import { promptActions } from './prompt-keys.ts';
+import { scrolledAction } from './scrolling.ts';
 
 /** These work whatever is open. */
 const screenKeys: ReadonlyMap<string, KeyAction> = new Map([
@@ -28,7 +28,7 @@ export function keyActions(state: DashboardState, key: KeyPress): readonly KeyAc
   if (key === 'escape') return [{ type: 'dismissed' }];
   if (dialog !== undefined) return dialogActions(state, dialog, key);
   const scrolled = versionAction(state, key) ?? scrollAction(state, key);
-  return scrolled === undefined ? listActions(state, key) : [scrolled];
+  return scrolled === undefined ? (findActions(state, key) ?? listActions(state, key)) : [scrolled];
 }
 
 function dialogActions(state: DashboardState, dialog: Dialog, key: KeyPress): readonly KeyAction[] {
@@ -46,21 +46,53 @@ function dialogActions(state: DashboardState, dialog: Dialog, key: KeyPress): re
 
 /** Only an arrow chooses to confirm. So no text that was meant for the console does, not even with Tab and Enter. */
 function confirmActions(
-  { setup }: DashboardState,
-  { change, choice, typed }: Confirmation,
+  state: DashboardState,
+  dialog: Confirmation,
   key: KeyPress,
 ): readonly KeyAction[] {
-  if (key === 'enter') {
-    if (choice === 'cancel')
-      return [{ type: 'dismissed' }, noticed('warning', 'cancelled: nothing was changed')];
-    const isConfirmed = !setup.isProduction || typed === setup.clusterName;
-    return isConfirmed ? [{ type: 'dismissed' }, effect({ type: 'make', change })] : [];
-  }
+  if (key === 'enter') return answerActions(state, dialog);
+  const { setup } = state;
+  const { typed } = dialog;
   if (!setup.isProduction || (!isCharacter(key) && key !== 'backspace'))
     return [{ type: 'answerChosen', choice: key === 'right' ? 'confirm' : 'cancel' }];
   return [
     { type: 'answerTyped', text: key === 'backspace' ? typed.replace(/.$/u, '') : typed + key },
   ];
+}
+
+function answerActions(
+  { setup, ui }: DashboardState,
+  { change, choice, typed }: Confirmation,
+): readonly KeyAction[] {
+  switch (choice) {
+    case 'none':
+    case 'required':
+      return [{ type: 'answerChosen', choice: 'required' }];
+    case 'cancel':
+      if (ui.prompt !== undefined) return [{ type: 'dismissed' }];
+      return [{ type: 'dismissed' }, noticed('warning', 'cancelled: nothing was changed')];
+    case 'confirm':
+      if (setup.isProduction && typed !== setup.clusterName) return [];
+      return [{ type: 'dismissed' }, { type: 'promptAccepted' }, effect({ type: 'make', change })];
+  }
+}
+
+/** In a detail `/` searches its text, and `n` and `N` then step through the matches. */
+function findActions(
+  { ui: { detail } }: DashboardState,
+  key: KeyPress,
+): readonly KeyAction[] | undefined {
+  if (detail !== undefined && key === '/')
+    return [
+      {
+        type: 'promptOpened',
+        purpose: { type: 'find', before: detail.search?.text ?? '' },
+        text: '',
+      },
+      { type: 'promptEdited', text: '', cursor: 0 },
+    ];
+  if (detail?.search === undefined || (key !== 'n' && key !== 'N')) return undefined;
+  return [{ type: 'matchStepped', by: key === 'n' ? 1 : -1 }];
 }
 
 /** Up and Down go through the versions of a key, once the pane has scrolled to them. */
@@ -69,16 +101,17 @@ function versionAction(state: DashboardState, key: KeyPress): KeyAction | undefi
   const to = movementOf(key);
   if (detail?.type !== 'key' || (to !== 'up' && to !== 'down')) return undefined;
   const versions = listedVersions(state);
-  const { length } = detailLines(state, detail);
-  const lineOf = (index: number): number => length - (versions.length - index) * linesOfVersion;
+  const { lines, scroll: top } = detailText(state, detail);
+  const lineOf = (index: number): number =>
+    lines.length - (versions.length - index) * linesOfVersion;
   const { height } = inside(detailArea(state));
   const at = versions.findIndex(({ revision }) => revision === detail.selected);
-  const firstShown = versions.findIndex((_, index) => lineOf(index) >= detail.scroll);
-  if (at < 0 && (to === 'up' || lineOf(firstShown) > detail.scroll + height)) return undefined;
+  const firstShown = versions.findIndex((_, index) => lineOf(index) >= top);
+  if (at < 0 && (to === 'up' || lineOf(firstShown) > top + height)) return undefined;
   const next = at < 0 ? firstShown : Math.min(at + (to === 'up' ? -1 : 1), versions.length - 1);
   const selected = versions[next]?.revision;
   if (selected === undefined) return undefined;
-  const scroll = Math.min(Math.max(detail.scroll, lineOf(next + 1) - height), lineOf(next));
+  const scroll = Math.min(Math.max(top, lineOf(next + 1) - height), lineOf(next));
   return { type: 'versionSelected', selected, scroll };
 }
 
@@ -87,15 +120,6 @@ function scrollAction(state: DashboardState, key: KeyPress): KeyAction | undefin
   const { dialog, detail } = state.ui;
   const to = movementOf(key);
   if (to === undefined) return undefined;
-  const scrolled = { type: 'scrolled', to, page: bandsOf(state).view - 2 } as const;
-  if (dialog?.type === 'help')
-    return { ...scrolled, pane: 'help', from: dialog.scroll, lines: helpLines.length };
-  return (
-    detail && {
-      ...scrolled,
-      pane: 'detail',
-      from: detail.scroll,
-      lines: detailLines(state, detail).length,
-    }
-  );
+  if (dialog?.type === 'help') return scrolledAction(state, 'help', to);
+  return detail && scrolledAction(state, 'detail', to);
 }

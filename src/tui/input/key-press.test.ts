@@ -9,13 +9,13 @@ const answers = [
   '\x1b]11;rgb:0000/0000/0000\x07',
   '\x1b]10;rgb:ffff/ffff/ffff\x1b\\',
   '\x1bP1$r2 q\x1b\\',
-  '\x1b[<0;10;5M',
+  '\x1b[<0;10;5m',
   '\x1b[I',
   '\x1bOP',
   '\x1b[[A',
 ];
 
-function namesOf(...chunks: readonly string[]): readonly string[] {
+function namesOf(...chunks: readonly string[]): readonly unknown[] {
   let rest = '';
   return chunks.flatMap((chunk) => {
     const parsed = parseKeys(rest + chunk);

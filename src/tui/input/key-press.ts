@@ -37,26 +37,58 @@ const names: ReadonlyMap<string, KeyPress> = new Map([
 /** A character, or a name such as `enter` or `ctrl-d`. */
 export type KeyPress = string;
 
-/**
- * The forms of ECMA-48: a control sequence, SS3 with one character, and a control string, which is
- * how a terminal says its colours or its version. The Linux console sends F1 as `ESC [ [ A`.
- */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: this is what it looks for
-const token = /\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|./gsu;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: as above
-const unfinished = /\x1b(?:\[\[?[0-?]*[ -/]*|O|[\]P^_X][^\x07\x1b]*\x1b?)?$/;
+/** A left click or a step of the wheel, at a cell counted from 0. */
+export interface MouseEvent {
+  readonly type: 'click' | 'wheelUp' | 'wheelDown';
+  readonly column: number;
+  readonly row: number;
+}
 
 /**
- * The keys in what a terminal has sent. A sequence that is no known key, such as the answer to a
- * question of an editor, is left out as a whole. `rest` is a sequence that has not ended yet.
+ * The forms of ECMA-48: a control sequence, SS3 with one character, and a control string, which is
+ * how a terminal says its colours or its version. The Linux console sends F1 as `ESC [ [ A`. A
+ * terminal without SGR mouse reports sends `ESC [ M` and three raw bytes.
+ */
+const token =
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: this is what it looks for
+  /\x1b\[M[^\x1b]{0,3}|\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|./gsu;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: as above
+const unfinished = /\x1b(?:\[M[^\x1b]{0,2}|\[\[?[0-?]*[ -/]*|O|[\]P^_X][^\x07\x1b]*\x1b?)?$/;
+
+/**
+ * The keys and mouse events in what a terminal has sent. A sequence that is neither, such as the answer
+ * to a question of an editor, is left out as a whole. `rest` is a sequence that has not ended yet.
  */
 export function parseKeys(text: string): {
-  readonly presses: readonly KeyPress[];
+  readonly presses: readonly (KeyPress | MouseEvent)[];
   readonly rest: string;
 } {
   const rest = unfinished.exec(text)?.[0] ?? '';
   const tokens = text.slice(0, text.length - rest.length).match(token) ?? [];
-  return { presses: tokens.flatMap((one) => keyPressOf(one) ?? []), rest };
+  return { presses: tokens.flatMap((one) => keyPressOf(one) ?? mouseEventOf(one) ?? []), rest };
+}
+
+/** Whether text begins with the introducer of a mouse report. */
+export function isMouseReport(text: string): boolean {
+  return text.startsWith('\x1b[<') || text.startsWith('\x1b[M');
+}
+
+const mouseButtons: ReadonlyMap<number, MouseEvent['type']> = new Map([
+  [0, 'click'],
+  [64, 'wheelUp'],
+  [65, 'wheelDown'],
+]);
+
+/** Undefined for a release, another button, or one with a modifier key. */
+function mouseEventOf(text: string): MouseEvent | undefined {
+  if (!isMouseReport(text)) return undefined;
+  const fields = text.slice(3);
+  // A raw byte above 127 does not survive decoding as UTF-8.
+  const raw = /^[ -\x7f]{3}$/.test(fields) ? [...fields].map((one) => one.charCodeAt(0) - 32) : [];
+  const numbers = text[2] === 'M' ? raw : /^(\d+);(\d+);(\d+)M$/.exec(fields)?.slice(1).map(Number);
+  const [button = -1, column = 0, row = 0] = numbers ?? [];
+  const type = mouseButtons.get(button);
+  return type && { type, column: column - 1, row: row - 1 };
 }
 
 function keyPressOf(text: string): KeyPress | undefined {

@@ -387,12 +387,17 @@ describe('a lost connection', () => {
   it('leaves the last frame, dimmed below the line that says so', async () => {
     const size = { columns: 80, rows: 24 };
     const lost = arrive(exampleDashboard({ size }), exampleNowMs + 7000, [
-      { type: 'disconnected', reason: 'n2', retryAtMs: exampleNowMs + 9000 },
+      {
+        type: 'disconnected',
+        reason: 'cannot connect to 10.0.0.2',
+        retryAtMs: exampleNowMs + 9000,
+      },
     ]);
     const screen = await startExampleScreen(lost);
     const [head = '', ...rest] = screen.terminal.styledText().split('\n');
     await screen.end();
-    expect(head).toContain('STALE 7s, retry in 2s (n2)');
+    expect(head).toContain('STALE 7s, retry in 2s (no node answers)');
+    expect(rest.join('\n')).toContain('cannot connect to 10.0.0.2');
     expect(
       rest
         .slice(

@@ -51,6 +51,8 @@ const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>(
   ['=', { type: 'intervalChanged', by: 1 }],
   ['-', { type: 'intervalChanged', by: -1 }],
   ['ctrl-w', { type: 'wideToggled' }],
+  ['Z', { type: 'zoomToggled' }],
+  ['M', { type: 'mouseToggled' }],
   ['W', { type: 'writesToggled' }],
   ['v', { type: 'valuesToggled' }],
 ]);

@@ -1,12 +1,12 @@
 import { millisecondsOf } from '../../shared/quantity.ts';
-import { bandsOf, listPageOf } from '../screen/layout.ts';
-import { noticed } from '../state/actions.ts';
+import { listPageOf } from '../screen/layout.ts';
+import { type Movement, noticed, refusedText } from '../state/actions.ts';
 import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
 import { momentHint, parseMoment, ttlHint } from '../state/moments.ts';
-import { consoleTop } from '../state/reduce-console.ts';
 import type { DashboardState, Prompt } from '../state/state.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
+import { scrolledAction } from './scrolling.ts';
 
 const limits = { charactersMax: 16_384 } as const;
 
@@ -37,7 +37,19 @@ export function promptActions(
   const next = edited([...prompt.text], prompt.cursor, key);
   if (next !== undefined) return [editAction(next.characters, next.cursor)];
   const to = movementOf(key);
-  return type === 'filter' && to ? [{ type: 'selectionMoved', to, page: listPageOf(state) }] : [];
+  return to === undefined ? [] : movementActions(state, prompt, to);
+}
+
+function movementActions(
+  state: DashboardState,
+  prompt: Prompt,
+  to: Movement,
+): readonly KeyAction[] {
+  const { type } = prompt.purpose;
+  if (type === 'filter') return [{ type: 'selectionMoved', to, page: listPageOf(state) }];
+  if (to !== 'up' && to !== 'down') return [];
+  if (type === 'find') return [{ type: 'matchStepped', by: to === 'up' ? -1 : 1 }];
+  return type === 'value' ? [editAction([...prompt.text], cursorInNextLine(prompt, to))] : [];
 }
 
 /** Undefined for a key that means the same in every prompt. */
@@ -47,11 +59,7 @@ function consoleActions(
   key: string,
 ): readonly KeyAction[] | undefined {
   const { console } = state.ui;
-  if (key === 'pageUp' || key === 'pageDown') {
-    const page = bandsOf(state).console - 3;
-    const from = consoleTop(console, page);
-    return [{ type: 'scrolled', pane: 'console', to: key, page, from, lines: console.rows.length }];
-  }
+  if (key === 'pageUp' || key === 'pageDown') return [scrolledAction(state, 'console', key)];
   if (key === 'ctrl-c') {
     if (console.activity !== 'idle') return [effect({ type: 'stopCommand' })];
     return [text === '' ? effect({ type: 'quit' }) : editAction([], 0)];
@@ -64,9 +72,10 @@ function consoleActions(
 
 /** Pasted text is never taken for keys. A value keeps its line ends, and so does a command, where they may be in quotes. */
 export function pasteActions(
-  { ui: { prompt } }: DashboardState,
+  { ui: { prompt, dialog } }: DashboardState,
   text: string,
 ): readonly KeyAction[] {
+  if (dialog?.type === 'confirm') return [];
   if (prompt === undefined) return [noticed('info', 'nothing was pasted: press : or / first')];
   // Terminals paste a line end as CR.
   const lines = text.replace(/\r\n?/g, '\n');
@@ -80,26 +89,28 @@ function insertActions(prompt: Prompt, inserted: string): readonly KeyAction[] {
   const characters = [...prompt.text];
   const added = [...inserted];
   if (characters.length + added.length > limits.charactersMax)
-    return refused(prompt, 'too long for a line');
+    return [refusedText(prompt, 'too long for a line')];
   return [
     editAction(characters.toSpliced(prompt.cursor, 0, ...added), prompt.cursor + added.length),
   ];
 }
 
+/** A prompt for a change stays open until that is confirmed, so that its text is never lost on the way. */
 function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyAction[] {
   const { purpose, text } = prompt;
   switch (purpose.type) {
     case 'filter':
+    case 'find':
       return [accepted];
     case 'command':
       return [editAction([], 0), effect({ type: 'runLine', line: text })];
     case 'since': {
       const since = parseMoment(text.trim(), state.nowMs);
-      if (since === undefined) return refused(prompt, momentHint);
+      if (since === undefined) return [refusedText(prompt, momentHint)];
       return [accepted, { type: 'changesShown', prefix: state.ui.watch?.prefix ?? '', since }];
     }
     case 'newKey':
-      if (text === '') return refused(prompt, 'a key needs a name');
+      if (text === '') return [refusedText(prompt, 'a key needs a name')];
       return [
         {
           type: 'promptOpened',
@@ -110,23 +121,20 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
     case 'value': {
       const { key, revision } = purpose;
       // An empty value must be meant: it is set in the editor, or with `set KEY ''`.
-      if (text === '') return [accepted, propose({ ...editKey(key), made: key })];
-      return [accepted, propose(setKey(key, text, revision))];
+      if (text === '') return [propose({ ...editKey(key), made: key })];
+      return [propose(setKey(key, text, revision))];
     }
     case 'copy':
     case 'rename':
-      if (text === '' || text === purpose.key) return refused(prompt, 'it needs another name');
-      return [accepted, propose(moveKey(purpose.type, purpose.key, text))];
+      if (text === '' || text === purpose.key)
+        return [refusedText(prompt, 'it needs another name')];
+      return [propose(moveKey(purpose.type, purpose.key, text))];
     case 'ttl': {
       const ttl = text.trim();
-      if (ttl !== 'never' && !(millisecondsOf(ttl) >= 1)) return refused(prompt, ttlHint);
-      return [accepted, propose(expireKey(purpose.key, ttl))];
+      if (ttl !== 'never' && !(millisecondsOf(ttl) >= 1)) return [refusedText(prompt, ttlHint)];
+      return [propose(expireKey(purpose.key, ttl))];
     }
   }
-}
-
-function refused({ text }: Prompt, why: string): readonly KeyAction[] {
-  return [{ type: 'promptAdvised', text, hint: `  ! ${why}` }];
 }
 
 interface Edited {
@@ -168,6 +176,18 @@ function edited(characters: readonly string[], cursor: number, key: string): Edi
     default:
       return undefined;
   }
+}
+
+/** The same column in the line above or below, as far as that line reaches. */
+function cursorInNextLine({ text, cursor }: Prompt, to: 'up' | 'down'): number {
+  const characters = [...text];
+  const starts = [0, ...characters.flatMap((one, at) => (one === '\n' ? at + 1 : []))];
+  const line = starts.findLastIndex((start) => start <= cursor);
+  const next = line + (to === 'up' ? -1 : 1);
+  const start = starts[next];
+  if (start === undefined) return cursor;
+  const end = (starts[next + 1] ?? characters.length + 1) - 1;
+  return Math.min(start + cursor - (starts[line] ?? 0), end);
 }
 
 function editAction(characters: readonly string[], cursor: number): KeyAction {

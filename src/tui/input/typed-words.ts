@@ -36,7 +36,7 @@ export class TypedWords {
   /** @returns the action that moves what was typed before this key to the console. */
   take(state: DashboardState, key: KeyPress, atMs: number): UiAction | undefined {
     const { ui } = state;
-    if (atMs - this.#atMs > limits.pauseMs) this.#forget();
+    if (atMs - this.#atMs > limits.pauseMs) this.forget();
     this.#atMs = atMs;
     if (!ui.dialog && !ui.prompt && isCharacter(key)) {
       this.#isText ||= keyActions(state, key).length === 0;
@@ -48,7 +48,7 @@ export class TypedWords {
         ];
     }
     const word = this.#find(state, key);
-    if (word || !(isCharacter(key) || key === 'tab' || key === 'backspace')) this.#forget();
+    if (word || !(isCharacter(key) || key === 'tab' || key === 'backspace')) this.forget();
     if (isCharacter(key))
       this.#words = this.#words.map((one) => ({ ...one, text: one.text + key }));
     return word && { type: 'promptClaimed', ...word };
@@ -69,7 +69,7 @@ export class TypedWords {
     return command ?? (isText ? this.#words[0] : undefined);
   }
 
-  #forget(): void {
+  forget(): void {
     this.#words = [];
     this.#isText = false;
   }

@@ -1,5 +1,7 @@
 import { formatAge, formatBytes, formatCount } from '../../shared/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
+import type { Charset } from '../../terminal/terminal-text.ts';
+import { searchPattern } from '../../terminal/text-search.ts';
 import { decodedText, previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
@@ -77,9 +79,12 @@ export function keyColumns(
   { prefix, search }: KeysQuery,
   nowMs: number,
   pane: 'narrow' | 'wide',
+  charset: Charset,
 ): readonly Column<KeyEntry>[] {
   const { in: where, text } = searchOf(search);
   const sought = where === 'values' ? text : '';
+  const inValue = searchPattern(sought.replace(/\s+/g, ' '), charset);
+  const inName = where === 'names' ? searchPattern(text, charset, 'wildcards') : undefined;
   const isLit = ({ changedAtMs }: KeyEntry) =>
     changedAtMs !== undefined && nowMs - changedAtMs < limits.litMs;
   const toneOf = (entry: KeyEntry, tone: Tone): Tone => (isLit(entry) ? 'warning' : tone);
@@ -92,12 +97,16 @@ export function keyColumns(
     contentOf(entry, sought) ??
     (entry.type === 'key' && entry.value ? previewText(entry.value) : '');
   const value = textColumn('VALUE', 5, valueText, {
-    flexible: { min: 12 },
+    // A search must show its match.
+    hideOrder: sought ? 0 : 5,
+    flexible: { min: sought ? 20 : 12 },
+    sought: inValue,
     tone: (entry) => toneOf(entry, 'normal'),
   });
   return [
     textColumn('KEY', 0, (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry), {
-      flexible: { min: 16 },
+      flexible: { min: sought ? 12 : 16 },
+      sought: inName,
       shorten: 'middle',
       tone: (entry) => toneOf(entry, entry.type === 'group' ? 'leader' : 'normal'),
       sortKey: nameOf,
@@ -113,6 +122,7 @@ export function keyColumns(
           name: 'VALUE',
           align: sought ? 'left' : 'right',
           hideOrder: 0,
+          sought: inValue,
           flexible: { min: sought ? 20 : 9 },
           text: (entry) => contentOf(entry, sought) ?? sizeOf(entry),
           tone: (entry) => toneOf(entry, contentOf(entry, sought) ? 'normal' : 'dim'),
@@ -170,14 +180,13 @@ function keyColumn(
 /** A short value, or the part of a longer one that was searched for. */
 function contentOf(entry: KeyEntry, sought: string): string | undefined {
   if (entry.type === 'group' || entry.value === undefined) return undefined;
-  if (entry.value.sizeBytes <= limits.shortValueBytes) {
-    const text = decodedText(entry.value)?.trim();
-    return text && !/\p{Cc}/u.test(text) ? text : undefined;
-  }
+  const short = entry.value.sizeBytes <= limits.shortValueBytes && decodedText(entry.value)?.trim();
+  if (short && !/\p{Cc}/u.test(short)) return short;
   if (sought === '') return undefined;
   const text = decodedText(entry.value) ?? '';
   const at = text.toLowerCase().indexOf(sought.toLowerCase());
-  if (at < 0) return undefined;
+  const { head, sizeBytes } = entry.value;
+  if (at < 0) return head.length < sizeBytes ? `(after ${formatBytes(head.length)})` : undefined;
 
   const to = at + limits.fromHit;
   // The cut may leave half of a surrogate pair.

@@ -8,6 +8,7 @@ import {
   shortenMiddle,
   widthOf,
 } from '../../terminal/terminal-text.ts';
+import { clipAround, type Stretch, searchPattern } from '../../terminal/text-search.ts';
 
 /** How a list shows, sorts and filters one field of its rows. */
 export interface Column<Row> {
@@ -24,6 +25,8 @@ export interface Column<Row> {
   readonly flexible?: { readonly min: number };
   /** Where text that is too long loses characters; by default at its end. */
   readonly shorten?: 'middle';
+  /** What the user searches for in this column. A shortened cell keeps its first match. */
+  readonly sought?: RegExp | undefined;
   /** Shown only after Ctrl-W. */
   readonly wideOnly?: boolean;
   readonly text: (row: Row) => string;
@@ -65,6 +68,8 @@ export function numberColumn<Row>(
 export interface Table {
   readonly header: readonly string[];
   readonly rows: readonly (readonly Span[])[];
+  /** For each row, where the search matches are once its cells are joined. */
+  readonly matches: readonly (readonly Stretch[])[];
 }
 
 /** Separates two cells. */
@@ -88,20 +93,57 @@ export function fitTable<Row>(columns: readonly Column<Row>[], placed: TableOpti
   const drawn = columns
     .filter(({ wideOnly }) => wide || !wideOnly)
     .map((column) => draw(column, placed));
-  const shown = withWidths(columnsThatFit(drawn, width), width).map((one) =>
-    one.column.shorten ? { ...one, texts: shortened(one.texts, one.width, charset) } : one,
+  const shown = withWidths(columnsThatFit(drawn, width), width).map((one) => ({
+    ...one,
+    texts: fitted(one, one.width, charset),
+  }));
+  const cells = rows.map((row, index) =>
+    shown.map(({ column, texts, width: cells }) => ({
+      text: padTo(texts[index] ?? '', cells, column.align, charset),
+      tone: column.tone?.(row) ?? 'normal',
+    })),
   );
+  const patterns = shown.map(({ column }) => column.sought);
   return {
     header: shown.map(({ column, width: cells }) =>
       padTo(column.name, cells, column.align, charset),
     ),
-    rows: rows.map((row, index) =>
-      shown.map(({ column, texts, width: cells }) => ({
-        text: padTo(texts[index] ?? '', cells, column.align, charset),
-        tone: column.tone?.(row) ?? 'normal',
-      })),
-    ),
+    rows: cells,
+    matches: cells.map((row) => matchesOfRow(row, patterns)),
   };
+}
+
+function fitted<Row>(
+  { column, texts }: Drawn<Row>,
+  width: number,
+  charset: Charset,
+): readonly string[] {
+  const usual = column.shorten ? shortened(texts, width, charset) : texts;
+  return texts.map((text, at) => {
+    const [match] = stretchesOf(text, column.sought);
+    const short = usual[at] ?? text;
+    const isHidden = match && stretchesOf(clip(short, width, charset), column.sought).length === 0;
+    return isHidden ? clipAround(text, match, width, charset) : short;
+  });
+}
+
+function matchesOfRow(
+  cells: readonly Span[],
+  patterns: readonly (RegExp | undefined)[],
+): readonly Stretch[] {
+  let next = 0;
+  return cells.flatMap(({ text }, at) => {
+    const offset = next;
+    next += text.length + cellGap.length;
+    return stretchesOf(text.trimEnd(), patterns[at], offset);
+  });
+}
+
+function stretchesOf(text: string, pattern: RegExp | undefined, offset = 0): readonly Stretch[] {
+  return Array.from(pattern ? text.matchAll(pattern) : [], ({ index, 0: { length } }) => ({
+    start: offset + index,
+    end: offset + index + length,
+  }));
 }
 
 /** Names that would look the same show where they begin to differ. */
@@ -139,16 +181,38 @@ export function filterRows<Row>(
   columns: readonly Column<Row>[],
   filter: string,
 ): readonly Row[] {
-  const isInverted = filter.startsWith('!');
-  const wanted = (isInverted ? filter.slice(1) : filter).toLowerCase();
-  const named = columns.find(({ name }) => wanted.startsWith(`${name.toLowerCase()}:`));
-  const text = named === undefined ? wanted : wanted.slice(named.name.length + 1);
+  const { isInverted, text, searched } = parseFilter(columns, filter);
   if (text === '') return rows;
-  const searched = named === undefined ? columns : [named];
   return rows.filter(
     (row) =>
       searched.some((column) => column.text(row).toLowerCase().includes(text)) !== isInverted,
   );
+}
+
+/** Makes the columns that a filter looks in show its matches. */
+export function withFilterShown<Row>(
+  columns: readonly Column<Row>[],
+  filter: string,
+  charset: Charset,
+): readonly Column<Row>[] {
+  const { text, searched } = parseFilter(columns, filter);
+  const sought = searchPattern(text, charset);
+  return columns.map((one) => (sought && searched.includes(one) ? { ...one, sought } : one));
+}
+
+interface Filter<Row> {
+  readonly isInverted: boolean;
+  /** In lower case. */
+  readonly text: string;
+  readonly searched: readonly Column<Row>[];
+}
+
+function parseFilter<Row>(columns: readonly Column<Row>[], filter: string): Filter<Row> {
+  const isInverted = filter.startsWith('!');
+  const wanted = (isInverted ? filter.slice(1) : filter).toLowerCase();
+  const named = columns.find(({ name }) => wanted.startsWith(`${name.toLowerCase()}:`));
+  const text = named === undefined ? wanted : wanted.slice(named.name.length + 1);
+  return { isInverted, text, searched: named === undefined ? columns : [named] };
 }
 
 interface Drawn<Row> {

@@ -1,28 +1,31 @@
 import { Box, Spacer } from 'ink';
-import type { ReactNode } from 'react';
+import { type ReactNode, use } from 'react';
 import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
-import { widthOf } from '../../terminal/terminal-text.ts';
+import { printableInput, widthOf } from '../../terminal/terminal-text.ts';
 import { consolePrompt, consoleTop } from '../state/reduce-console.ts';
-import { hasConsoleFocus } from '../state/selectors.ts';
+import type { ConsoleState, Prompt } from '../state/state.ts';
 import { InputLine } from './input-line.tsx';
-import { inside } from './layout.ts';
-import { Pane, type PaneProps } from './pane.tsx';
+import { type Area, inside } from './layout.ts';
+import { Pane } from './pane.tsx';
 import { Row } from './row.tsx';
+import { ThemeContext } from './theme.ts';
 
 const placeholder = 'get, set, delete, list, help';
 
+interface ConsoleProps {
+  readonly area: Area;
+  readonly console: ConsoleState;
+  /** Undefined while the console does not have the focus. */
+  readonly prompt: Prompt | undefined;
+  readonly foot: ReactNode;
+}
+
 /** What was typed and answered, and the prompt. */
-export function Console({
-  state,
-  area,
-  foot,
-}: PaneProps & { readonly foot: ReactNode }): ReactNode {
-  const { console, prompt } = state.ui;
+export function Console({ area, console, prompt, foot }: ConsoleProps): ReactNode {
   const { width, height } = inside(area);
   const from = consoleTop(console, height - 1);
   const shown = console.rows.slice(from, from + height - 1);
   const below = console.rows.length - from - shown.length;
-  const hasFocus = hasConsoleFocus(state);
   const isAsking = console.activity === 'asking';
   const label = consolePrompt(console.folder);
   const remarks = [
@@ -30,7 +33,7 @@ export function Console({
     below > 0 && height > 1 && `${below} more below`,
   ];
   return (
-    <Pane area={area} title="Console" remarks={remarks} foot={foot} hasFocus={hasFocus}>
+    <Pane area={area} title="Console" remarks={remarks} foot={foot} hasFocus={prompt !== undefined}>
       {shown.map(({ line, route }, at) =>
         route ? (
           <Command key={at} line={line} route={route} width={width} />
@@ -38,7 +41,7 @@ export function Console({
           <Row key={at} line={line} width={width} />
         ),
       )}
-      {hasFocus && prompt ? (
+      {prompt ? (
         <InputLine
           label={isAsking ? 'answer: ' : label}
           prompt={prompt}
@@ -68,10 +71,14 @@ function Command({
   readonly route: Line;
   readonly width: number;
 }): ReactNode {
+  const { charset } = use(ThemeContext);
   const routeWidth = Math.min(widthOf(textOf(route)), width - 12);
   return (
     <Box>
-      <Row line={line} width={width - routeWidth - 2} />
+      <Row
+        line={line.map((span) => ({ ...span, text: printableInput(span.text, charset) }))}
+        width={width - routeWidth - 2}
+      />
       <Spacer />
       <Row line={route} width={routeWidth} />
     </Box>

@@ -3,22 +3,26 @@ import { Box, renderToString } from 'ink';
 import { type ReactNode, useMemo } from 'react';
 import { plain } from '../../terminal/styled-text.ts';
 import { oneLine } from '../header.ts';
+import { hasConsoleFocus, shownStory } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { Console } from './console.tsx';
-import { DetailPane } from './detail-pane.tsx';
+import { detailPaneProps } from './detail-text.ts';
 import { Dialog } from './dialog.tsx';
-import { Footer } from './footer.tsx';
-import { Header, Tabs } from './header.tsx';
+import { DraftPane } from './draft-pane.tsx';
+import { Footer, footerProps } from './footer.tsx';
+import { Header, headerProps, Tabs } from './header.tsx';
 import { HelpPane } from './help-pane.tsx';
-import { bandsOf, detailArea, isTiny, split } from './layout.ts';
-import { LastHappening, ListPane, LogPane } from './list-pane.tsx';
-import { LoadPane, LoadStrip } from './load-pane.tsx';
-import type { PaneProps } from './pane.tsx';
-import { Preview } from './preview.tsx';
+import { bandsOf, isTiny } from './layout.ts';
+import { LastHappening, ListPane } from './list-pane.tsx';
+import { listPaneProps, logPaneProps } from './list-props.ts';
+import { LoadPane, loadPaneProps } from './load-pane.tsx';
+import { TextPane } from './pane.tsx';
+import { type PlacedPane, paneBands } from './panes.ts';
+import { Preview, previewProps } from './preview.tsx';
 import { Row } from './row.tsx';
 import { ThemeContext } from './theme.ts';
 
-/** The whole screen, as a function of the state. */
+/** The whole screen. No other component sees the state: each gets only what it draws. */
 export function Dashboard({
   state,
   colors,
@@ -26,33 +30,34 @@ export function Dashboard({
   readonly state: DashboardState;
   readonly colors: 'on' | 'off';
 }): ReactNode {
-  const { charset } = state.setup;
+  const { setup, ui } = state;
+  const { charset } = setup;
   const theme = useMemo(() => ({ charset, colors }), [charset, colors]);
-  const { columns: width, rows: height } = state.ui.size;
+  const { columns: width, rows: height } = ui.size;
   if (isTiny(state)) return <Row line={plain(oneLine(state, width))} width={width} />;
-  const { tabs, nodes, strip, view, console } = bandsOf(state);
-  const band = (rows: number): PaneProps => ({ state, area: { width, height: rows } });
+  const dataTheme =
+    state.connection.type === 'stale' ? ({ charset, colors: 'faded' } as const) : theme;
   return (
     <ThemeContext value={theme}>
       <Box flexDirection="column" width={width} height={height}>
-        <Header state={state} />
-        {tabs > 0 && <Tabs state={state} />}
-        <ThemeContext
-          value={state.connection.type === 'stale' ? { charset, colors: 'faded' } : theme}
-        >
-          {nodes > 0 && (
-            <ListPane
-              {...band(nodes)}
-              view="nodes"
-              foot={(strip === 0 || width < 160) && <LastHappening state={state} />}
-            />
-          )}
-          {strip > 0 && <Strip {...band(strip)} />}
-          {view > 0 && <ChosenView {...band(view)} />}
-        </ThemeContext>
-        {console > 0 && <Console {...band(console)} foot={tabs === 0 && <Tabs state={state} />} />}
-        <Footer state={state} />
-        <Dialog state={state} />
+        <Header {...headerProps(state)} />
+        {bandsOf(state).tabs > 0 && <Tabs view={ui.view} columns={width} />}
+        {paneBands(state).map((panes, at) => (
+          <Box key={at}>
+            {panes.map((pane) => (
+              <ThemeContext key={pane.kind} value={pane.kind === 'console' ? theme : dataTheme}>
+                {drawPane(state, pane)}
+              </ThemeContext>
+            ))}
+          </Box>
+        ))}
+        <Footer {...footerProps(state)} />
+        <Dialog
+          dialog={ui.dialog}
+          size={ui.size}
+          setup={setup}
+          hasDraft={ui.prompt !== undefined}
+        />
       </Box>
     </ThemeContext>
   );
@@ -64,57 +69,58 @@ export function screenText(state: DashboardState): string {
   return stripVTControlCharacters(styled).replace(/ +$/gm, '');
 }
 
-/** The load and the events. One that is the chosen view leaves its place to the keys, and so does the load to a watch. */
-function Strip({ state, area }: PaneProps): ReactNode {
-  const [left, right] = split(area);
-  const { view } = state.ui;
-  const list = isWatching(state) ? 'changes' : view === 'load' && 'keys';
-  return (
-    <Box>
-      {list ? (
-        <ListPane state={state} area={left} view={list} />
-      ) : (
-        <LoadStrip state={state} area={left} />
-      )}
-      <ListPane state={state} area={right} view={view === 'events' ? 'keys' : 'events'} />
-    </Box>
-  );
-}
-
-function ChosenView({ state, area }: PaneProps): ReactNode {
-  const { view, detail, dialog } = state.ui;
-  const [left, right] = split(area);
-  if (dialog?.type === 'help') return <HelpPane area={area} scroll={dialog.scroll} />;
-  if (detail !== undefined) {
-    const own = detailArea(state);
-    return (
-      <Box>
-        {own.width < area.width && <ListPane state={state} area={left} view="keys" />}
-        <DetailPane state={state} area={own} detail={detail} />
-      </Box>
-    );
+function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode {
+  const { view, size, console, detail, dialog, prompt } = state.ui;
+  const bands = bandsOf(state);
+  switch (kind) {
+    case 'help':
+      return dialog?.type === 'help' && <HelpPane area={area} scroll={dialog.scroll} />;
+    case 'draft':
+      return (
+        prompt?.purpose.type === 'value' && (
+          <DraftPane
+            area={area}
+            name={prompt.purpose.key}
+            prompt={prompt}
+            hasFocus={dialog === undefined}
+          />
+        )
+      );
+    case 'detail':
+      return detail && <TextPane {...detailPaneProps(state, detail)} />;
+    case 'preview':
+      return <Preview {...previewProps(state, area)} />;
+    case 'log':
+      return <ListPane {...logPaneProps(state, area)} />;
+    case 'load':
+    case 'loadStrip':
+      return <LoadPane {...loadPaneProps(state, area, kind === 'load' ? 'full' : 'strip')} />;
+    case 'console':
+      return (
+        <Console
+          area={area}
+          console={console}
+          prompt={hasConsoleFocus(state) ? prompt : undefined}
+          foot={bands.tabs === 0 && <Tabs view={view} columns={size.columns} />}
+        />
+      );
+    default:
+      return (
+        <ListPane
+          {...listPaneProps(state, kind, area)}
+          foot={kind === 'nodes' && nodesFoot(state)}
+        />
+      );
   }
-  if (view === 'load') return <LoadPane state={state} area={area} />;
-  const { nodes, strip } = bandsOf(state);
-  // The nodes have a band of their own, so the keys stay while they are chosen.
-  const list = view === 'nodes' && nodes > 0 ? 'keys' : view;
-  const hasWatch = isWatching(state) && strip === 0;
-  if (!hasWatch && (area.width < 72 || (list !== 'keys' && list !== 'raft')))
-    return <ListPane state={state} area={area} view={list} />;
-  const [first, second] = list === 'raft' ? [right, left] : [left, right];
-  const Beside = list === 'raft' ? LogPane : Preview;
-  return (
-    <Box>
-      <ListPane state={state} area={first} view={list} />
-      {hasWatch ? (
-        <ListPane state={state} area={second} view="changes" />
-      ) : (
-        <Beside state={state} area={second} />
-      )}
-    </Box>
-  );
 }
 
-function isWatching({ ui }: DashboardState): boolean {
-  return ui.watch?.isPinned === true && ui.view !== 'changes';
+/** Why no node answers, or else the last event where the events have no room. */
+function nodesFoot(state: DashboardState): ReactNode {
+  const { connection, cluster, ui } = state;
+  const width = ui.size.columns - 3;
+  if (connection.type === 'stale' && cluster.latest !== undefined)
+    return <Row line={plain(` ${connection.reason} `, 'bad')} width={width} />;
+  const { nodes, strip } = bandsOf(state);
+  const hasStory = nodes > 0 && (strip === 0 || ui.size.columns < 160);
+  return hasStory && <LastHappening last={shownStory(state)[0]} width={width} />;
 }

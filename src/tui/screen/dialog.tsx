@@ -3,18 +3,25 @@ import type { ReactNode } from 'react';
 import { plain, type Tone, textOf } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
 
-import type { Confirmation, DashboardState, Setup } from '../state/state.ts';
+import type { Confirmation, Dialog as OpenDialog, Setup } from '../state/state.ts';
 import { InputLine } from './input-line.tsx';
 import { Row } from './row.tsx';
 import { useGlyphs, useStyle } from './theme.ts';
 
 const limits = { widthMax: 64, linesOfSentence: 2, costLines: 7 } as const;
 
+interface DialogProps {
+  readonly dialog: OpenDialog | undefined;
+  readonly size: { readonly columns: number; readonly rows: number };
+  readonly setup: Setup;
+  /** Whether cancelling returns to text that the user has typed. */
+  readonly hasDraft: boolean;
+}
+
 /** The open menu or question, in a box over the middle of the screen. */
-export function Dialog({ state }: { readonly state: DashboardState }): ReactNode {
+export function Dialog({ dialog, size, setup, hasDraft }: DialogProps): ReactNode {
   const { focusBorder } = useGlyphs();
   const { color } = useStyle()('leader');
-  const { dialog, size } = state.ui;
   if (dialog === undefined || dialog.type === 'help') return undefined;
   const width = Math.min(limits.widthMax, size.columns - 6);
 
@@ -36,7 +43,7 @@ export function Dialog({ state }: { readonly state: DashboardState }): ReactNode
         backgroundColor="default"
       >
         {dialog.type === 'confirm' ? (
-          <Question {...dialog} setup={state.setup} width={width} />
+          <Question {...dialog} setup={setup} hasDraft={hasDraft} width={width} />
         ) : (
           <Menu {...dialog} width={width} rows={size.rows - 5} />
         )}
@@ -45,8 +52,7 @@ export function Dialog({ state }: { readonly state: DashboardState }): ReactNode
   );
 }
 
-type MenuProps = Extract<DashboardState['ui']['dialog'], { chosen: number }> &
-  Record<'width' | 'rows', number>;
+type MenuProps = Extract<OpenDialog, { chosen: number }> & Record<'width' | 'rows', number>;
 
 function Menu({ type, choices, chosen, width, rows }: MenuProps): ReactNode {
   const { cursor } = useGlyphs();
@@ -67,9 +73,9 @@ function Menu({ type, choices, chosen, width, rows }: MenuProps): ReactNode {
 }
 
 function Question(
-  props: Confirmation & { readonly setup: Setup; readonly width: number },
+  props: Confirmation & Pick<DialogProps, 'setup' | 'hasDraft'> & { readonly width: number },
 ): ReactNode {
-  const { change, cost, typed, choice, width } = props;
+  const { change, cost, typed, choice, width, hasDraft } = props;
   const { charset, isProduction, clusterName } = props.setup;
   const styleOf = useStyle();
   const sentence = (text: string, tone: Tone): ReactNode => (
@@ -99,12 +105,14 @@ function Question(
         </Box>
       )}
       <Box marginTop={1} columnGap={2} flexWrap="wrap">
-        <Text inverse={choice === 'cancel'}>[ Cancel ]</Text>
+        <Text inverse={choice === 'cancel'}>[ {hasDraft ? 'Back' : 'Cancel'} ]</Text>
         <Text inverse={choice === 'confirm'}>[ {verb} ]</Text>
-        {sentence(
-          isProduction ? '' : `${choice === 'cancel' ? 'Right, then ' : ''}Enter does it`,
-          'dim',
-        )}
+        {choice === 'required'
+          ? sentence('Not saved yet: press Right, then Enter', 'bad')
+          : sentence(
+              isProduction ? '' : `${choice === 'confirm' ? '' : 'Right, then '}Enter does it`,
+              'dim',
+            )}
       </Box>
     </>
   );

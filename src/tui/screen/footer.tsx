@@ -7,12 +7,30 @@ import type { DashboardState, Purpose, View } from '../state/state.ts';
 import { InputLine } from './input-line.tsx';
 import { Row } from './row.tsx';
 
+interface FooterProps extends Pick<DashboardState['ui'], 'view' | 'prompt' | 'notice'> {
+  readonly width: number;
+  readonly hints: Hints;
+  /** The ways out, which always have room. */
+  readonly ways: Hints;
+}
+
+export function footerProps(state: DashboardState): FooterProps {
+  const { view, prompt, dialog, notice, size } = state.ui;
+  const [hints, ways] = hintsOf(state);
+  return {
+    view,
+    prompt: dialog ? undefined : prompt,
+    notice,
+    width: size.columns - 1,
+    hints,
+    ways,
+  };
+}
+
 /** The last line: what is typed for a pane, what Tab has found, a notice, or else the most useful keys. */
-export function Footer({ state }: { readonly state: DashboardState }): ReactNode {
-  const { prompt, notice, size } = state.ui;
-  const width = size.columns - 1;
+export function Footer({ view, prompt, notice, width, hints, ways }: FooterProps): ReactNode {
   if (prompt !== undefined && prompt.purpose.type !== 'command') {
-    const [label, placeholder = ''] = wordsOf(prompt.purpose, state.ui.view);
+    const [label, placeholder = ''] = wordsOf(prompt.purpose, view);
     return (
       <InputLine label={` ${label}`} prompt={prompt} placeholder={placeholder} width={width} />
     );
@@ -34,7 +52,6 @@ export function Footer({ state }: { readonly state: DashboardState }): ReactNode
         width={width}
       />
     );
-  const [hints, ways] = hintsOf(state);
   const room = width - ways.join('  ').length - 4;
   const fitting = hints.filter((_, at) => hints.slice(0, at + 1).join('  ').length <= room);
   return (
@@ -63,6 +80,8 @@ function wordsOf(
           ? 'a part of a name, or = and a part of a value'
           : 'text, !text or column:text',
       ];
+    case 'find':
+      return ['/', 'text to find; then n for the next match, N for the previous'];
     case 'since':
       return ['changes since: ', momentHint];
     case 'newKey':
@@ -94,10 +113,9 @@ const viewHints: Readonly<Record<View, Hints>> = {
   sessions: ['/ filter', 's sort'],
 };
 
-/** The ways out always have room. */
 function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
-  const { dialog, prompt, console, watch, writes } = state.ui;
-  if (dialog?.type === 'confirm') return [[], ['Esc cancel']];
+  const { dialog, prompt, console } = state.ui;
+  if (dialog?.type === 'confirm') return [[], [prompt ? 'Esc back to the text' : 'Esc cancel']];
   if (dialog !== undefined)
     return [
       dialog.type === 'help' ? ['j/k scroll'] : ['arrows choose', 'Enter take'],
@@ -111,16 +129,23 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
       [stop ?? (prompt.text === '' ? 'Ctrl-C quit' : 'Ctrl-C clear')],
     ];
   }
-  const hints = [
-    devHints(state),
-    ': console',
-    stop ?? [],
+  return [
+    [devHints(state), ': console', stop ?? [], screenHints(state)].flat(),
+    ['? help', quitHint(state)],
+  ];
+}
+
+function screenHints(state: DashboardState): Hints {
+  const { isZoomed, detail, watch, writes } = state.ui;
+  return [
+    isZoomed ? 'Z unzoom' : [],
+    detail?.search ? 'n/N next/previous' : [],
     watch?.isPinned ? 'w unwatch' : [],
     showsValues(state) ? [] : 'v values',
     writes === 'off' ? 'W write' : [],
     paneHints(state).filter((hint) => !(watch?.isPinned && hint === 'w watch')),
-  ];
-  return [hints.flat(), ['? help', quitHint(state)]];
+    isZoomed ? [] : 'Z zoom',
+  ].flat();
 }
 
 function quitHint({ setup }: DashboardState): string {
@@ -134,10 +159,11 @@ function devHints({ setup, ui: { view } }: DashboardState): Hints {
 }
 
 function paneHints({ ui: { view, detail, writes } }: DashboardState): Hints {
-  if (detail?.type === 'node') return ['Esc back', 'x actions'];
+  if (detail?.type === 'node') return ['Esc back', '/ find', 'x actions'];
   if (detail !== undefined)
     return [
       'Esc back',
+      '/ find',
       'f format',
       ...(writes === 'on' ? ['u revert', ...keyWrites] : []),
       'y yank',

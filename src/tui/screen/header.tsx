@@ -1,30 +1,50 @@
 import { Box, Spacer, Text } from 'ink';
 import type { ReactNode } from 'react';
 import { count, formatCount } from '../../shared/quantity.ts';
-import { plain } from '../../terminal/styled-text.ts';
-import { fitSegments, segment, stateSegments } from '../header.ts';
+import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
+import { clusterLabel, fitSegments, segment, stateSegments } from '../header.ts';
 import { joinCells } from '../lists/table.ts';
 import { loadSummary } from '../state/load-summary.ts';
 import { refusalOfCommands, shownCluster } from '../state/selectors.ts';
-import { type DashboardState, views, viewTitle } from '../state/state.ts';
+import { type DashboardState, type View, views, viewTitle } from '../state/state.ts';
 import { sparkline } from './charts.ts';
 import { Row } from './row.tsx';
 import { useStyle } from './theme.ts';
 
 const limits = { loadSeconds: 6 } as const;
 
+interface HeaderProps {
+  readonly line: Line;
+  readonly width: number;
+  /** What may be changed; empty in the usual case. */
+  readonly mode: string;
+  readonly modeTone: Tone;
+}
+
 /** The first line: the cluster, its leader and quorum, its load, and what may be changed. */
-export function Header({ state }: { readonly state: DashboardState }): ReactNode {
+export function Header({ line, width, mode, modeTone }: HeaderProps): ReactNode {
   const styleOf = useStyle();
+  return (
+    <Box paddingLeft={1}>
+      <Row line={line} width={width} />
+      <Spacer />
+      <Text {...styleOf(modeTone)} inverse>
+        {mode}
+      </Text>
+    </Box>
+  );
+}
+
+export function headerProps(state: DashboardState): HeaderProps {
   const { setup, ui } = state;
   const mode = ui.writes === 'on' ? ' WRITES ON ' : refusalOfCommands(state) ? ' READ-ONLY ' : '';
   const width = ui.size.columns - mode.length - 2;
   const load = loadSummary(state, undefined, limits.loadSeconds);
   const segments = [
     ...(ui.size.columns >= 100 ? [segment('mokv', 'leader', 0)] : []),
-    segment(setup.clusterName, setup.isProduction ? 'bad' : 'strong', 0),
+    segment(clusterLabel(state), setup.isProduction ? 'bad' : 'strong', 0),
     // Nobody knows the quorum while no node answers.
-    ...stateSegments(state).filter(
+    ...stateSegments(state, 'brief').filter(
       ({ text }) => state.connection.type === 'live' || !text.startsWith('quorum'),
     ),
     ...(load === undefined
@@ -42,27 +62,35 @@ export function Header({ state }: { readonly state: DashboardState }): ReactNode
     !fitSegments(segments, width, setup.charset).some(({ text }) => text.startsWith('!'))
   )
     segments.push(segment(`! ${count(alarms, 'alarm')}`, 'bad', 5));
-  return (
-    <Box paddingLeft={1}>
-      <Row line={joinCells(fitSegments(segments, width, setup.charset))} width={width} />
-      <Spacer />
-      <Text inverse {...styleOf(ui.writes === 'on' ? 'warning' : 'normal')}>
-        {mode}
-      </Text>
-    </Box>
-  );
+  const line = joinCells(fitSegments(segments, width, setup.charset));
+  return { line, width, mode, modeTone: ui.writes === 'on' ? 'warning' : 'normal' };
 }
 
-/** The views with their keys. Where they do not fit, the last ones have only their number. */
-export function Tabs({ state: { ui } }: { readonly state: DashboardState }): ReactNode {
-  const width = ui.size.columns - 3;
+interface TabsProps {
+  readonly view: View;
+  readonly columns: number;
+}
+
+/** The views with their keys. */
+export function Tabs(props: TabsProps): ReactNode {
+  return <Row line={[...tabSpans(props), ...plain(' ')]} width={props.columns - 3} />;
+}
+
+/** The view whose tab covers this column, counted from the start of the tabs. */
+export function tabAt(props: TabsProps, column: number): View | undefined {
+  const spans = tabSpans(props);
+  return views.find((_, at) => column < textOf(spans.slice(0, at + 1)).length);
+}
+
+/** One span for each view. Where they do not fit, the last ones have only their number. */
+function tabSpans({ view: chosen, columns }: TabsProps): Line {
+  const width = columns - 3;
   const gap = width >= 90 ? '  ' : ' ';
-  const line = views.flatMap((view, at) => {
-    const isNamed = view === ui.view || width >= 77 || at < (width - 28) / 6.5;
+  return views.flatMap((view, at) => {
+    const isNamed = view === chosen || width >= 77 || at < (width - 28) / 6.5;
     return plain(
       `${at === 0 ? ' ' : gap}${isNamed ? viewTitle(view).replace(/[[\]]/g, '') : at + 1}`,
-      view === ui.view ? 'leader' : 'dim',
+      view === chosen ? 'leader' : 'dim',
     );
   });
-  return <Row line={[...line, ...plain(' ')]} width={width} />;
 }

@@ -14,6 +14,9 @@ const sections = {
     'arrows j k g G': 'rows; also PgUp, PgDn, Home, End',
     'Enter Right': 'open a folder, a key, a node, an event, a lease',
     'Left Esc': 'back; out of a folder, a search, the freeze',
+    Z: 'zoom the focused pane to the full screen, and back',
+    'click wheel': 'focus and select, again to open; scroll',
+    M: 'mouse off, to select text with it, and on again',
     'q Ctrl-C': 'quit',
   },
   'The console': {
@@ -25,6 +28,7 @@ const sections = {
   },
   Keys: {
     '/': 'search the names of all keys, with * and ?; /= the values',
+    '/ n N': 'in an open key or node: find text; next, previous match',
     'v f': 'hide values; folders or flat, and a value as text or hex',
     w: 'watch the selected folder beside every view; end that',
     m: 'what has changed since a moment: 5m, 14:30, a revision',

@@ -1,6 +1,6 @@
 import { Text } from 'ink';
 import { type ReactNode, use } from 'react';
-import { clip, printable, widthOf } from '../../terminal/terminal-text.ts';
+import { clip, printableInput, widthOf } from '../../terminal/terminal-text.ts';
 import type { Prompt } from '../state/state.ts';
 import { ThemeContext, useStyle } from './theme.ts';
 
@@ -22,16 +22,16 @@ export function InputLine({
   const { charset } = use(ThemeContext);
   const styleOf = useStyle();
   const shown = (some: string, cells: number): string =>
-    clip(printable(some, charset), cells, charset);
+    clip(printableInput(some, charset), cells, charset);
   const name = shown(label, Math.floor(width / 2));
   const characters = [...text];
   const advice = [...(hint || (text === '' ? ` ${placeholder}` : ''))];
-  const under = printable(characters[cursor] ?? advice.shift() ?? ' ', charset);
+  const under = printableInput(characters[cursor] ?? advice.shift() ?? ' ', charset);
   const isRefused = hint.startsWith('  !');
   const room = width - widthOf(name + under);
   const kept = characters
     .slice(Math.max(cursor - width, 0), cursor)
-    .map((one) => printable(one, charset));
+    .map((one) => printableInput(one, charset));
   while (kept.length > 0 && widthOf(kept.join('')) > (isRefused ? room / 2 : room)) kept.shift();
   const before = kept.join('');
   const after = shown(

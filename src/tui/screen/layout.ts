@@ -16,13 +16,14 @@ export interface Area {
 export type Bands = Readonly<Record<'tabs' | 'nodes' | 'strip' | 'view' | 'console', number>>;
 
 export function bandsOf(state: DashboardState): Bands {
-  const { size, console, dialog } = state.ui;
+  const { size, console, dialog, isZoomed } = state.ui;
   const none = { tabs: 0, nodes: 0, strip: 0, view: 0, console: 0 };
   // The header and the footer take a line each.
   const body = size.rows - 2;
   if (dialog?.type === 'help') return { ...none, view: body };
-  if (size.rows < 18) return { ...none, [hasConsoleFocus(state) ? 'console' : 'view']: body };
   const tabs = isRoomy(size) ? 1 : 0;
+  if (size.rows < 18 || isZoomed)
+    return { ...none, tabs, [hasConsoleFocus(state) ? 'console' : 'view']: body - tabs };
   const count = shownCluster(state)?.nodes.length || 1;
   const nodes = Math.min(count + 3, Math.floor(body * 0.41));
   const rest = body - tabs - nodes;
@@ -69,12 +70,22 @@ export function split({ width, height }: Area): readonly [Area, Area] {
 
 /** The area of what is opened. Where there is room, the keys stay beside it. */
 export function detailArea(state: DashboardState): Area {
-  const { size, view } = state.ui;
+  const { size, view, isZoomed } = state.ui;
   const whole = { width: size.columns, height: bandsOf(state).view };
-  return view === 'keys' && size.columns >= 120 ? split(whole)[1] : whole;
+  return view === 'keys' && size.columns >= 120 && !isZoomed ? split(whole)[1] : whole;
 }
 
 /** The rows by which PgUp and PgDn move in a list. */
 export function listPageOf(state: DashboardState): number {
   return Math.max(bandsOf(state).view - 3, 1);
+}
+
+/** The first visible line of a text, so that its end does not scroll above the bottom of the pane. */
+export function clampScroll(scroll: number, lines: number, height: number): number {
+  return Math.max(Math.min(scroll, lines - height), 0);
+}
+
+/** Scrolls a line to the middle of a pane, unless it is on the first page. */
+export function scrollTo(line: number, height: number): number {
+  return line < height ? 0 : line - Math.floor(height / 2);
 }

@@ -2,106 +2,93 @@ import { Box, Text } from 'ink';
 import { type ReactNode, use } from 'react';
 import { formatAge, formatCount, formatMicros, formatShare } from '../../shared/quantity.ts';
 import { plain, type Tone } from '../../terminal/styled-text.ts';
-import { failureText } from '../header.ts';
+import type { Charset } from '../../terminal/terminal-text.ts';
+import { paneStatus } from '../header.ts';
 import { type Column, numberColumn, textColumn } from '../lists/table.ts';
-import { plainList } from '../state/lists.ts';
+import { type List, plainList } from '../state/lists.ts';
 import { type KindSummary, type LoadSummary, loadSummary } from '../state/load-summary.ts';
 import { hasViewFocus } from '../state/selectors.ts';
 import { type DashboardState, viewTitle } from '../state/state.ts';
 import { averaged, barChart, type Series, sparkline } from './charts.ts';
 import { type Area, inside } from './layout.ts';
-import { Pane, type PaneProps } from './pane.tsx';
+import { type FrameProps, Pane, TextPane } from './pane.tsx';
 import { Row } from './row.tsx';
 import { Table } from './table.tsx';
 import { ThemeContext, useStyle } from './theme.ts';
 
 const limits = { seconds: 900, labelCells: 8, numbersCells: 48 } as const;
 
-/** The write and read rates, with a cell for each second. */
-export function LoadStrip({ state, area }: PaneProps): ReactNode {
-  const { width, height } = inside(area);
-  const seconds = width - 2 * limits.labelCells;
-  const summary = loadSummary(state, state.ui.loadNodeId, seconds);
-  return (
-    <LoadFrame state={state} area={area} summary={summary}>
-      {summary && <Charts charts={chartsOf(summary).slice(0, 2)} width={width} height={height} />}
-    </LoadFrame>
-  );
+interface LoadPaneProps extends Pick<FrameProps, 'area' | 'hasFocus' | 'staleMs'> {
+  readonly summary: LoadSummary | undefined;
+  /** Only the full pane has the table of operation kinds. */
+  readonly kinds: List | undefined;
+  /** A node, or "all nodes". */
+  readonly scope: string;
+  /** Why there is no summary. */
+  readonly failure: string | undefined;
 }
 
-/** Rates and latencies of each kind of operation and, in the room that is left, large charts. */
-export function LoadPane({ state, area }: PaneProps): ReactNode {
-  const { width, height } = inside(area);
+/** The strip has a cell for each second. In the full pane a cell stands for a whole number of seconds. */
+export function loadPaneProps(
+  state: DashboardState,
+  area: Area,
+  size: 'full' | 'strip',
+): LoadPaneProps {
+  const { width } = inside(area);
+  const { view, loadNodeId } = state.ui;
   const series = [...(state.load.latest?.value.values() ?? [])];
   const known = Math.max(1, ...series.map((buckets) => buckets.length));
   const cells = width - 2 * limits.labelCells;
-  // Each cell of a large chart stands for a whole number of seconds.
-  const summary = loadSummary(
-    state,
-    state.ui.loadNodeId,
-    Math.min(cells * Math.ceil(known / cells), limits.seconds),
-  );
-  if (summary === undefined) return <LoadFrame state={state} area={area} summary={summary} />;
-  const list = plainList(state, summary.kinds, kindColumns(state, width));
-  const rest = Math.max(height - summary.kinds.length - 1, 0);
-  return (
-    <LoadFrame state={state} area={area} summary={summary}>
-      <Table list={list} width={width} height={height} cursor="none" hasHeader />
-      <Charts
-        charts={chartsOf(summary).slice(0, Math.floor(rest / 2))}
-        width={width}
-        height={rest}
-      />
-    </LoadFrame>
-  );
+  const seconds =
+    size === 'strip' ? cells : Math.min(cells * Math.ceil(known / cells), limits.seconds);
+  const summary = loadSummary(state, loadNodeId, seconds);
+  const { failure, staleMs } = paneStatus(state, 'load');
+  return {
+    area,
+    hasFocus: view === 'load' && hasViewFocus(state),
+    staleMs,
+    summary,
+    kinds:
+      summary && size === 'full'
+        ? plainList(state, summary.kinds, kindColumns(state.setup.charset, width))
+        : undefined,
+    scope: loadNodeId ?? 'all nodes',
+    failure: failure ?? paneStatus(state, 'cluster').failure,
+  };
 }
 
-function LoadFrame({
-  state,
-  area,
-  summary,
-  children,
-}: PaneProps & {
-  readonly summary: LoadSummary | undefined;
-  readonly children?: ReactNode;
-}): ReactNode {
-  const { view, loadNodeId = 'all nodes' } = state.ui;
-  const { width } = inside(area);
-  const frame = {
-    area,
-    title: viewTitle('load'),
-    hasFocus: view === 'load' && hasViewFocus(state),
-  };
-  if (summary === undefined) {
-    const failure = failureText(state.load, state) ?? failureText(state.cluster, state);
+/** Rates and latencies of each kind of operation and, in the room that is left, charts. */
+export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPaneProps): ReactNode {
+  const frame = { ...rest, title: viewTitle('load') };
+  const { width, height } = inside(frame.area);
+  if (summary === undefined)
     return (
-      <Pane {...frame}>
-        <Row
-          line={plain(failure ?? 'waiting for an answer', failure ? 'bad' : 'dim')}
-          width={width}
-        />
-      </Pane>
+      <TextPane
+        {...frame}
+        lines={[plain(failure ?? 'waiting for an answer', failure ? 'bad' : 'dim')]}
+      />
     );
-  }
+  const room = kinds ? Math.max(height - kinds.total - 1, 0) : height;
+  const charts = chartsOf(summary).slice(0, kinds ? Math.floor(room / 2) : 2);
   const { p50Us, p99Us, errorShare } = summary.all;
   const seconds = summary.counts.length;
   const foot = [
     ...plain(` p50 ${latency(p50Us)}  p99 ${latency(p99Us)} `, 'dim'),
     ...plain(` errors ${formatShare(errorShare)} `, errorShare > 0 ? 'bad' : 'dim'),
-    ...plain(
-      view === 'load' ? ` longest event loop delay ${latency(summary.loopDelayUs)} ` : '',
-      'dim',
-    ),
+    ...plain(kinds ? ` longest event loop delay ${latency(summary.loopDelayUs)} ` : '', 'dim'),
   ];
-  const remarks = [loadNodeId, seconds < 180 ? `${seconds}s` : formatAge(seconds * 1000)];
+  const remarks = [scope, seconds < 180 ? `${seconds}s` : formatAge(seconds * 1000)];
   return (
     <Pane {...frame} remarks={remarks} foot={<Row line={foot} width={width} />}>
-      {children}
+      {kinds && (
+        <Table list={kinds} from={0} width={width} height={height} cursor="none" hasHeader />
+      )}
+      <Charts charts={charts} width={width} height={room} />
     </Pane>
   );
 }
 
-function kindColumns({ setup }: DashboardState, width: number): readonly Column<KindSummary>[] {
+function kindColumns(charset: Charset, width: number): readonly Column<KindSummary>[] {
   const cells = Math.max(width - limits.numbersCells, 1);
   // How long a watch has lasted is no latency.
   const timeColumn = (name: string, hideOrder: number, field: 'p50Us' | 'p99Us' | 'maxUs') =>
@@ -121,7 +108,7 @@ function kindColumns({ setup }: DashboardState, width: number): readonly Column<
       ...numberColumn('ERRORS', 4, ({ errorShare }) => errorShare, formatShare),
       tone: ({ errorShare }) => (errorShare > 0 ? 'bad' : 'normal'),
     },
-    textColumn('', 1, ({ counts }) => sparkline(averaged(counts, cells), setup.charset), {
+    textColumn('', 1, ({ counts }) => sparkline(averaged(counts, cells), charset), {
       tone: () => 'name',
     }),
   ];

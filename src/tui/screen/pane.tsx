@@ -1,22 +1,19 @@
 import { Box } from 'ink';
 import type { ReactNode } from 'react';
+import { formatAge } from '../../shared/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import type { DashboardState } from '../state/state.ts';
-import { type Area, inside } from './layout.ts';
+import { type Area, clampScroll, inside } from './layout.ts';
 import { Row, Rows } from './row.tsx';
 import { useGlyphs, useStyle } from './theme.ts';
 
-/** What every pane is drawn from. The area includes the border. */
-export interface PaneProps {
-  readonly state: DashboardState;
-  readonly area: Area;
-}
-
-interface FrameProps {
+export interface FrameProps {
+  /** Includes the border. */
   readonly area: Area;
   readonly title: string;
   /** These follow the title. Those that are `false` or empty are left out. */
   readonly remarks?: readonly (string | false)[];
+  /** The age of data that may be out of date. */
+  readonly staleMs?: number | undefined;
   /** Stands in the lower border. */
   readonly foot?: ReactNode;
   readonly hasFocus?: boolean;
@@ -27,6 +24,7 @@ export function Pane({
   area,
   title,
   remarks = [],
+  staleMs,
   foot,
   hasFocus = false,
   children,
@@ -37,6 +35,7 @@ export function Pane({
     ...plain(` ${title} `, hasFocus ? 'leader' : 'strong'),
     ...remarks.flatMap((remark) => (remark ? plain(` ${remark} `) : [])),
   ];
+  const badge = staleMs === undefined ? '' : ` STALE ${formatAge(staleMs)} `;
   return (
     <Box
       {...area}
@@ -48,8 +47,13 @@ export function Pane({
       borderDimColor={dimColor}
     >
       <Box position="absolute" top={-1}>
-        <Row line={heading} width={inside(area).width} />
+        <Row line={heading} width={inside(area).width - badge.length} />
       </Box>
+      {badge !== '' && (
+        <Box position="absolute" top={-1} right={1}>
+          <Row line={plain(badge, 'warning')} width={badge.length} inverse />
+        </Box>
+      )}
       {children}
       <Box position="absolute" bottom={-1} width={area.width - 3}>
         {foot}
@@ -58,17 +62,24 @@ export function Pane({
   );
 }
 
+export interface TextPaneProps extends FrameProps {
+  readonly lines: readonly Line[];
+  readonly scroll?: number;
+  /** Stands in the lower border, where a long title cannot hide it. */
+  readonly tag?: string | undefined;
+}
+
 /** A pane of text, scrolled down by `scroll` lines. */
-export function TextPane({
-  lines,
-  scroll = 0,
-  ...frame
-}: FrameProps & { readonly lines: readonly Line[]; readonly scroll?: number }): ReactNode {
+export function TextPane({ lines, scroll = 0, tag, ...frame }: TextPaneProps): ReactNode {
   const { width, height } = inside(frame.area);
-  const from = Math.max(Math.min(scroll, lines.length - height), 0);
+  const from = clampScroll(scroll, lines.length, height);
   const position = plain(` lines ${from + 1}-${from + height} of ${lines.length} `, 'dim');
+  const foot = [
+    ...(lines.length > height ? position : []),
+    ...(tag ? plain(` ${tag} `, 'strong') : []),
+  ];
   return (
-    <Pane foot={lines.length > height && <Row line={position} width={width} />} {...frame}>
+    <Pane foot={foot.length > 0 && <Row line={foot} width={width} />} {...frame}>
       <Rows lines={lines.slice(from, from + height)} width={width} />
     </Pane>
   );

@@ -1,61 +1,80 @@
-import { type ReactNode, useMemo } from 'react';
+import type { ReactNode } from 'react';
 import { count, formatBytes, formatTtl } from '../../shared/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
-import { formatOf, valueLines } from '../../terminal/value-lines.ts';
+import { findMatches, highlightMatches, searchPattern } from '../../terminal/text-search.ts';
+import { formatOf } from '../../terminal/value-lines.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
-import { failureText } from '../header.ts';
+import { paneStatus } from '../header.ts';
 import { type KeyEntry, nameOf } from '../lists/keys.ts';
-import { folderList, selectedEntry } from '../state/lists.ts';
-import { showsValues } from '../state/selectors.ts';
-import { inside } from './layout.ts';
-import { Pane, type PaneProps, TextPane } from './pane.tsx';
+import { entryId, folderList, selectedEntry } from '../state/lists.ts';
+import { peekedScroll, soughtValue } from '../state/selectors.ts';
+import type { DashboardState } from '../state/state.ts';
+import { type Area, clampScroll, inside, scrollTo } from './layout.ts';
+import { type FrameProps, Pane, TextPane } from './pane.tsx';
 import { Row } from './row.tsx';
-import { Table } from './table.tsx';
+import { shownValue } from './shown-value.ts';
+import { Table, type TableProps } from './table.tsx';
 
-export const hiddenValue: readonly Line[] = [plain('hidden, v shows values', 'dim')];
+interface PreviewProps extends Pick<FrameProps, 'area' | 'title' | 'staleMs'> {
+  /** Names what is shown, so that another entry starts unscrolled. */
+  readonly id: string;
+  readonly body: TableProps | { readonly lines: readonly Line[]; readonly scroll: number };
+  readonly facts: Line;
+}
 
 /** What the cursor of the keys is on: the value of a key, or the beginning of a folder. */
-export function Preview({ state, area }: PaneProps): ReactNode {
-  const entry = selectedEntry(state);
-  const { width, height } = inside(area);
-  const { charset } = state.setup;
-  const value = entry?.type === 'key' ? entry.value : undefined;
-  const lines = useMemo(
-    () => (value ? valueLines(value, 'auto', { width, charset }) : []),
-    [value, width, charset],
-  );
-  if (entry === undefined) return <TextPane area={area} title="Value" lines={[]} />;
-  const title = shortenMiddle(printable(nameOf(entry), charset), width - 2, charset);
-  const facts =
-    entry.type === 'group' ? [count(entry.keys, 'key')] : keyFacts(entry, 'auto', state.nowMs);
-  const more = lines.length > height ? ['Enter shows all'] : [];
-  const foot = <Row line={plain(` ${[...facts, ...more].join('  ')} `, 'dim')} width={width} />;
-  if (entry.type === 'key')
-    return (
-      <TextPane
-        area={area}
-        title={title}
-        foot={foot}
-        lines={showsValues(state) ? lines : hiddenValue}
-      />
-    );
-  const failure = failureText(state.folder, state);
+export function Preview({ id: _, body, facts, ...frame }: PreviewProps): ReactNode {
+  const foot = facts.length > 0 && <Row line={facts} width={inside(frame.area).width} />;
+  if ('lines' in body) return <TextPane {...frame} {...body} foot={foot} />;
   return (
-    <Pane
-      area={area}
-      title={title}
-      foot={failure ? <Row line={plain(` ${failure} `, 'bad')} width={width} /> : foot}
-    >
-      <Table
-        list={folderList(state, entry.prefix)}
-        width={width}
-        height={height}
-        cursor="none"
-        hasHeader={false}
-      />
+    <Pane {...frame} foot={foot}>
+      <Table {...body} />
     </Pane>
   );
+}
+
+export function previewProps(state: DashboardState, area: Area): PreviewProps {
+  const entry = selectedEntry(state);
+  if (entry === undefined)
+    return { area, id: '', title: 'Value', body: { lines: [], scroll: 0 }, facts: [] };
+  const { width, height } = inside(area);
+  const { charset } = state.setup;
+  const id = entryId(entry);
+  const peeked = peekedScroll(state, id);
+  const frame = {
+    area,
+    id,
+    title: shortenMiddle(printable(nameOf(entry), charset), width - 2, charset),
+  };
+  if (entry.type === 'group') {
+    const list = folderList(state, entry.prefix);
+    const { failure, staleMs } = paneStatus(state, 'folder', list.total > 0);
+    const from = clampScroll(peeked ?? 0, list.total, height);
+    return {
+      ...frame,
+      staleMs,
+      body: { list, from, width, height, cursor: 'none', hasHeader: false },
+      facts: failure ? plain(` ${failure} `, 'bad') : plain(` ${count(entry.keys, 'key')} `, 'dim'),
+    };
+  }
+  const lines = shownValue(state, entry.value, 'auto', width);
+  const matches = findMatches(lines, searchPattern(soughtValue(state), charset));
+  const scroll = clampScroll(
+    peeked ?? scrollTo(matches[0]?.[0]?.line ?? 0, height),
+    lines.length,
+    height,
+  );
+  const facts = [
+    ...keyFacts(entry, 'auto', state.nowMs),
+    ...(lines.length > height ? ['Enter shows all'] : []),
+  ];
+  return {
+    ...frame,
+    staleMs: paneStatus(state, 'keys').staleMs,
+    body: { lines: highlightMatches(lines, matches), scroll },
+    facts: plain(` ${facts.join('  ')} `, 'dim'),
+  };
 }
 
 type KeyFacts = Pick<

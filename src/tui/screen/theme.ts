@@ -4,7 +4,7 @@ import type { Charset } from '../../terminal/terminal-text.ts';
 
 export interface Theme {
   readonly charset: Charset;
-  /** Without colours, bold and inverse text remain. `faded` is for data that are out of date. */
+  /** Without colours, bold, underlined and inverse text remain. `faded` is for data that are out of date. */
   readonly colors: 'on' | 'off' | 'faded';
 }
 
@@ -37,7 +37,8 @@ export function useGlyphs(): (typeof glyphs)[Charset] {
 export function useStyle(): (tone: Tone) => Style {
   const { colors } = use(ThemeContext);
   return (tone) => {
-    if (colors === 'faded') return styles.dim;
-    return colors === 'on' ? styles[tone] : { bold: 'bold' in styles[tone] };
+    if (colors === 'on') return styles[tone];
+    const { bold = false, underline = false, inverse = false }: Style = styles[tone];
+    return { underline, inverse, ...(colors === 'faded' ? styles.dim : { bold }) };
   };
 }

@@ -2,6 +2,7 @@ import type { Item, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { previewOf, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { ChangeRow, WatchQuery } from '../lists/watched.ts';
+import { outageOf } from '../state/staleness.ts';
 import { afterFailure, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {
@@ -112,6 +113,9 @@ export class ChangeWatch {
     if (!this.#isInTouch) return;
     const rows = this.#rows.slice(-limits.rowsMax).reverse();
     const changes = { rows, total: this.#total, forgottenUntil: this.#forgottenUntil };
-    this.#context.updates.add({ type: 'changes', value: changes }, 'soon');
+    // A node without a leader still replays its history, which ends where it lost contact.
+    const state = this.#context.stateOf();
+    const staleSinceMs = outageOf(state) && state.cluster.latest?.value.leaderContactAtMs;
+    this.#context.updates.add({ type: 'changes', value: changes, staleSinceMs }, 'soon');
   }
 }

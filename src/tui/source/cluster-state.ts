@@ -48,9 +48,11 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
   const view = viewOf(results, nowMs);
   const { status } = view;
   const leader = status.role === 'leader' ? status : undefined;
+  const { leaderContactMs } = results.first.value;
   const members = memberRecords(view).toSorted(byName);
   return {
     atMs: nowMs,
+    clusterId: status.clusterId,
     connectedId: results.first.value.nodeId,
     leaderId: status.leaderId === '' ? undefined : status.leaderId,
     term: Math.max(status.term, results.first.value.term),
@@ -70,6 +72,8 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
       leaderAtMs: leader === undefined ? undefined : receivedAtMs(results, leader),
       poolAtMs: results.pool?.atMs,
     },
+    leaderContactAtMs:
+      typeof leaderContactMs === 'number' ? results.first.atMs - leaderContactMs : undefined,
   };
 }
 

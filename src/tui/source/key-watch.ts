@@ -1,8 +1,16 @@
-import type { Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
+import type { Consistency, Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { previewOf } from '../../terminal/value-preview.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
-import { afterFailure, expiryOf, type SourceContext, showFailure } from './source-context.ts';
+import { consistencyOf } from '../state/staleness.ts';
+import {
+  afterFailure,
+  expiryOf,
+  poll,
+  type SourceContext,
+  showFailure,
+  staleSinceOf,
+} from './source-context.ts';
 
 const limits = {
   historyMax: 50,
@@ -20,22 +28,26 @@ const limits = {
 export class KeyWatch {
   readonly #context: SourceContext;
   readonly #key: string;
+  readonly #range: KeyRange;
   #item: KeyDetail['item'];
   #history: readonly KeyVersion[] = [];
   #failures = 0;
-  #wasPublished = false;
-  /** The key would take the failure off the screen, so it is not published while the watch is out of touch. */
+  /** Whether the watch has delivered the key. */
+  #isWatched = false;
+  /** Set by a stale read, until the outage is over. */
+  #staleSinceMs: number | undefined;
+  /** The key would take the failure off the screen, so only stale reads publish it while the watch is out of touch. */
   #isInTouch = true;
 
   constructor(context: SourceContext, key: string) {
     this.#context = context;
     this.#key = key;
+    this.#range = { start: key, end: `${key}\0` };
   }
 
   /** @returns how many milliseconds to wait before the next attempt. */
   async follow(signal: AbortSignal): Promise<number> {
-    const key = this.#key;
-    const range = { start: key, end: `${key}\0` };
+    const range = this.#range;
     this.#isInTouch = true;
     const messages = this.#context.client.watch(range, {
       initial: true,
@@ -46,7 +58,8 @@ export class KeyWatch {
       },
       onInTouch: () => {
         this.#isInTouch = true;
-        if (this.#wasPublished) this.#publish('soon');
+        this.#staleSinceMs = undefined;
+        if (this.#isWatched) this.#publish('soon');
       },
     });
     try {
@@ -65,6 +78,36 @@ export class KeyWatch {
     }
   }
 
+  /**
+   * During an outage the watch may not start, and cannot tell the age of its data. Stale reads do both.
+   * @returns how many milliseconds to wait before the next check.
+   */
+  async pollDuringOutage(signal: AbortSignal): Promise<number> {
+    const { client, stateOf, intervalMs } = this.#context;
+    if (this.#isInTouch && consistencyOf(stateOf()) === 'linearizable') {
+      const wasStale = this.#staleSinceMs !== undefined;
+      this.#staleSinceMs = undefined;
+      if (wasStale && this.#isWatched) this.#publish('soon');
+      return intervalMs();
+    }
+    return poll(this.#context, 'keyDetail', signal, async () => {
+      const options = {
+        consistency: 'stale',
+        authors: true,
+        valueBytesMax: limits.valueBytes,
+        signal,
+      } as const;
+      const result = await client.range(this.#range, options);
+      const [item] = result.entries;
+      this.#staleSinceMs = staleSinceOf(result);
+      if (!this.#isWatched && item?.type === 'item' && item.modRevision !== this.#item?.revision) {
+        this.#onEvent({ type: 'set', item, previous: undefined });
+        await this.#stepBack('stale', signal).catch(ignoreCompacted);
+      }
+      this.#publish('soon');
+    });
+  }
+
   #onMessage(message: WatchMessage): void {
     switch (message.type) {
       case 'initial':
@@ -75,6 +118,7 @@ export class KeyWatch {
         this.#publish('soon');
         return;
       case 'initialEnd':
+        this.#isWatched = true;
         this.#publish('now');
         return;
       case 'created':
@@ -93,7 +137,7 @@ export class KeyWatch {
     const isReplayed =
       bytes <= limits.replayBytesMax &&
       (await this.#replay(range, until, signal).catch(ignoreCompacted));
-    if (!isReplayed) await this.#stepBack(range, signal).catch(ignoreCompacted);
+    if (!isReplayed) await this.#stepBack('linearizable', signal).catch(ignoreCompacted);
     this.#publish('soon');
   }
 
@@ -115,11 +159,17 @@ export class KeyWatch {
   }
 
   /** Reads the start of each version before the present one, back to the creation of the key. */
-  async #stepBack(range: KeyRange, signal: AbortSignal): Promise<void> {
-    const options = { kept: true, authors: true, valueBytesMax: limits.versionBytes, signal };
+  async #stepBack(consistency: Consistency, signal: AbortSignal): Promise<void> {
+    const options = {
+      consistency,
+      kept: true,
+      authors: true,
+      valueBytesMax: limits.versionBytes,
+      signal,
+    };
     let { revision = 0, createRevision = 0 } = this.#item ?? {};
     for (let step = 0; step < limits.stepsMax && revision > createRevision; step += 1) {
-      const { entries } = await this.#context.client.range(range, {
+      const { entries } = await this.#context.client.range(this.#range, {
         ...options,
         revision: revision - 1,
       });
@@ -137,9 +187,9 @@ export class KeyWatch {
   }
 
   #setItem(item: Item): void {
-    const { createRevision, modRevision, version, leaseId } = item;
+    const { createRevision, modRevision, version, leaseId, valueBytes = item.value.length } = item;
     this.#item = {
-      value: previewOf(item.value, limits.valueBytes),
+      value: { ...previewOf(item.value, limits.valueBytes), sizeBytes: valueBytes },
       revision: modRevision,
       expiresAtMs: expiryOf(item),
       createRevision,
@@ -157,10 +207,10 @@ export class KeyWatch {
   }
 
   #publish(when: 'now' | 'soon'): void {
-    if (!this.#isInTouch) return;
-    this.#wasPublished = true;
+    const staleSinceMs = this.#staleSinceMs;
+    if (!this.#isInTouch && staleSinceMs === undefined) return;
     const detail: KeyDetail = { key: this.#key, item: this.#item, history: this.#history };
-    this.#context.updates.add({ type: 'keyDetail', value: detail }, when);
+    this.#context.updates.add({ type: 'keyDetail', value: detail, staleSinceMs }, when);
   }
 }
 

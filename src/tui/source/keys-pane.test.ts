@@ -156,7 +156,7 @@ function start(client: SourceClient, filter: string) {
 }
 
 function rowsOf(state: DashboardState): string[] {
-  const columns = keyColumns(keysQuery(state), state.nowMs, 'narrow').slice(0, 3);
+  const columns = keyColumns(keysQuery(state), state.nowMs, 'narrow', 'unicode').slice(0, 3);
   return shownEntries(state).map((entry) =>
     columns.flatMap(({ text }) => text(entry).trim() || []).join(' '),
   );

@@ -3,8 +3,11 @@ import { bufferOf } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { compileContains, compilePattern } from '../../shared/key-pattern.ts';
 import { foldersOf, type KeysQuery, nameOf, searchOf } from '../lists/keys.ts';
+import { shownPage } from '../state/lists.ts';
+import { consistencyOf } from '../state/staleness.ts';
+import type { Page } from './known-pages.ts';
 import { Polling } from './polling.ts';
-import { type Page, readKeys, searchOptions } from './read-keys.ts';
+import { readKeys, searchOptions } from './read-keys.ts';
 import {
   afterFailure,
   failureOf,
@@ -57,7 +60,7 @@ export class KeysPane {
   /** Aborted when the user wants another page, or this one at once. */
   #turn = new AbortController();
   #failures = 0;
-  /** Whether the watch is in touch. While it is not, the page is read again and again. */
+  /** Whether the watch is in touch. While it is not, the page is polled with stale reads. */
   #isInTouch = true;
   /** The last change before the watch was closed for a flood. */
   #closedAt: Seen | undefined;
@@ -102,7 +105,8 @@ export class KeysPane {
       );
       this.#failures = 0;
       await this.#rest(startedMs, signal);
-      await this.#keep(page, signal);
+      if (page.staleSinceMs === undefined) await this.#keep(page, signal);
+      else await this.#context.polling.pause(this.#context.intervalMs(), signal);
     } catch (error) {
       if (signal.aborted) return 0;
       this.#failures += 1;
@@ -180,7 +184,7 @@ export class KeysPane {
   #setInTouch(isInTouch: boolean): void {
     this.#isInTouch = isInTouch;
     this.#outdate('count');
-    if (isInTouch) this.refresh();
+    this.refresh();
   }
 
   #onEvent(event: WatchEvent): void {
@@ -208,7 +212,7 @@ export class KeysPane {
   async #keep(page: Page, signal: AbortSignal): Promise<void> {
     const isLeased = page.entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
     const endMs = performance.now() + (isLeased ? limits.leasedMs : limits.idleMs);
-    while (!this.#isOutdated && this.#isInTouch && !signal.aborted && performance.now() < endMs) {
+    while (!this.#isOutdated && !signal.aborted && performance.now() < endMs) {
       if (this.#isLit) {
         this.#publish(page, 'soon');
         await this.#rest(performance.now(), signal);
@@ -224,13 +228,19 @@ export class KeysPane {
 
   /** Shows the page as soon as it is there, and again with the total, which may take longer. */
   async #show(when: Urgency, signal: AbortSignal): Promise<Page> {
-    const { client } = this.#context;
+    const { client, pages, stateOf } = this.#context;
     const query = this.#query;
+    const consistency = this.#isInTouch ? consistencyOf(stateOf()) : 'stale';
+    const known = consistency === 'stale' && !shownPage(stateOf()) && pages.recall(query);
+    if (known) this.#publish(known, 'soon');
     this.#isOutdated = false;
     this.#shown = undefined;
     const late = setTimeout(() => this.#showLate(), limits.lateMs);
-    const page = await readKeys(client, query, signal).finally(() => clearTimeout(late));
+    const page = await readKeys(client, { ...query, consistency }, signal).finally(() =>
+      clearTimeout(late),
+    );
     signal.throwIfAborted();
+    pages.remember(query, page);
     this.#shown = new Set(page.entries.map(nameOf));
     const isWhole = !page.more && !page.earlier;
     if (isWhole)
@@ -242,7 +252,7 @@ export class KeysPane {
     if (isWhole || this.#isCounted) return page;
     const { count } = await client.count(
       { prefix: query.prefix },
-      { ...searchOptions(query), signal },
+      { ...searchOptions(query), consistency, signal },
     );
     signal.throwIfAborted();
     this.#total = count;
@@ -251,14 +261,14 @@ export class KeysPane {
     return page;
   }
 
-  #publish(page: Page, when: Urgency): void {
+  #publish({ staleSinceMs, ...page }: Page, when: Urgency): void {
     this.#isLit = false;
     const entries = page.entries.map((entry) => ({
       ...entry,
       changedAtMs: this.#changed.get(nameOf(entry)),
     }));
     const shown = { ...page, entries, query: this.#query, total: this.#total };
-    this.#context.updates.add({ type: 'keys', value: shown }, when);
+    this.#context.updates.add({ type: 'keys', value: shown, staleSinceMs }, when);
   }
 
   /** A watch that is out of touch has named a cause already. */

@@ -1,5 +1,6 @@
 import { parseHostPort } from '../../shared/host-port.ts';
 import { searchOf } from '../lists/keys.ts';
+import { consistencyOf, outageOf } from '../state/staleness.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 import type { Subscriptions } from '../state/subscriptions.ts';
@@ -7,6 +8,7 @@ import { ChangeWatch } from './change-watch.ts';
 import { type Addresses, ClusterPoll } from './cluster-poll.ts';
 import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
+import { KnownPages } from './known-pages.ts';
 import { pollLeases, pollSessions } from './lease-polls.ts';
 import { pollNodeInfo, pollRaftLog } from './node-polls.ts';
 import { NodeStreams } from './node-streams.ts';
@@ -45,6 +47,7 @@ export class LiveSource {
   readonly #controller = new AbortController();
   #intervalMs: number;
   #isFrozen = false;
+  #outage: ReturnType<typeof outageOf>;
   #fail: (error: unknown) => void = () => undefined;
 
   constructor(options: {
@@ -59,6 +62,7 @@ export class LiveSource {
       client: options.client,
       updates: new UpdateBuffer(options.store),
       polling: new Polling(),
+      pages: new KnownPages(),
       stateOf: () => options.store.getState(),
       intervalMs: () => options.store.getState().ui.intervalMs,
     };
@@ -106,7 +110,9 @@ export class LiveSource {
 
   /** The whole value, to copy or edit it. */
   async readValue(key: string): Promise<{ value: Uint8Array; revision: number }> {
-    const item = await this.#client.get(key);
+    const item = await this.#client.get(key, {
+      consistency: consistencyOf(this.#store.getState()),
+    });
     return { value: item.value, revision: item.modRevision };
   }
 
@@ -116,7 +122,9 @@ export class LiveSource {
     this.#intervalMs = intervalMs;
     const wasFrozen = this.#isFrozen;
     this.#isFrozen = this.#store.getState().ui.position.type === 'frozen';
-    if (wasFrozen && !this.#isFrozen) this.refresh();
+    const outageBefore = this.#outage;
+    this.#outage = outageOf(this.#store.getState());
+    if ((wasFrozen && !this.#isFrozen) || this.#outage !== outageBefore) this.refresh();
     this.#applySubscriptions();
   }
 
@@ -161,7 +169,7 @@ export class LiveSource {
     });
     this.#show('keyDetail', wanted.keyDetail, (key) => {
       const watch = new KeyWatch(context, key);
-      return [(own) => watch.follow(own)];
+      return [(own) => watch.follow(own), (own) => watch.pollDuringOutage(own)];
     });
   }
 

@@ -3,6 +3,7 @@ import { until } from '../../../test/support/poll.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Action } from '../state/actions.ts';
+import { staleAgeMs } from '../state/staleness.ts';
 import { initialState } from '../state/state.ts';
 import { createDashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
@@ -16,15 +17,16 @@ it.each([
   ['changes', { type: 'changesShown', prefix: 'a', since: { type: 'revision', revision: 1 } }],
 ] as const)('the pane %s says so while its watch is out of touch', async (part, opening) => {
   const { store, client } = startSource({ type: 'viewChosen', view: 'events' }, opening);
-  const pane = () => store.getState()[part];
-  await until('the data', () => pane().latest);
+  const isStale = (): boolean => staleAgeMs(store.getState(), part) !== undefined;
+  await until('the data', () => store.getState()[part].latest);
+  expect(isStale()).toBe(false);
 
   client.contacts[0]?.onOutOfTouch?.(new MokvError('NO_LEADER', 'n2 knows no leader'));
-  expect((await until('the failure', () => pane().failure)).message).toBe('n2 knows no leader');
+  await until('the mark', () => isStale() || undefined);
 
   client.contacts[0]?.onInTouch?.();
   client.watched.push({ type: 'progress', revision: 6 });
-  await until('the end of the failure', () => pane().failure === undefined || undefined);
+  await until('current data', () => !isStale() || undefined);
 });
 
 describe('the pane of keys', () => {

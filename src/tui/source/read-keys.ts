@@ -1,4 +1,10 @@
-import type { KeyRange, MatchOptions, RangeEntry, RangeOptions } from '../../client/kv-api.ts';
+import type {
+  Consistency,
+  KeyRange,
+  MatchOptions,
+  RangeEntry,
+  RangeOptions,
+} from '../../client/kv-api.ts';
 import { mayBeInexact } from '../../shared/byte-string.ts';
 import { escapePattern } from '../../shared/key-pattern.ts';
 import { previewOf } from '../../terminal/value-preview.ts';
@@ -6,14 +12,22 @@ import {
   delimiters,
   foldersOf,
   type KeyEntry,
-  type KeysPage,
   type KeysQuery,
   nameOf,
   searchOf,
   standsFor,
 } from '../lists/keys.ts';
 import { selectedEntry } from '../state/lists.ts';
-import { expiryOf, poll, type SourceClient, type SourceContext } from './source-context.ts';
+import type { FolderQuery } from '../state/subscriptions.ts';
+import type { Page } from './known-pages.ts';
+import {
+  expiryOf,
+  poll,
+  type SourceClient,
+  type SourceContext,
+  staleSinceOf,
+} from './source-context.ts';
+import type { Urgency } from './update-buffer.ts';
 
 const limits = {
   /** A level with more entries stays in the order of its names: to find its folders, a server would walk all of it. */
@@ -23,31 +37,37 @@ const limits = {
   timeoutMs: 60_000,
 } as const;
 
-export type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier'>;
-
 type Read = (bounds: KeyRange, options: RangeOptions) => Promise<Omit<Page, 'earlier'>>;
 
 /** Reads the page that a query asks for. */
 export async function readKeys(
   client: SourceClient,
-  query: KeysQuery,
+  { consistency = 'linearizable', ...query }: KeysQuery & { readonly consistency?: Consistency },
   signal: AbortSignal,
   foldersFirstMax: number = limits.foldersFirstMax,
 ): Promise<Page> {
+  let staleSinceMs: number | undefined;
   const read: Read = async (bounds, { keysOnly = query.values === 'hidden', ...options }) => {
-    const { entries, more } = await client.range(
+    const { entries, more, ageMs } = await client.range(
       { prefix: query.prefix, ...bounds },
       {
         ...options,
         ...searchOptions(query),
         ...(query.layout === 'tree' && delimiters),
+        consistency,
         keysOnly,
         valueBytesMax: limits.previewBytes,
         signal,
       },
     );
+    if (consistency === 'stale') staleSinceMs ??= staleSinceOf({ ageMs });
     return { entries: entries.map((entry) => entryOf(entry, { keysOnly })), more };
   };
+  const page = await readPage(read, query, foldersFirstMax);
+  return { ...page, staleSinceMs };
+}
+
+async function readPage(read: Read, query: KeysQuery, foldersFirstMax: number): Promise<Page> {
   if (query.layout === 'flat') return byName(read, query);
   const level = await read({}, { keysOnly: true, limit: foldersFirstMax });
   if (level.more) return byName(read, query);
@@ -58,21 +78,23 @@ export async function readKeys(
 /** The job that reads the beginning of the selected folder, again when its row has changed. */
 export function followFolder(
   context: SourceContext,
-  { prefix, rows, values }: Pick<KeysQuery, 'prefix' | 'rows' | 'values'>,
+  { prefix, rows, values, consistency }: FolderQuery,
 ): (signal: AbortSignal) => Promise<number> {
   const first = { layout: 'tree', search: '', anchor: { type: 'first' } } as const;
-  const query = { ...first, prefix, rows: Math.ceil(rows / 4), values };
+  const query = { ...first, prefix, rows: Math.ceil(rows / 4), values, consistency };
   let shownRow: string | undefined;
+  const publish = ({ entries, staleSinceMs }: Page, when: Urgency): void =>
+    context.updates.add({ type: 'folder', value: { prefix, entries }, staleSinceMs }, when);
+  const known = consistency === 'stale' ? context.pages.recall(query) : undefined;
+  if (known !== undefined) publish(known, 'soon');
   return (signal) =>
     poll(context, 'folder', signal, async () => {
       const row = JSON.stringify(selectedEntry(context.stateOf()));
       if (row === shownRow && context.stateOf().folder.failure === undefined) return;
-      const { entries } = await readKeys(context.client, query, signal, 2 * rows);
+      const page = await readKeys(context.client, query, signal, 2 * rows);
       if (signal.aborted) return;
-      context.updates.add(
-        { type: 'folder', value: { prefix, entries } },
-        shownRow ? 'later' : 'now',
-      );
+      context.pages.remember(query, page);
+      publish(page, shownRow ? 'later' : 'now');
       shownRow = row;
     });
 }

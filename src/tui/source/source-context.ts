@@ -5,6 +5,7 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Failure, Part } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
+import type { KnownPages } from './known-pages.ts';
 import type { Polling } from './polling.ts';
 import type { UpdateBuffer } from './update-buffer.ts';
 
@@ -13,6 +14,7 @@ export interface SourceContext {
   readonly client: SourceClient;
   readonly updates: UpdateBuffer;
   readonly polling: Polling;
+  readonly pages: KnownPages;
   /** Returns the current state. */
   readonly stateOf: () => DashboardState;
   readonly intervalMs: () => number;
@@ -130,4 +132,9 @@ export function expiryOf({
   readonly remainingMs?: number | undefined;
 }): number | undefined {
   return remainingMs === undefined ? undefined : Date.now() + remainingMs;
+}
+
+/** When the data of a stale read was last current, by the clock of this machine. */
+export function staleSinceOf({ ageMs = 0 }: { readonly ageMs: number | undefined }): number {
+  return Date.now() - ageMs;
 }

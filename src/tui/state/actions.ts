@@ -2,7 +2,17 @@ import type { Line } from '../../terminal/styled-text.ts';
 import type { Change } from './changes.ts';
 import type { Failure, LoadBucket, Part, Parts } from './model.ts';
 import type { Moment } from './moments.ts';
-import type { DashboardState, Detail, Dialog, ListView, Notice, Purpose, View } from './state.ts';
+import type {
+  Confirmation,
+  DashboardState,
+  Detail,
+  Dialog,
+  ListView,
+  Notice,
+  Prompt,
+  Purpose,
+  View,
+} from './state.ts';
 
 /**
  * Everything that changes the state. Only `received` comes from the source; all others come from
@@ -28,7 +38,8 @@ type Data = { [Type in Part]: { readonly type: Type; readonly value: Parts[Type]
 >];
 
 export type Update =
-  | Data
+  /** `staleSinceMs` marks the result of a stale read, and is when it was last current. */
+  | (Data & { readonly staleSinceMs?: number | undefined })
   | { readonly type: 'load'; readonly nodeId: string; readonly buckets: readonly LoadBucket[] }
   | { readonly type: 'failure'; readonly part: Part; readonly failure: Failure }
   | { readonly type: 'connected' }
@@ -40,10 +51,22 @@ export type UiAction =
   /** For Tab and Shift-Tab. */
   | { readonly type: 'viewStepped'; readonly by: 1 | -1 }
   /**
-   * Moves through the sorted and filtered rows of the shown list; `page` is the number of rows on a
-   * page.
+   * Moves through the sorted and filtered rows of a list, by default the chosen one; `page` is the
+   * number of rows on a page.
    */
-  | { readonly type: 'selectionMoved'; readonly to: Movement; readonly page: number }
+  | {
+      readonly type: 'selectionMoved';
+      readonly to: Movement;
+      readonly page: number;
+      readonly view?: ListView;
+    }
+  | {
+      readonly type: 'rowClicked';
+      readonly view: ListView;
+      readonly id: string;
+      readonly cursorRow: number;
+    }
+  | { readonly type: 'peeked'; readonly id: string; readonly scroll: number }
   | { readonly type: 'sorted'; readonly view: ListView; readonly column: string | undefined }
   | { readonly type: 'sortReversed' }
   | { readonly type: 'intervalChanged'; readonly by: 1 | -1 }
@@ -53,7 +76,8 @@ export type UiAction =
   | { readonly type: 'stepped'; readonly by: 1 | -1 }
   /** Shows all nodes together, then one after the other. */
   | { readonly type: 'loadNodeStepped' }
-  | { readonly type: 'wideToggled' }
+  | { readonly type: 'wideToggled' | 'zoomToggled' | 'mouseToggled' }
+  | { readonly type: 'matchStepped'; readonly by: 1 | -1 }
   | { readonly type: 'valuesToggled' }
   | { readonly type: 'keysLayoutToggled' }
   | { readonly type: 'prefixEntered'; readonly prefix: string }
@@ -74,6 +98,8 @@ export type UiAction =
       readonly to: Movement;
       readonly page: number;
       readonly lines: number;
+      /** The lines that `pageUp` and `pageDown` move, if not a whole page. */
+      readonly step?: number;
       /** The number of lines above the pane now. */
       readonly from: number;
       readonly pane: 'help' | 'console' | 'detail';
@@ -82,7 +108,7 @@ export type UiAction =
   | { readonly type: 'choiceMoved'; readonly by: 1 | -1 }
   | { readonly type: 'changeProposed'; readonly change: Change }
   | { readonly type: 'costReceived'; readonly change: Change; readonly cost: readonly Line[] }
-  | { readonly type: 'answerChosen'; readonly choice: 'cancel' | 'confirm' }
+  | { readonly type: 'answerChosen'; readonly choice: Confirmation['choice'] }
   | { readonly type: 'answerTyped'; readonly text: string }
   | { readonly type: 'promptOpened'; readonly purpose: Purpose; readonly text: string }
   | { readonly type: 'promptEdited'; readonly text: string; readonly cursor: number }
@@ -119,4 +145,9 @@ export type Movement = 'up' | 'down' | 'pageUp' | 'pageDown' | 'first' | 'last';
 
 export function noticed(severity: Notice['severity'], text: string): UiAction {
   return { type: 'noticed', notice: { severity, text } };
+}
+
+/** Says behind the text of a prompt why it is not accepted. */
+export function refusedText({ text }: Prompt, why: string): UiAction {
+  return { type: 'promptAdvised', text, hint: `  ! ${why}` };
 }

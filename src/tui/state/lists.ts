@@ -3,7 +3,14 @@ import { leaseColumns, lockColumns, sessionColumns } from '../lists/leases.ts';
 import { paneColumns } from '../lists/nodes.ts';
 import { logColumns, peerColumns } from '../lists/peers.ts';
 import { storyColumns } from '../lists/story.ts';
-import { type Column, filterRows, fitTable, sortRows, type Table } from '../lists/table.ts';
+import {
+  type Column,
+  filterRows,
+  fitTable,
+  sortRows,
+  type Table,
+  withFilterShown,
+} from '../lists/table.ts';
 import { changeColumns, changeId } from '../lists/watched.ts';
 import { timeOfRevisions } from './moments.ts';
 import { keysQuery, shownAtMs, shownCluster, shownStory, showsValues } from './selectors.ts';
@@ -42,16 +49,13 @@ export function listOf(state: DashboardState, view: ListView): List {
     columns: readonly Column<Row>[],
     idOf: (row: Row) => string,
   ): List => {
-    const { sort, filter } = state.ui.lists[view];
+    const { sort } = state.ui.lists[view];
     // The server has searched the keys.
-    const listed = sortRows(
-      filterRows(rows ?? [], columns, view === 'keys' ? '' : filter),
-      columns,
-      sort,
-    );
+    const filter = view === 'keys' ? '' : state.ui.lists[view].filter;
+    const listed = sortRows(filterRows(rows ?? [], columns, filter), columns, sort);
     const ids = listed.map(idOf);
     return {
-      ...plainList(state, listed, columns),
+      ...plainList(state, listed, withFilterShown(columns, filter, state.setup.charset)),
       ids,
       selectedIndex: selectedIndexOf(state, view, ids),
       total: rows?.length ?? 0,
@@ -98,7 +102,7 @@ export function plainList<Row>(
   const hasContent = ({ text, hideOrder }: Column<Row>): boolean =>
     hideOrder === 0 || rows.some((row) => !['', '-'].includes(text(row)));
   return {
-    ids: [],
+    ids: rows.map((_, at) => `${at}`),
     selectedIndex: -1,
     total: rows.length,
     sortColumns: columns.flatMap(({ name }) => name || []),
@@ -129,7 +133,7 @@ export function folderList(state: DashboardState, prefix: string): List {
 
 function keyColumnsAt(state: DashboardState, prefix: string): readonly Column<KeyEntry>[] {
   const pane = state.ui.size.columns >= 120 ? 'wide' : 'narrow';
-  return keyColumns({ ...keysQuery(state), prefix }, state.nowMs, pane);
+  return keyColumns({ ...keysQuery(state), prefix }, state.nowMs, pane, state.setup.charset);
 }
 
 /** Names alone are not unique: there can be a key "a/" and a group "a/". */

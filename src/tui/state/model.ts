@@ -40,7 +40,15 @@ export type Resources = { readonly [Name in Part]: Resource<Parts[Name]> };
 
 /** Data of one kind: the last that arrived, its age, and why no more arrives. */
 export interface Resource<Value> {
-  readonly latest: { readonly value: Value; readonly atMs: number } | undefined;
+  readonly latest:
+    | {
+        readonly value: Value;
+        /** When the value was last known to be current. */
+        readonly atMs: number;
+        /** It was already out of date when it arrived. */
+        readonly isStale?: boolean;
+      }
+    | undefined;
   readonly failure: Failure | undefined;
 }
 
@@ -56,6 +64,8 @@ export interface Failure {
  */
 export interface ClusterState {
   readonly atMs: number;
+  /** Empty while the cluster has no ID. */
+  readonly clusterId: string;
   /** The node that the client reached last. */
   readonly connectedId: string;
   /** Undefined when no leader is known. */
@@ -79,6 +89,8 @@ export interface ClusterState {
     readonly leaderAtMs: number | undefined;
     readonly poolAtMs: number | undefined;
   };
+  /** When the connected node last heard from a leader, if it ever has. */
+  readonly leaderContactAtMs?: number | undefined;
 }
 
 export interface Quorum {

@@ -11,7 +11,8 @@ export const dialogReducers = {
   },
   changeProposed: (state, { change }) => {
     // In production, the typed name of the cluster is the answer.
-    const choice = state.setup.isProduction || change.opensEditor ? 'confirm' : 'cancel';
+    const unconfirmed = state.ui.prompt === undefined ? 'cancel' : 'none';
+    const choice = state.setup.isProduction || change.opensEditor ? 'confirm' : unconfirmed;
     return withUi(state, {
       dialog: { type: 'confirm', change, cost: undefined, typed: '', choice },
       notice: undefined,

@@ -6,8 +6,12 @@ import { type DashboardState, type ListView, withList, withNotice, withUi } from
 
 /** Selects and sorts rows, and moves through the keys. */
 export const listReducers = {
-  selectionMoved: (state, action) =>
-    state.ui.view === 'load' ? state : moved(state, state.ui.view, action),
+  selectionMoved: (
+    state,
+    { view = state.ui.view === 'load' ? undefined : state.ui.view, ...movement },
+  ) => (view === undefined ? state : moved(state, view, movement)),
+  rowClicked: (state, { view, id, cursorRow }) =>
+    withList(state, view, { selectedId: id, cursorRow }),
   sorted: (state, action) => sorted(state, action.view, action.column),
   sortReversed: (state) => (state.ui.view === 'load' ? state : reversed(state, state.ui.view)),
   keyShown: (state, action) => withKeyShown(state, action.key),
@@ -65,8 +69,16 @@ function moved(
     return withList(withUi(state, { keys }), view, { selectedId });
   }
   const index = movedIndex(selectedIndex, ids.length, { to, page });
-  const next = withList(state, view, { selectedId: ids[index] });
+  const cursorRow = towardMiddle(state.ui.lists[view].cursorRow, index - selectedIndex, page);
+  const next = withList(state, view, { selectedId: ids[index], cursorRow });
   return view === 'keys' ? withAnchorFor(next, { index, to, page }) : next;
+}
+
+/** After a click the list stands still while the cursor moves toward the middle, and scrolls otherwise. */
+function towardMiddle(row: number | undefined, by: number, page: number): number | undefined {
+  if (row === undefined) return undefined;
+  const middle = Math.floor(page / 2);
+  return Math.min(Math.max(row + by, Math.min(row, middle)), Math.max(row, middle));
 }
 
 /** Undefined while the page with the first or last key is still missing. */

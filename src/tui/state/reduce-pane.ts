@@ -4,8 +4,8 @@ import type { Reducers, UiAction } from './actions.ts';
 import { type Moment, startOf } from './moments.ts';
 
 import { movedIndex, withParentPrefix } from './reduce-list.ts';
-import { withFilter, withoutPrompt } from './reduce-prompt.ts';
-import { forbidden, shownCluster } from './selectors.ts';
+import { withFilter, withoutPrompt, withSearch } from './reduce-prompt.ts';
+import { forbidden, shownCluster, soughtValue } from './selectors.ts';
 import {
   type DashboardState,
   type Detail,
@@ -44,11 +44,27 @@ export const paneReducers = {
   stepped: (state, action) => frozen(state, action.by),
   loadNodeStepped: (state) => withUi(state, { loadNodeId: nextLoadNode(state) }),
   wideToggled: (state) => withUi(state, { wide: !state.ui.wide }),
+  zoomToggled: (state) => withUi(state, { isZoomed: !state.ui.isZoomed }),
+  mouseToggled: (state) =>
+    state.ui.mouse === 'on'
+      ? withNotice(
+          withUi(state, { mouse: 'off' }),
+          'info',
+          'mouse off: drag to select text, M turns it on',
+        )
+      : withNotice(withUi(state, { mouse: 'on' }), 'info', 'mouse on'),
+  peeked: (state, { id, scroll }) => withUi(state, { peek: { id, scroll } }),
+  matchStepped: (state, { by }) => {
+    const { detail } = state.ui;
+    if (detail?.search === undefined) return state;
+    const search = { ...detail.search, index: detail.search.index + by, isFollowed: true };
+    return withUi(state, { detail: { ...detail, search } });
+  },
   detailOpened: (state, action) => openedDetail(state, action.detail),
   versionSelected: (state, { selected, scroll }) => {
     const { detail } = state.ui;
     return detail?.type === 'key'
-      ? withUi(state, { detail: { ...detail, selected, scroll } })
+      ? withUi(state, { detail: { ...scrolledTo(detail, scroll), selected } })
       : state;
   },
   formatStepped: (state) => withNextFormat(state),
@@ -66,9 +82,11 @@ function dismiss(state: DashboardState): DashboardState {
 
   if (dialog !== undefined) return withUi(state, { dialog: undefined });
   if (prompt !== undefined) return withoutPrompt(state, prompt);
+  if (detail?.search && detail.search.text !== soughtValue(state)) return withSearch(state, '');
   if (detail !== undefined) return withUi(state, { detail: undefined });
   if (view !== 'load' && lists[view].filter !== '') return withFilter(state, '');
   if (view === 'keys' && state.ui.keys.prefix !== '') return withParentPrefix(state);
+  if (state.ui.isZoomed) return withUi(state, { isZoomed: false });
   return position.type === 'frozen' ? withUi(state, { position: { type: 'live' } }) : state;
 }
 
@@ -80,6 +98,7 @@ function withView(state: DashboardState, view: View): DashboardState {
     view,
     detail: undefined,
     notice: undefined,
+    peek: undefined,
     watch: isKept ? watch : undefined,
   });
   return view === 'changes' && !isKept ? withChanges(chosen, '', recently) : chosen;
@@ -128,10 +147,10 @@ function nextLoadNode({ ui, load }: DashboardState): string | undefined {
   return ui.loadNodeId === undefined ? ids[0] : ids[ids.indexOf(ui.loadNodeId) + 1];
 }
 
-/** Clears the old data, which belong to another node or key. */
+/** Clears the old data, which belong to another node or key. A hit of a value search opens at its match. */
 function openedDetail(state: DashboardState, detail: Detail): DashboardState {
   const part = detail.type === 'node' ? 'nodeDetail' : 'keyDetail';
-  return withUi({ ...state, [part]: nothing }, { detail });
+  return withSearch(withUi({ ...state, [part]: nothing }, { detail }), soughtValue(state));
 }
 
 function withNextFormat(state: DashboardState): DashboardState {
@@ -146,11 +165,10 @@ type Scrolling = Extract<UiAction, { readonly type: 'scrolled' }>;
 
 function scrolled(state: DashboardState, scrolling: Scrolling): DashboardState {
   const { console, detail } = state.ui;
-  const scroll = movedIndex(
-    scrolling.from,
-    Math.max(scrolling.lines - scrolling.page, 0) + 1,
-    scrolling,
-  );
+  const scroll = movedIndex(scrolling.from, Math.max(scrolling.lines - scrolling.page, 0) + 1, {
+    to: scrolling.to,
+    page: scrolling.step ?? scrolling.page,
+  });
   switch (scrolling.pane) {
     case 'help':
       return withUi(state, { dialog: { type: 'help', scroll } });
@@ -161,7 +179,11 @@ function scrolled(state: DashboardState, scrolling: Scrolling): DashboardState {
     }
     case 'detail':
       if (detail?.type === 'key')
-        return withUi(state, { detail: { ...detail, scroll, selected: undefined } });
-      return withUi(state, { detail: detail && { ...detail, scroll } });
+        return withUi(state, { detail: { ...scrolledTo(detail, scroll), selected: undefined } });
+      return withUi(state, { detail: detail && scrolledTo(detail, scroll) });
   }
+}
+
+function scrolledTo<Open extends Detail>(detail: Open, scroll: number): Open {
+  return { ...detail, scroll, search: detail.search && { ...detail.search, isFollowed: false } };
 }

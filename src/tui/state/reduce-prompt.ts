@@ -28,6 +28,7 @@ export const promptReducers = {
 /** Esc closes a prompt and restores the previous filter. */
 export function withoutPrompt(state: DashboardState, { purpose }: Prompt): DashboardState {
   const closed = withUi(state, { prompt: undefined });
+  if (purpose.type === 'find') return withSearch(closed, purpose.before);
   return purpose.type === 'filter' ? withFilter(closed, purpose.before) : closed;
 }
 
@@ -38,6 +39,14 @@ export function withFilter(state: DashboardState, filter: string): DashboardStat
   if (view !== 'keys') return withList(state, view, { filter });
   const atFirst = withUi(state, { keys: { ...keys, anchor: { type: 'first' } } });
   return withList(atFirst, view, { filter, selectedId: undefined });
+}
+
+/** Searches the open detail from its top. */
+export function withSearch(state: DashboardState, text: string): DashboardState {
+  const { detail } = state.ui;
+  if (detail === undefined || (detail.search?.text ?? '') === text) return state;
+  const search = text === '' ? undefined : { text, index: 0, isFollowed: true };
+  return withUi(state, { detail: { ...detail, search } });
 }
 
 function opened(state: DashboardState, purpose: Purpose, text: string): DashboardState {
@@ -51,5 +60,6 @@ function edited(
   { text, cursor }: { readonly text: string; readonly cursor: number },
 ): DashboardState {
   const typed = withUi(state, { prompt: { ...prompt, text, cursor, hint: '', candidates: [] } });
+  if (prompt.purpose.type === 'find') return withSearch(typed, text);
   return prompt.purpose.type === 'filter' ? withFilter(typed, text) : typed;
 }

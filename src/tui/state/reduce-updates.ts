@@ -3,7 +3,9 @@ import { delimiters, foldersOf, type KeyEntry, type KeysPage, standsFor } from '
 import type { Update } from './actions.ts';
 import { entryId, shownEntries, shownPage } from './lists.ts';
 import type { ClusterState, LoadBucket, Part, Parts, Resource } from './model.ts';
+import { outageOf } from './staleness.ts';
 import { type DashboardState, withList, withUi } from './state.ts';
+import { subscriptionsOf } from './subscriptions.ts';
 
 const limits = {
   recordedMs: 15 * 60_000,
@@ -20,11 +22,11 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
   const { nowMs } = state;
   switch (update.type) {
     case 'cluster':
-      return {
+      return withWatchesCurrentAt(update.value.heard.statusAtMs, {
         ...state,
         cluster: loaded(update.value, nowMs),
         recordings: recorded(state.recordings, update.value),
-      };
+      });
     case 'load':
       return { ...state, load: loaded(withBuckets(state, update.nodeId, update.buckets), nowMs) };
     case 'events': {
@@ -32,7 +34,9 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
       return { ...state, events: loaded(mergeEvents(before, update.value), nowMs) };
     }
     case 'keys':
-      return acceptsPage(state, update.value) ? withPage(state, update.value) : state;
+      return acceptsPage(state, update.value)
+        ? withPage(state, update.value, update.staleSinceMs)
+        : state;
     case 'failure':
       return { ...state, [update.part]: { ...state[update.part], failure: update.failure } };
     case 'connected':
@@ -42,12 +46,26 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     default:
       return isHeld(state, update.type)
         ? state
-        : { ...state, [update.type]: loaded(update.value, nowMs) };
+        : { ...state, [update.type]: loaded(update.value, nowMs, update.staleSinceMs) };
   }
 }
 
-function loaded<Value>(value: Value, atMs: number): Resource<Value> {
-  return { latest: { value, atMs }, failure: undefined };
+function loaded<Value>(value: Value, atMs: number, staleSinceMs?: number): Resource<Value> {
+  const latest =
+    staleSinceMs === undefined ? { value, atMs } : { value, atMs: staleSinceMs, isStale: true };
+  return { latest, failure: undefined };
+}
+
+/** Watched data stays current without updates, so its age counts from the start of an outage. */
+function withWatchesCurrentAt(atMs: number, state: DashboardState): DashboardState {
+  if (outageOf(state) !== undefined || state.ui.position.type === 'frozen') return state;
+  const subscribed = subscriptionsOf(state);
+  const confirmed = (['keys', 'folder', 'keyDetail', 'changes'] as const).flatMap((part) => {
+    const { latest, failure } = state[part];
+    const isCurrent = subscribed[part] && latest && !latest.isStale && failure === undefined;
+    return isCurrent && latest.atMs < atMs ? [[part, loaded(latest.value, atMs)] as const] : [];
+  });
+  return { ...state, ...Object.fromEntries(confirmed) };
 }
 
 /** A frozen screen takes only the first answer for a list. */
@@ -57,8 +75,12 @@ function isHeld(state: DashboardState, part: Part): boolean {
 }
 
 /** When the selected key is gone, the one that takes its place is selected. */
-function withPage(state: DashboardState, page: KeysPage): DashboardState {
-  const next = { ...state, keys: loaded(page, state.nowMs) };
+function withPage(
+  state: DashboardState,
+  page: KeysPage,
+  staleSinceMs: number | undefined,
+): DashboardState {
+  const next = { ...state, keys: loaded(page, state.nowMs, staleSinceMs) };
   if (page.entries.length === 0 && (page.earlier || page.more)) {
     // All keys on this side of the anchor are gone.
     const anchor = { type: page.earlier ? 'last' : 'first' } as const;

@@ -1,5 +1,5 @@
 import type { EventRow } from '../lists/events.ts';
-import type { KeysQuery } from '../lists/keys.ts';
+import { type KeysQuery, searchOf } from '../lists/keys.ts';
 import { type Happening, storyOf } from '../lists/story.ts';
 import type { ClusterState, KeyVersion } from './model.ts';
 import type { DashboardState } from './state.ts';
@@ -98,6 +98,17 @@ export function keysQuery({ ui: { keys, lists, size } }: DashboardState): KeysQu
   const scope = search === '' ? keys : ({ prefix: '', layout: 'flat' } as const);
   const { anchor, values } = keys;
   return { prefix: scope.prefix, layout: scope.layout, search, anchor, rows, values };
+}
+
+/** What the shown keys were searched for in their values; empty without such a search. */
+export function soughtValue({ ui }: DashboardState): string {
+  const search = searchOf(ui.lists.keys.filter);
+  return ui.view === 'keys' && search.in === 'values' ? search.text : '';
+}
+
+/** How far the wheel has scrolled this pane; undefined if it has not. */
+export function peekedScroll({ ui: { peek } }: DashboardState, id: string): number | undefined {
+  return peek?.id === id ? peek.scroll : undefined;
 }
 
 /** The versions that the open key lists, the newest first. The present one alone makes no list. */

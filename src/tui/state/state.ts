@@ -23,7 +23,7 @@ export interface DashboardState extends Resources {
 
 /** Values that do not change while the dashboard runs. */
 export interface Setup {
-  /** The name of the context, or else the first endpoint. */
+  /** The name of the context. If it is empty, the header shows the cluster ID. */
   readonly clusterName: string;
   /** On a production cluster, the user must type the name of the cluster to confirm a change. */
   readonly isProduction: boolean;
@@ -77,9 +77,15 @@ interface UiState {
   /** What the view Changes shows. While it is pinned, the other views show it, too. */
   readonly watch: (WatchQuery & { readonly isPinned: boolean }) | undefined;
   readonly wide: boolean;
+  /** The focused pane fills the screen. */
+  readonly isZoomed: boolean;
+  /** While it is off, the terminal selects text with the mouse. */
+  readonly mouse: 'on' | 'off';
+  /** How far the wheel has scrolled a pane that has no cursor. `id` names the pane and its content. */
+  readonly peek: { readonly id: string; readonly scroll: number } | undefined;
   readonly detail: Detail | undefined;
   readonly dialog: Dialog | undefined;
-  /** With the purpose `command`, the console has the focus. */
+  /** With the purpose `command`, the console has the focus. It stays open below the dialog that confirms it. */
   readonly prompt: Prompt | undefined;
   readonly console: ConsoleState;
   /** One line that replaces the footer for some seconds. */
@@ -94,6 +100,8 @@ type Position =
 interface ListState {
   /** Undefined, or an id that is gone, selects the first row. */
   readonly selectedId: string | undefined;
+  /** The screen row that a click has put the cursor on. Undefined: the middle one. */
+  readonly cursorRow?: number | undefined;
   /** Undefined: the natural order of the list. */
   readonly sort: { readonly column: string; readonly direction: 'up' | 'down' } | undefined;
   /**
@@ -110,17 +118,28 @@ interface KeysUi {
   readonly values: 'hidden' | 'shown';
 }
 
-export type Detail =
-  /** `scroll` is the number of lines above the pane. */
-  | { readonly type: 'node'; readonly id: string; readonly scroll: number }
+export type Detail = {
+  /** The number of lines above the pane. */
+  readonly scroll: number;
+  readonly search?: TextSearch | undefined;
+} & (
+  | { readonly type: 'node'; readonly id: string }
   | {
       readonly type: 'key';
       readonly key: string;
       readonly format: ValueFormat;
-      readonly scroll: number;
       /** The revision of the version that the cursor is on. */
       readonly selected?: number | undefined;
-    };
+    }
+);
+
+export interface TextSearch {
+  readonly text: string;
+  /** Which match is the current one, modulo their number. */
+  readonly index: number;
+  /** The pane shows the current match until the user scrolls. */
+  readonly isFollowed: boolean;
+}
 
 export type Dialog =
   | { readonly type: 'help'; readonly scroll: number }
@@ -135,7 +154,8 @@ export interface Confirmation {
   readonly cost: readonly Line[] | undefined;
   /** In production, this must be the name of the cluster. */
   readonly typed: string;
-  readonly choice: 'cancel' | 'confirm';
+  /** Typed text begins with `none`, so that Enter cannot discard it. Enter makes that `required`. */
+  readonly choice: 'none' | 'required' | 'cancel' | 'confirm';
 }
 
 /** A line that the user types. */
@@ -151,8 +171,8 @@ export interface Prompt {
 }
 
 export type Purpose =
-  /** `before` is the previous filter, which Esc restores. */
-  | { readonly type: 'filter'; readonly before: string }
+  /** `filter` is for a list and `find` for a detail. `before` is the previous text, which Esc restores. */
+  | { readonly type: 'filter' | 'find'; readonly before: string }
   | { readonly type: 'command' }
   /** `since` is for the moment of Changes. */
   | { readonly type: 'since' | 'newKey' }
@@ -194,12 +214,14 @@ export function initialState({
   nowMs,
   intervalMs,
   writes,
+  mouse = 'on',
   size = { columns: 80, rows: 24 },
 }: {
   readonly setup: Setup;
   readonly nowMs: number;
   readonly intervalMs: number;
   readonly writes: UiState['writes'];
+  readonly mouse?: UiState['mouse'];
   readonly size?: UiState['size'];
 }): DashboardState {
   return {
@@ -243,6 +265,9 @@ export function initialState({
       },
       watch: undefined,
       wide: false,
+      isZoomed: false,
+      mouse,
+      peek: undefined,
       detail: undefined,
       dialog: undefined,
       prompt: undefined,

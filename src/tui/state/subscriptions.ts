@@ -1,19 +1,25 @@
+import type { Consistency } from '../../client/kv-api.ts';
 import type { KeysQuery } from '../lists/keys.ts';
 import type { WatchQuery } from '../lists/watched.ts';
 import { selectedEntry } from './lists.ts';
 import { keysQuery } from './selectors.ts';
+import { consistencyOf } from './staleness.ts';
 import type { DashboardState } from './state.ts';
 
 /** What the source requests besides the data that are always shown. */
 export interface Subscriptions {
   readonly keys?: KeysQuery | undefined;
-  readonly folder?: Pick<KeysQuery, 'prefix' | 'rows' | 'values'> | undefined;
+  readonly folder?: FolderQuery | undefined;
   readonly raft?: boolean;
   readonly changes?: WatchQuery | undefined;
   readonly leases?: boolean;
   readonly sessions?: boolean;
   readonly nodeDetail?: string | undefined;
   readonly keyDetail?: string | undefined;
+}
+
+export interface FolderQuery extends Pick<KeysQuery, 'prefix' | 'rows' | 'values'> {
+  readonly consistency: Consistency;
 }
 
 /** For output without panes. */
@@ -32,10 +38,12 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
   const query = keysQuery(state);
   const hasPreview = view === 'keys' || view === 'nodes';
   const entry = hasPreview ? selectedEntry(state) : undefined;
+  // A user who may not observe the cluster learns of an outage only through the keys.
+  const consistency = state.keys.latest?.isStale ? 'stale' : consistencyOf(state);
   return {
     folder:
       entry?.type === 'group'
-        ? { prefix: entry.prefix, rows: query.rows, values: query.values }
+        ? { prefix: entry.prefix, rows: query.rows, values: query.values, consistency }
         : undefined,
     keys:
       hasPreview || (isRoomy(size) && (view === 'load' || view === 'events')) ? query : undefined,

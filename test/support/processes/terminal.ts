@@ -87,6 +87,11 @@ export class Terminal {
     return stdout.trim();
   }
 
+  async reportsMouse(): Promise<boolean> {
+    const { stdout } = await this.#tmux('display', '-p', '#{mouse_any_flag}#{mouse_sgr_flag}');
+    return stdout.includes('1');
+  }
+
   /** Also writes the output of the program to this file from now on. */
   async record(path: string): Promise<void> {
     await this.#tmux('pipe-pane', `cat > '${path}'`);

@@ -170,6 +170,7 @@ const examplePeers: readonly PeerRow[] = [
 ];
 
 export const exampleCluster: ClusterState = {
+  clusterId: '3fa9c1d27b40e865',
   atMs: exampleNowMs,
   connectedId: 'n1',
   electionTimeoutMs: 1000,

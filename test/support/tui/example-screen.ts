@@ -154,6 +154,10 @@ export class FakeTerminal {
     return this.#screen.buffer.active.type === 'alternate';
   }
 
+  get reportsMouse(): boolean {
+    return this.#screen.modes.mouseTrackingMode !== 'none';
+  }
+
   /** The lines on the screen, without the blanks at their ends and the empty lines behind them. */
   text(): string {
     return this.#lines((line) => line.translateToString(true))

@@ -73,6 +73,8 @@ export class FakeSourceClient implements SourceClient {
   openStreams = 0;
   /** The node that answers calls that name none. */
   connected = 'n1';
+  /** What stale reads report. */
+  ageMs = 0;
 
   constructor() {
     const ids = ['n1', 'n2', 'n3'];
@@ -146,8 +148,19 @@ export class FakeSourceClient implements SourceClient {
     { prefix = '', start = '', end }: Parameters<SourceClient['range']>[0],
     options: Parameters<SourceClient['range']>[1] = {},
   ) {
-    const { limit = 0, reverse = false, delimiter, match = '*', ignoreCase = false } = options;
-    await this.#answer('range', `${prefix} ${limit}`, options);
+    const {
+      limit = 0,
+      consistency,
+      reverse = false,
+      delimiter,
+      match = '*',
+      ignoreCase = false,
+    } = options;
+    await this.#answer(
+      consistency === 'stale' ? 'staleRange' : 'range',
+      `${prefix} ${limit}`,
+      options,
+    );
     const found = [...this.keys.values()]
       .filter(({ key }) => key.startsWith(prefix) && key >= start)
       .filter(({ key }) => compilePattern(match, { ignoreCase })(key))
@@ -156,10 +169,10 @@ export class FakeSourceClient implements SourceClient {
     const entries = grouped(found, prefix, delimiter);
     const ordered = reverse ? entries.toReversed() : entries;
     return {
-      entries: ordered.slice(0, limit),
+      entries: ordered.slice(0, limit || undefined),
       revision: 1,
-      more: ordered.length > limit,
-      ageMs: undefined,
+      more: limit > 0 && ordered.length > limit,
+      ageMs: consistency === 'stale' ? this.ageMs : undefined,
     };
   }
 

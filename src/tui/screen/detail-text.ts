@@ -1,42 +1,84 @@
-import type { ReactNode } from 'react';
 import type { mokv } from '../../api/gen/messages.js';
 import { formatBytes, formatDays, formatMicros, formatSize } from '../../shared/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { authorLine } from '../../terminal/author-line.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { valueLines, wrapSpans } from '../../terminal/value-lines.ts';
-import { previewText, type ValueFormat, type ValuePreview } from '../../terminal/value-preview.ts';
-import { failureText } from '../header.ts';
+import {
+  findMatches,
+  highlightMatches,
+  type Match,
+  searchPattern,
+} from '../../terminal/text-search.ts';
+import { wrapSpans } from '../../terminal/value-lines.ts';
+import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
+import { type PaneStatus, paneStatus } from '../header.ts';
+import type { KeyEntry } from '../lists/keys.ts';
 import type { NodeRow } from '../lists/nodes.ts';
+import { selectedEntry } from '../state/lists.ts';
 import type { KeyVersion } from '../state/model.ts';
 import { hasViewFocus, listedVersions, shownCluster, showsValues } from '../state/selectors.ts';
+import { outageOf } from '../state/staleness.ts';
 import type { DashboardState, Detail } from '../state/state.ts';
-import { detailArea, inside } from './layout.ts';
-import { type PaneProps, TextPane } from './pane.tsx';
-import { hiddenValue, keyFacts } from './preview.tsx';
+import { clampScroll, detailArea, inside, scrollTo } from './layout.ts';
+import type { TextPaneProps } from './pane.tsx';
+import { keyFacts } from './preview.tsx';
+import { shownValue } from './shown-value.ts';
 
 /** What Enter has opened: a node with its configuration and log, or a key with its last versions. */
-export function DetailPane({
-  state,
-  area,
-  detail,
-}: PaneProps & { readonly detail: Detail }): ReactNode {
-  const title = detail.type === 'node' ? detail.id : detail.key;
-  return (
-    <TextPane
-      area={area}
-      title={title}
-      hasFocus={hasViewFocus(state)}
-      lines={detailLines(state, detail)}
-      scroll={detail.scroll}
-    />
-  );
+export function detailPaneProps(state: DashboardState, detail: Detail): TextPaneProps {
+  const { lines, scroll, matches, current } = detailText(state, detail);
+  const place = matches.length === 0 ? 'no match' : `${current + 1} of ${matches.length}`;
+  return {
+    area: detailArea(state),
+    title: detail.type === 'node' ? detail.id : detail.key,
+    tag: detail.search && `/${detail.search.text} ${place}`,
+    staleMs: statusOf(state, detail).staleMs,
+    hasFocus: hasViewFocus(state),
+    lines: highlightMatches(lines, matches, current),
+    scroll,
+  };
 }
 
-export function detailLines(state: DashboardState, detail: Detail): readonly Line[] {
-  const failure = failureText(detail.type === 'node' ? state.nodeDetail : state.keyDetail, state);
-  const lines = detail.type === 'node' ? nodeLines(state, detail.id) : keyLines(state, detail);
-  return failure === undefined ? lines : [plain(failure, 'bad'), ...lines];
+interface DetailText {
+  readonly lines: readonly Line[];
+  /** The number of lines above the pane, which follows the current match. */
+  readonly scroll: number;
+  readonly matches: readonly Match[];
+  /** An index into `matches`. */
+  readonly current: number;
+}
+
+export function detailText(state: DashboardState, detail: Detail): DetailText {
+  const { width, height } = inside(detailArea(state));
+  const { charset } = state.setup;
+  const { failure } = statusOf(state, detail);
+  const lines = [
+    ...(failure === undefined ? [] : [plain(failure, 'bad')]),
+    ...(detail.type === 'node'
+      ? nodeLines(state, detail.id).flatMap((line) => wrapSpans(line, { width, charset }))
+      : keyLines(state, detail)),
+  ];
+  const { text = '', index = 0, isFollowed = false } = detail.search ?? {};
+  const matches = findMatches(lines, searchPattern(text, charset));
+  const current = ((index % matches.length) + matches.length) % matches.length || 0;
+  const followed = isFollowed ? matches[current]?.[0]?.line : undefined;
+  const scroll = followed === undefined ? detail.scroll : scrollTo(followed, height);
+  return { lines, scroll: clampScroll(scroll, lines.length, height), matches, current };
+}
+
+function statusOf(state: DashboardState, detail: Detail): PaneStatus {
+  if (detail.type === 'node') return paneStatus(state, 'nodeDetail');
+  return paneStatus(state, listedEntry(state, detail.key) ? 'keys' : 'keyDetail');
+}
+
+/** While no node answers, the row of the key stands in for its details. */
+function listedEntry(
+  state: DashboardState,
+  key: string,
+): Extract<KeyEntry, { type: 'key' }> | undefined {
+  if (outageOf(state) === undefined || state.keyDetail.latest !== undefined) return undefined;
+  const entry = selectedEntry(state);
+  return entry?.type === 'key' && entry.key === key ? entry : undefined;
 }
 
 function nodeLines(state: DashboardState, id: string): readonly Line[] {
@@ -84,6 +126,13 @@ function keyLines(
   { key, format, selected }: Extract<Detail, { type: 'key' }>,
 ): readonly Line[] {
   const detail = state.keyDetail.latest?.value;
+  const { width } = inside(detailArea(state));
+  const entry = listedEntry(state, key);
+  if (entry !== undefined)
+    return [
+      plain(keyFacts(entry, format, state.nowMs).join('  '), 'dim'),
+      ...shownValue(state, entry.value, format, width),
+    ];
   if (detail?.key !== key) return [plain('waiting for an answer', 'dim')];
   const { item, history } = detail;
   const versions = listedVersions(state).flatMap((one) =>
@@ -91,7 +140,7 @@ function keyLines(
   );
   const past = versions.length > 0 ? [[], plain('Last versions', 'strong'), ...versions] : [];
   if (item === undefined) return [plain('the key does not exist', 'warning'), ...past];
-  const room = { width: inside(detailArea(state)).width - 2, charset: state.setup.charset };
+  const room = { width: width - 2, charset: state.setup.charset };
   const name = wrapSpans(plain(key, 'strong'), room);
   const facts = keyFacts(item, format, state.nowMs).join('  ');
   return [
@@ -99,26 +148,9 @@ function keyLines(
     ...(name.length > 1 ? name : []),
     plain(`${facts}  version ${item.version}  created at ${item.createRevision}`, 'dim'),
     ...wrapSpans(authorLine(history[0]?.author), room),
-    ...(showsValues(state) ? shownValue(state, item.value, format) : hiddenValue),
+    ...shownValue(state, item.value, format, width),
     ...past,
   ];
-}
-
-/** A long value takes longer to break into lines than a frame may, and the keys that scroll need them, too. */
-const laidOut = new WeakMap<ValuePreview, readonly [how: string, lines: readonly Line[]]>();
-
-function shownValue(
-  state: DashboardState,
-  value: ValuePreview,
-  format: ValueFormat,
-): readonly Line[] {
-  const { width } = inside(detailArea(state));
-  const how = `${format} ${width}`;
-  const known = laidOut.get(value);
-  if (known?.[0] === how) return known[1];
-  const lines = valueLines(value, format, { width, charset: state.setup.charset });
-  laidOut.set(value, [how, lines]);
-  return lines;
 }
 
 /** The versions are the last lines of the pane, and each has so many. */

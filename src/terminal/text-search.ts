@@ -1,0 +1,91 @@
+import { type Line, plain, sliceLine, type Tone, textOf } from './styled-text.ts';
+import { type Charset, clip, printable, widthOf } from './terminal-text.ts';
+
+/** Offsets into the text of one line; `end` is exclusive. */
+export interface Stretch {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** A match has one piece for each line that it wraps onto. */
+export type Match = readonly (Stretch & { readonly line: number })[];
+
+/** Finds text in any case among escaped lines. With `wildcards`, `*` is any text and `?` any character. */
+export function searchPattern(
+  text: string,
+  charset: Charset,
+  syntax: 'literal' | 'wildcards' = 'literal',
+): RegExp | undefined {
+  const literal = (part: string): string =>
+    printable(part, charset).replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  // Only the text before the first `*` is marked, because `.*` would backtrack for long on a long name.
+  const [first = ''] = text.split('*').filter((part) => part !== '');
+  const source = syntax === 'literal' ? literal(text) : first.split('?').map(literal).join('.');
+  return source === '' ? undefined : new RegExp(source, 'giu');
+}
+
+/** All matches in reading order, including those that wrapping has split. */
+export function findMatches(lines: readonly Line[], pattern: RegExp | undefined): readonly Match[] {
+  if (pattern === undefined) return [];
+  let text = '';
+  const places = lines.map((spans, line) => {
+    const indent = spans[0]?.isContinuation ? spans[0].text.length : undefined;
+    const from = text.length + (indent === undefined ? 1 : 0);
+    text += indent === undefined ? `\n${textOf(spans)}` : textOf(spans).slice(indent);
+    return { line, from, to: text.length, shift: (indent ?? 0) - from };
+  });
+  let first = 0;
+  return Array.from(text.matchAll(pattern), ({ index, 0: { length } }) => {
+    while ((places[first]?.to ?? text.length) <= index) first += 1;
+    let last = first;
+    while ((places[last]?.to ?? text.length) < index + length) last += 1;
+    return places.slice(first, last + 1).map(({ line, from, to, shift }) => ({
+      line,
+      start: Math.max(index, from) + shift,
+      end: Math.min(index + length, to) + shift,
+    }));
+  });
+}
+
+/** Gives the stretches of a line another tone. They must be in order and must not overlap. */
+export function highlight(
+  line: Line,
+  stretches: readonly (Stretch & { readonly tone?: Tone })[],
+): Line {
+  if (stretches.length === 0) return line;
+  const text = textOf(line);
+  const marked = stretches.flatMap(({ start, end, tone = 'match' }, at) => [
+    ...sliceLine(line, stretches[at - 1]?.end ?? 0, start),
+    ...plain(text.slice(start, end), tone),
+  ]);
+  return [...marked, ...sliceLine(line, stretches.at(-1)?.end ?? 0)];
+}
+
+/** Highlights the matches in the lines, and the one at the index `current` differently. */
+export function highlightMatches(
+  lines: readonly Line[],
+  matches: readonly Match[],
+  current?: number,
+): readonly Line[] {
+  const pieces = matches.flatMap((match, at) =>
+    match.map((piece) => ({ ...piece, tone: at === current ? 'current' : 'match' }) as const),
+  );
+  const byLine = Map.groupBy(pieces, ({ line }) => line);
+  return lines.map((line, at) => highlight(line, byLine.get(at) ?? []));
+}
+
+/** Shortens text to `width` cells around a stretch, which stays whole if it fits. */
+export function clipAround(
+  text: string,
+  { start, end }: Stretch,
+  width: number,
+  charset: Charset,
+): string {
+  const [match, after] = [text.slice(start, end), text.slice(end)];
+  const spare = width - widthOf(match);
+  const room = Math.max(spare - widthOf(after), Math.floor(spare / 3), 1);
+  if (widthOf(text.slice(0, start)) <= room) return clip(text, width, charset);
+  const before = [...text.slice(0, start)].slice(-room);
+  while (before.length > 0 && widthOf(before.join('')) >= room) before.shift();
+  return clip(`${clip('..', 1, charset)}${before.join('')}${match}${after}`, width, charset);
+}

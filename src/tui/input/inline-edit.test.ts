@@ -1,0 +1,63 @@
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { exampleDashboard } from '../../../test/support/tui/example-dashboard.ts';
+import {
+  type ExampleScreen,
+  startExampleScreen,
+} from '../../../test/support/tui/example-screen.ts';
+
+const confirm = '\x1b[C\r';
+const up = '\x1b[A';
+let at: ExampleScreen;
+
+beforeEach(async () => {
+  at = await startExampleScreen(
+    exampleDashboard({ size: { columns: 80, rows: 24 }, writes: 'on' }),
+  );
+  onTestFinished(() => at.end());
+  await at.press('jj');
+});
+
+function commands(): readonly string[] {
+  return at.asked.filter((one) => one.startsWith('run'));
+}
+
+it.each([
+  ['i', 'run set --if-rev 7 --keep-ttl greeting "the value5m"'],
+  ['R', 'run rename greeting greeting5m'],
+  ['T', 'run ttl --set 5m greeting'],
+])(
+  'neither saves nor discards what was typed after %s, however often Enter is pressed',
+  async (key, command) => {
+    await at.press(key, '5m\r\r\r');
+    await at.shows('Not saved yet');
+    expect(commands()).toEqual([]);
+    await at.press(confirm);
+    await expect.poll(commands).toEqual([command]);
+    expect(at.store.getState().ui.prompt).toBeUndefined();
+  },
+);
+
+it.each(['\x1b', '\x1b[D\r'])('returns from the confirmation to the text with %j', async (keys) => {
+  await at.press('i', '!\r');
+  await at.shows('Set greeting?');
+  await at.press(keys);
+  await at.shows('greeting = the value!');
+  expect(commands()).toEqual([]);
+});
+
+it('keeps the text when the change is refused', async () => {
+  await at.press(':multi\r');
+  await at.shows('output of multi');
+  await expect.poll(() => at.store.getState().ui.console.activity).toBe('idle');
+  await at.press('\x1bi', '!\r');
+  expect(await at.shows('in a transaction')).toContain('greeting = the value!  ! ');
+});
+
+it('shows pasted lines as lines, and edits them', async () => {
+  await at.press('i', '\x1b[200~\rtwo\x1b[201~', `${up}!`);
+  expect(await at.shows('greeting = the! value↵two')).toMatch(/^┃ the! value +┃\n┃ two/m);
+  await at.press(`\r${confirm}`);
+  await expect
+    .poll(commands)
+    .toEqual(['run set --if-rev 7 --keep-ttl greeting "the! value\\ntwo"']);
+});

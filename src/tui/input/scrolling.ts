@@ -1,0 +1,35 @@
+import { detailText } from '../screen/detail-text.ts';
+import { helpLines } from '../screen/help-pane.tsx';
+import { bandsOf } from '../screen/layout.ts';
+import type { Movement, UiAction } from '../state/actions.ts';
+import { consoleTop } from '../state/reduce-console.ts';
+import type { DashboardState } from '../state/state.ts';
+
+type Scrolled = Extract<UiAction, { type: 'scrolled' }>;
+
+/** Scrolls a pane of text from where it is on the screen, for keys and for the wheel. */
+export function scrolledAction(
+  state: DashboardState,
+  pane: Scrolled['pane'],
+  to: Movement,
+): Scrolled {
+  const { console, detail, dialog } = state.ui;
+  const bands = bandsOf(state);
+  const action = { type: 'scrolled', pane, to, page: bands.view - 2 } as const;
+  switch (pane) {
+    case 'console': {
+      const page = bands.console - 3;
+      return { ...action, page, from: consoleTop(console, page), lines: console.rows.length };
+    }
+    case 'help':
+      return {
+        ...action,
+        from: dialog?.type === 'help' ? dialog.scroll : 0,
+        lines: helpLines.length,
+      };
+    case 'detail': {
+      const text = detail && detailText(state, detail);
+      return { ...action, from: text?.scroll ?? 0, lines: text?.lines.length ?? 0 };
+    }
+  }
+}

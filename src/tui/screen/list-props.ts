@@ -1,0 +1,180 @@
+import { count } from '../../shared/quantity.ts';
+import { type Line, plain } from '../../terminal/styled-text.ts';
+import { printable, shortenMiddle, wrapLine } from '../../terminal/terminal-text.ts';
+import { paneStatus } from '../header.ts';
+import { searchOf } from '../lists/keys.ts';
+import { type List, listOf, logList, shownPage } from '../state/lists.ts';
+import type { Part } from '../state/model.ts';
+import { hasViewFocus, keysQuery, peekedScroll, showsValues } from '../state/selectors.ts';
+import { type DashboardState, type ListView, viewTitle } from '../state/state.ts';
+import { type Area, clampScroll, inside } from './layout.ts';
+import type { ListPaneProps } from './list-pane.tsx';
+
+/** The rows of a view around the selected one, or why it has none. */
+export function listPaneProps(state: DashboardState, view: ListView, area: Area): ListPaneProps {
+  const { ui } = state;
+  const list = listOf(state, view);
+  const part = partOf(state, view);
+  const hasData = (view === 'keys' ? shownPage(state) : state[part].latest) !== undefined;
+  const { failure, staleMs } = paneStatus(state, part, hasData);
+  const notes = notesOf(list, area, failure, emptyText(state, view, list));
+  const { width, height } = inside(area);
+  const isHeaded = list.ids.length > 0 && hasHeader(view, list, height - notes.length);
+  const room = height - notes.length - Number(isHeaded);
+  const isChosen = ui.view === view;
+  const hasFocus = isChosen && ui.detail === undefined && hasViewFocus(state);
+  const cursor = hasFocus ? 'bar' : isChosen || view === 'keys' ? 'mark' : 'none';
+  const cursorRow = Math.min(ui.lists[view].cursorRow ?? Math.floor(room / 2), room - 1);
+  const scroll =
+    cursor === 'none' ? (peekedScroll(state, view) ?? 0) : list.selectedIndex - cursorRow;
+  const from = clampScroll(scroll, list.ids.length, room);
+  return {
+    area,
+    title: viewTitle(view),
+    remarks: [...ownRemarks(state, view, width), ...orderRemarks(state, view, list)],
+    staleMs,
+    hasFocus,
+    table: { list, from, width, height: height - notes.length, cursor, hasHeader: isHeaded },
+    notes,
+    place: cursor !== 'none' && list.ids.length > room ? placeText(state, view, list) : undefined,
+  };
+}
+
+/** The last entries of the leader's log, newest first, without their contents. */
+export function logPaneProps(state: DashboardState, area: Area): ListPaneProps {
+  const tail = state.raft.latest?.value;
+  const list = logList(state);
+  const { failure, staleMs } = paneStatus(state, 'raft');
+  const notes = notesOf(list, area, paneStatus(state, 'cluster').failure ?? failure, '');
+  const { width, height: whole } = inside(area);
+  const height = whole - notes.length;
+  const from = clampScroll(peekedScroll(state, 'log') ?? 0, list.ids.length, height - 1);
+  return {
+    area,
+    title: 'Log',
+    remarks: tail ? [`of ${tail.nodeId}, from ${tail.firstIndex} on`] : [],
+    staleMs,
+    table: { list, from, width, height, cursor: 'none', hasHeader: true },
+    notes,
+  };
+}
+
+/** A failure takes two lines below the rows at most. */
+function notesOf(
+  { ids }: List,
+  area: Area,
+  failure: string | undefined,
+  empty: string,
+): readonly Line[] {
+  const { width, height } = inside(area);
+  if (failure === undefined && ids.length > 0) return [];
+  return wrapLine(failure ?? empty, width)
+    .slice(0, ids.length === 0 ? height : 2)
+    .map((text) => plain(text, failure ? 'bad' : 'dim'));
+}
+
+/** Of many keys only a page is loaded, whose place among them is not known. */
+function placeText(state: DashboardState, view: ListView, { ids, selectedIndex }: List): string {
+  const page = view === 'keys' ? shownPage(state) : undefined;
+  if (page?.earlier)
+    return page.more ? 'more above and below' : `${ids.length - selectedIndex - 1} to the end`;
+  return `${selectedIndex + 1} of ${page?.more ? 'many' : ids.length}`;
+}
+
+/** A low pane needs its lines for rows, and the events need no explaining. */
+function hasHeader(view: ListView, { ids }: List, rows: number): boolean {
+  if (view === 'nodes') return rows > ids.length;
+  return view !== 'events' && rows > (view === 'keys' ? 9 : 4);
+}
+
+function partOf(state: DashboardState, view: ListView): Part {
+  // Only the nodes of the cluster are asked for events.
+  if (view === 'nodes' || view === 'raft' || (view === 'events' && !state.cluster.latest))
+    return 'cluster';
+  return view === 'locks' ? 'leases' : view;
+}
+
+const emptyTexts: Readonly<Record<Exclude<ListView, 'keys'>, string>> = {
+  nodes: 'no nodes',
+  events: 'nothing has happened',
+  raft: 'no followers are known',
+  changes: 'nothing has changed',
+  leases: 'no leases that this user may see',
+  locks: 'no locks or elections that this user may see',
+  sessions: 'no sessions that this user may see',
+};
+
+function emptyText(state: DashboardState, view: ListView, { total }: List): string {
+  if (view === 'keys') return noKeysText(state);
+  if (total > 0) return `nothing matches ${state.ui.lists[view].filter}`;
+  return state[partOf(state, view)].latest === undefined
+    ? 'waiting for an answer'
+    : emptyTexts[view];
+}
+
+function noKeysText(state: DashboardState): string {
+  const { prefix, search } = keysQuery(state);
+  if (shownPage(state) === undefined) return search === '' ? 'waiting for an answer' : 'searching';
+  if (search === '') return prefix === '' ? 'no keys yet' : `no keys below ${prefix}`;
+  const sought = searchOf(search);
+  return sought.in === 'values'
+    ? `no key has ${sought.text} in its value`
+    : `no key has ${search} in its name; /=${search} searches the values`;
+}
+
+function orderRemarks(
+  { ui }: DashboardState,
+  view: ListView,
+  list: List,
+): readonly (string | false)[] {
+  const { sort, filter } = ui.lists[view];
+  return [
+    filter !== '' && view !== 'keys' && `/${filter} ${list.ids.length} of ${list.total}`,
+    sort !== undefined && `by ${sort.column}, ${sort.direction === 'up' ? 'rising' : 'falling'}`,
+  ];
+}
+
+function ownRemarks(
+  state: DashboardState,
+  view: ListView,
+  width: number,
+): readonly (string | false)[] {
+  const leases = state.leases.latest?.value;
+  const { sessions = [], total = 0 } = state.sessions.latest?.value ?? {};
+  switch (view) {
+    case 'keys':
+      return keysRemarks(state, width);
+    case 'changes':
+      return changesRemarks(state);
+    case 'leases':
+      return leases?.hasMoreLeases ? [`the first ${leases.leases.length}`] : [];
+    case 'locks':
+      return leases?.hasMoreLocks ? ['not all: there are too many leases to look into'] : [];
+    case 'sessions':
+      return [total > sessions.length && `the last ${sessions.length} of ${total}`];
+    default:
+      return [];
+  }
+}
+
+function keysRemarks(state: DashboardState, width: number): readonly (string | false)[] {
+  const { prefix, search } = keysQuery(state);
+  const { total, more = false, earlier = false } = shownPage(state) ?? {};
+  const { charset } = state.setup;
+  return [
+    shortenMiddle(printable(search === '' ? prefix : `/${search}`, charset), width - 12, charset),
+    total !== undefined && count(total, search === '' ? 'key' : 'hit'),
+    state.ui.lists.keys.sort !== undefined && (more || earlier) && 'only this page sorted',
+  ];
+}
+
+function changesRemarks(state: DashboardState): readonly (string | false)[] {
+  const { prefix, since = '' } = state.ui.watch ?? {};
+  const { total = 0, rows = [], forgottenUntil } = state.changes.latest?.value ?? {};
+  return [
+    prefix || 'all keys',
+    forgottenUntil === undefined ? since : `not known up to revision ${forgottenUntil}`,
+    total > rows.length ? `the last ${rows.length} of ${total}` : count(total, 'change'),
+    !showsValues(state) && 'v shows values',
+  ];
+}

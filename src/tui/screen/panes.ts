@@ -1,0 +1,101 @@
+import type { DashboardState, ListView } from '../state/state.ts';
+import { type Area, bandsOf, detailArea, split } from './layout.ts';
+
+type PaneKind =
+  | ListView
+  | 'load'
+  | 'loadStrip'
+  | 'preview'
+  | 'log'
+  | 'detail'
+  | 'draft'
+  | 'help'
+  | 'console';
+
+interface SizedPane {
+  readonly kind: PaneKind;
+  readonly area: Area;
+}
+
+export interface PlacedPane extends SizedPane {
+  /** The cell of its top left corner, counted from 0. */
+  readonly left: number;
+  readonly top: number;
+}
+
+/** The panes in their bands, from the top and from the left. Both drawing and the mouse use this. */
+export function paneBands(state: DashboardState): readonly (readonly PlacedPane[])[] {
+  const { tabs, nodes, strip, view, console } = bandsOf(state);
+  const band = (height: number): Area => ({ width: state.ui.size.columns, height });
+  const bands: readonly (readonly SizedPane[])[] = [
+    nodes > 0 ? [{ kind: 'nodes', area: band(nodes) }] : [],
+    strip > 0 ? stripPanes(state, band(strip)) : [],
+    view > 0 ? viewPanes(state, band(view)) : [],
+    console > 0 ? [{ kind: 'console', area: band(console) }] : [],
+  ];
+  let next = 1 + tabs;
+  return bands.map((panes) => {
+    const top = next;
+    next += panes[0]?.area.height ?? 0;
+    return panes.map((pane, at) => ({ ...pane, top, left: panes[at - 1]?.area.width ?? 0 }));
+  });
+}
+
+export function paneAt(
+  state: DashboardState,
+  { column, row }: { readonly column: number; readonly row: number },
+): PlacedPane | undefined {
+  return paneBands(state)
+    .flat()
+    .find(
+      ({ left, top, area }) =>
+        column >= left && column < left + area.width && row >= top && row < top + area.height,
+    );
+}
+
+/** The load and the events. One that is the chosen view leaves its place to the keys, and so does the load to a watch. */
+function stripPanes(state: DashboardState, area: Area): readonly SizedPane[] {
+  const [left, right] = split(area);
+  const { view } = state.ui;
+  const unwatched = view === 'load' ? 'keys' : 'loadStrip';
+  return [
+    { kind: isWatching(state) ? 'changes' : unwatched, area: left },
+    { kind: view === 'events' ? 'keys' : 'events', area: right },
+  ];
+}
+
+function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
+  const { view, detail, dialog, prompt, isZoomed } = state.ui;
+  if (dialog?.type === 'help') return [{ kind: 'help', area }];
+  if (prompt?.purpose.type === 'value' && prompt.text.includes('\n'))
+    return [{ kind: 'draft', area }];
+  if (detail !== undefined) {
+    const own = { kind: 'detail', area: detailArea(state) } as const;
+    return own.area.width < area.width ? [{ kind: 'keys', area: split(area)[0] }, own] : [own];
+  }
+  return view === 'load' || isZoomed ? [{ kind: view, area }] : listPanes(state, view, area);
+}
+
+/** A list and, where there is room, what belongs beside it. */
+function listPanes(state: DashboardState, view: ListView, area: Area): readonly SizedPane[] {
+  const { lists, size } = state.ui;
+  const [narrow, wide] = split(area);
+  const { nodes, strip } = bandsOf(state);
+  // The nodes have a band of their own, so the keys stay while they are chosen.
+  const list = view === 'nodes' && nodes > 0 ? 'keys' : view;
+  const hasWatch = isWatching(state) && strip === 0;
+  if (!hasWatch && (area.width < 72 || (list !== 'keys' && list !== 'raft')))
+    return [{ kind: list, area }];
+  // Search results have whole names, and need the room more than their preview.
+  const isWide =
+    list === 'raft' || (list === 'keys' && lists.keys.filter !== '' && size.columns < 120);
+  const beside = list === 'raft' ? 'log' : 'preview';
+  return [
+    { kind: list, area: isWide ? wide : narrow },
+    { kind: hasWatch ? 'changes' : beside, area: isWide ? narrow : wide },
+  ];
+}
+
+function isWatching({ ui }: DashboardState): boolean {
+  return ui.watch?.isPinned === true && ui.view !== 'changes';
+}

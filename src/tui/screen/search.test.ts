@@ -1,0 +1,81 @@
+import { expect, it, onTestFinished } from 'vitest';
+import {
+  arrive,
+  exampleDashboard,
+  exampleNowMs,
+} from '../../../test/support/tui/example-dashboard.ts';
+import {
+  type ExampleScreen,
+  startExampleScreen,
+} from '../../../test/support/tui/example-screen.ts';
+import { previewOf } from '../../terminal/value-preview.ts';
+import { withFilter } from '../state/reduce-prompt.ts';
+import { keysQuery } from '../state/selectors.ts';
+
+const key = 'services/payments/eu-west-1/production/database/primary/connection/pool-size';
+const text = Array.from({ length: 90 }, (_, at) =>
+  at % 30 === 29 ? `a Needle in ${at + 1}` : 'hay',
+).join('\n');
+const value = previewOf(Buffer.from(text), 4096);
+const facts = { revision: 1, leaseId: 0, expiresAtMs: undefined, value };
+
+/** At 80x24 without colors, with the one key as the result of this search. */
+async function searched(filter: string): Promise<ExampleScreen> {
+  const state = withFilter(exampleDashboard({ size: { columns: 80, rows: 24 } }), filter);
+  const entries = [{ type: 'key', key, changedAtMs: undefined, ...facts } as const];
+  const page = { query: keysQuery(state), entries, more: false, earlier: false, total: 1 };
+  const screen = await startExampleScreen(
+    arrive(state, exampleNowMs, [{ type: 'keys', value: page }]),
+    { colors: 'off' },
+  );
+  onTestFinished(() => screen.end());
+  return screen;
+}
+
+async function open({ press, store }: ExampleScreen): Promise<void> {
+  await press('\r');
+  const detail = { key, item: { ...facts, createRevision: 1, version: 1 }, history: [] };
+  store.dispatch({
+    type: 'received',
+    nowMs: exampleNowMs,
+    updates: [{ type: 'keyDetail', value: detail }],
+  });
+  await press();
+}
+
+it('shows the match in the middle of a long name', async () => {
+  expect((await searched('DATAB')).terminal.styledText()).toMatch(/▸….*⟦bi:datab⟧/);
+});
+
+it('shows the match of a value search in the row, in the preview and in the opened key', async () => {
+  const screen = await searched('=needle');
+  expect(screen.terminal.text()).toMatch(/▸.*Needle in 30[\s\S]*│ a Needle in 30/);
+  await open(screen);
+  expect(screen.terminal.text()).toMatch(/a Needle in 30[\s\S]*\/needle 1 of 3/);
+});
+
+it('finds text in an open value, and steps through the matches in both directions', async () => {
+  const screen = await searched('');
+  const { press, terminal, store } = screen;
+  await open(screen);
+  await press('/needle\r', 'n');
+  expect(terminal.styledText()).toMatch(/a ⟦bi:Needle⟧ in 60[\s\S]*2 of 3/);
+  await press('N', 'N');
+  expect(terminal.text()).toMatch(/a Needle in 90[\s\S]*3 of 3/);
+  await press('\x1b[H');
+  expect(terminal.text()).toContain('lines 1-');
+  await press('/nothing\r');
+  expect(terminal.text()).toContain('/nothing no match');
+  await press('\x1b');
+  await expect.poll(() => store.getState().ui.detail).toMatchObject({ key, search: undefined });
+});
+
+it('zooms the focused pane, and goes back', async () => {
+  const { press, terminal } = await searched('');
+  const before = terminal.text();
+  await press('Z');
+  expect(terminal.text().match(/[┏╭]/g)).toEqual(['┏']);
+  expect(terminal.text().split('\n')[22]).toMatch(/^┗━{78}┛$/);
+  await press('Z');
+  expect(terminal.text()).toBe(before);
+});

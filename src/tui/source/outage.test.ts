@@ -1,0 +1,73 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { until } from '../../../test/support/poll.ts';
+import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { screenText } from '../screen/dashboard.tsx';
+import { initialState } from '../state/state.ts';
+import { createDashboardStore } from '../state/store.ts';
+import { subscriptionsOf } from '../state/subscriptions.ts';
+import { LiveSource } from './live-source.ts';
+
+it('opens without a quorum on stale reads, and recovers by itself', async () => {
+  const { client, store, shows, start } = dashboard();
+  const healthy = new Map(client.statuses);
+  for (const [id, status] of healthy)
+    client.statuses.set(id, { ...status, role: 'candidate', leaderId: '', peers: [] });
+  client.failures.set('range', 'silence');
+  client.ageMs = 180_000;
+  start();
+  await shows(/Keys .*STALE 3m.*cfg\/ .*STALE 3m.*\n.*cfg\/.* port +8080/);
+
+  // Its watch never starts.
+  const detail = { type: 'key', key: 'cfg/port', format: 'auto', scroll: 0 } as const;
+  store.dispatch({ type: 'detailOpened', detail });
+  await shows(/cfg\/port .*STALE 3m.*\n.*version 1[\s\S]*8080/);
+
+  store.dispatch({ type: 'dismissed' });
+  client.put('cfg/port', '9090');
+  client.failures.clear();
+  for (const [id, status] of healthy) client.statuses.set(id, status);
+  expect(await shows(/^(?![\s\S]*STALE)[\s\S]*port +9090/)).toContain('leader n1');
+});
+
+it('keeps the visited folders and their values when no node answers', async () => {
+  const { client, store, shows, start } = dashboard();
+  start();
+  await shows(/leader n1[\s\S]*port +8080/);
+  store.dispatch({ type: 'prefixEntered', prefix: 'cfg/' });
+  await shows(/─ cfg\/port /);
+
+  for (const method of ['range', 'staleRange', 'watch']) client.failures.set(method, 'silence');
+  client.failures.set('status', new MokvError('UNAVAILABLE', 'cannot connect to 10.0.0.1:8400'));
+  const [header] = (await shows(/Keys .*STALE \d+s.*cfg\/port .*STALE.*\n.*8080/)).split('\n');
+  expect(header).toMatch(/^ 3fa9c1d2 +STALE/);
+  expect(header).not.toContain('10.0.0.1');
+
+  store.dispatch({ type: 'prefixLeft' });
+  await shows(/Keys .*STALE.*\n.*▸cfg\//);
+});
+
+function dashboard() {
+  const setup = { clusterName: '', isProduction: false, charset: 'unicode' } as const;
+  const store = createDashboardStore(
+    initialState({ setup, nowMs: Date.now(), intervalMs: 50, writes: 'off' }),
+  );
+  const client = new FakeSourceClient();
+  client.put('cfg/port', '8080');
+  for (const [id, status] of client.statuses)
+    client.statuses.set(id, { ...status, clusterId: '3fa9c1d27b40e865' });
+  const start = (): void => {
+    const ending = new AbortController();
+    const running = new LiveSource({ client, store, subscriptionsOf }).run(ending.signal);
+    onTestFinished(() => {
+      ending.abort();
+      return running;
+    });
+  };
+  const shows = (wanted: RegExp): Promise<string> =>
+    until(`${wanted}`, () => {
+      const text = screenText(store.getState());
+      return wanted.test(text) ? text : undefined;
+    });
+  return { client, store, shows, start };
+}

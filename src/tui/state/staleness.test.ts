@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import {
+  arrive,
+  exampleCluster,
+  exampleDashboard,
+  exampleNowMs,
+} from '../../../test/support/tui/example-dashboard.ts';
+import type { Update } from './actions.ts';
+import { staleAgeMs } from './staleness.ts';
+
+function clusterAt(atMs: number, leaderId: string | undefined): Update {
+  const heard = { ...exampleCluster.heard, statusAtMs: atMs };
+  return { type: 'cluster', value: { ...exampleCluster, atMs, heard, leaderId } };
+}
+
+it('dates watched data from the start of an outage, and polled data from its last answer', () => {
+  const read = arrive(exampleDashboard({ size: { columns: 80, rows: 24 } }), exampleNowMs, [
+    { type: 'sessions', value: { sessions: [], total: 0 } },
+  ]);
+  const [healthyMs, lostMs] = [exampleNowMs + 50_000, exampleNowMs + 53_000];
+  const healthy = arrive(read, healthyMs, [clusterAt(healthyMs, 'n1')]);
+  const lost = arrive(healthy, lostMs, [clusterAt(lostMs, undefined)]);
+  expect(staleAgeMs(healthy, 'keys')).toBeUndefined();
+  expect(staleAgeMs(lost, 'keys')).toBe(3000);
+  expect(staleAgeMs(lost, 'sessions')).toBe(53_000);
+  expect(staleAgeMs(lost, 'events')).toBeUndefined();
+});

@@ -1,0 +1,34 @@
+import type { Consistency } from '../../client/kv-api.ts';
+import type { Part } from './model.ts';
+import type { DashboardState } from './state.ts';
+
+/** Each node reports these by itself, so they stay current without a quorum. */
+const nodeLocalParts: ReadonlySet<Part> = new Set(['cluster', 'load', 'events', 'nodeDetail']);
+
+/** Why the cluster cannot serve linearizable reads; undefined while it can. */
+export function outageOf({
+  connection,
+  cluster,
+}: DashboardState): 'unreachable' | 'leaderless' | undefined {
+  if (connection.type === 'stale') return 'unreachable';
+  const known = cluster.failure === undefined ? cluster.latest?.value : undefined;
+  const isLeaderless = known && (known.leaderId === undefined || known.quorum.canLose < 0);
+  return isLeaderless ? 'leaderless' : undefined;
+}
+
+/** A linearizable read would only wait out an outage, whereas any surviving node answers a stale one. */
+export function consistencyOf(state: DashboardState): Consistency {
+  return outageOf(state) === undefined ? 'linearizable' : 'stale';
+}
+
+/** The age of data that may be out of date, in milliseconds; undefined for current or missing data. */
+export function staleAgeMs(state: DashboardState, part: Part): number | undefined {
+  const { connection, nowMs } = state;
+  const { latest, failure } = state[part];
+  if (latest === undefined) return undefined;
+  const isNodeLocal = nodeLocalParts.has(part);
+  if (isNodeLocal && connection.type === 'stale') return Math.max(nowMs - connection.sinceMs, 0);
+  const isStale =
+    latest.isStale || failure?.type === 'failed' || (!isNodeLocal && outageOf(state) !== undefined);
+  return isStale ? Math.max(nowMs - latest.atMs, 0) : undefined;
+}
