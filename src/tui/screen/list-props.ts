@@ -9,6 +9,7 @@ import { hasViewFocus, keysQuery, peekedScroll, showsValues } from '../state/sel
 import { type DashboardState, type ListView, viewTitle } from '../state/state.ts';
 import { type Area, clampScroll, inside } from './layout.ts';
 import type { ListPaneProps } from './list-pane.tsx';
+import { headingWidth } from './pane.tsx';
 
 /** The rows of a view around the selected one, or why it has none. */
 export function listPaneProps(state: DashboardState, view: ListView, area: Area): ListPaneProps {
@@ -31,7 +32,10 @@ export function listPaneProps(state: DashboardState, view: ListView, area: Area)
   return {
     area,
     title: viewTitle(view),
-    remarks: [...ownRemarks(state, view, width), ...orderRemarks(state, view, list)],
+    remarks: [
+      ...ownRemarks(state, view, headingWidth(area, staleMs)),
+      ...orderRemarks(state, view, list),
+    ],
     staleMs,
     hasFocus,
     table: { list, from, width, height: height - notes.length, cursor, hasHeader: isHeaded },

@@ -19,6 +19,15 @@ export interface FrameProps {
   readonly hasFocus?: boolean;
 }
 
+/** The cells for the title and its remarks. */
+export function headingWidth(area: Area, staleMs: number | undefined): number {
+  return inside(area).width - staleBadge(staleMs).length;
+}
+
+function staleBadge(staleMs: number | undefined): string {
+  return staleMs === undefined ? '' : ` STALE ${formatAge(staleMs)} `;
+}
+
 /** A box with its title in the border. */
 export function Pane({
   area,
@@ -35,7 +44,7 @@ export function Pane({
     ...plain(` ${title} `, hasFocus ? 'leader' : 'strong'),
     ...remarks.flatMap((remark) => (remark ? plain(` ${remark} `) : [])),
   ];
-  const badge = staleMs === undefined ? '' : ` STALE ${formatAge(staleMs)} `;
+  const badge = staleBadge(staleMs);
   return (
     <Box
       {...area}
@@ -47,7 +56,7 @@ export function Pane({
       borderDimColor={dimColor}
     >
       <Box position="absolute" top={-1}>
-        <Row line={heading} width={inside(area).width - badge.length} />
+        <Row line={heading} width={headingWidth(area, staleMs)} />
       </Box>
       {badge !== '' && (
         <Box position="absolute" top={-1} right={1}>

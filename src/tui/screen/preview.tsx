@@ -11,7 +11,7 @@ import { entryId, folderList, selectedEntry } from '../state/lists.ts';
 import { peekedScroll, soughtValue } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { type Area, clampScroll, inside, scrollTo } from './layout.ts';
-import { type FrameProps, Pane, TextPane } from './pane.tsx';
+import { type FrameProps, headingWidth, Pane, TextPane } from './pane.tsx';
 import { Row } from './row.tsx';
 import { shownValue } from './shown-value.ts';
 import { Table, type TableProps } from './table.tsx';
@@ -42,18 +42,20 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
   const { charset } = state.setup;
   const id = entryId(entry);
   const peeked = peekedScroll(state, id);
-  const frame = {
-    area,
-    id,
-    title: shortenMiddle(printable(nameOf(entry), charset), width - 2, charset),
+  const frameOf = (staleMs: number | undefined): Omit<PreviewProps, 'body' | 'facts'> => {
+    const title = shortenMiddle(
+      printable(nameOf(entry), charset),
+      headingWidth(area, staleMs) - 2,
+      charset,
+    );
+    return { area, id, title, staleMs };
   };
   if (entry.type === 'group') {
     const list = folderList(state, entry.prefix);
     const { failure, staleMs } = paneStatus(state, 'folder', list.total > 0);
     const from = clampScroll(peeked ?? 0, list.total, height);
     return {
-      ...frame,
-      staleMs,
+      ...frameOf(staleMs),
       body: { list, from, width, height, cursor: 'none', hasHeader: false },
       facts: failure ? plain(` ${failure} `, 'bad') : plain(` ${count(entry.keys, 'key')} `, 'dim'),
     };
@@ -70,8 +72,7 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
     ...(lines.length > height ? ['Enter shows all'] : []),
   ];
   return {
-    ...frame,
-    staleMs: paneStatus(state, 'keys').staleMs,
+    ...frameOf(paneStatus(state, 'keys').staleMs),
     body: { lines: highlightMatches(lines, matches), scroll },
     facts: plain(` ${facts.join('  ')} `, 'dim'),
   };

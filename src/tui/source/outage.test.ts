@@ -44,7 +44,9 @@ it('keeps the visited folders and their values when no node answers', async () =
   expect(header).not.toContain('10.0.0.1');
 
   store.dispatch({ type: 'prefixLeft' });
-  await shows(/Keys .*STALE.*\n.*▸cfg\//);
+  await shows(/Keys .*STALE.*\n.*▸cfg\/.*8080/);
+  store.dispatch({ type: 'valuesToggled' });
+  expect(screenText(store.getState())).not.toContain('8080');
 });
 
 function dashboard() {

@@ -71,7 +71,11 @@ export function listOf(state: DashboardState, view: ListView): List {
     case 'events':
       return list(shownStory(state), storyColumns, ({ id }) => id);
     case 'keys':
-      return list(shownEntries(state), keyColumnsAt(state, keysQuery(state).prefix), entryId);
+      return list(
+        withoutHiddenValues(state, shownEntries(state)),
+        keyColumnsAt(state, keysQuery(state).prefix),
+        entryId,
+      );
     case 'raft':
       return list(cluster?.peers, peerColumns, ({ id }) => id);
     case 'changes':
@@ -126,9 +130,18 @@ export function folderList(state: DashboardState, prefix: string): List {
   const folder = state.folder.latest?.value;
   return plainList(
     state,
-    folder?.prefix === prefix ? folder.entries : [],
+    withoutHiddenValues(state, folder?.prefix === prefix ? folder.entries : []),
     keyColumnsAt(state, prefix),
   );
+}
+
+/** The next page comes without values, but while no node answers there is no next page. */
+function withoutHiddenValues(
+  state: DashboardState,
+  entries: readonly KeyEntry[],
+): readonly KeyEntry[] {
+  if (showsValues(state)) return entries;
+  return entries.map((entry) => (entry.type === 'key' ? { ...entry, value: undefined } : entry));
 }
 
 function keyColumnsAt(state: DashboardState, prefix: string): readonly Column<KeyEntry>[] {
