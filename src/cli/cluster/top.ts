@@ -93,7 +93,7 @@ async function runTop(run: Run<TopOptions>): Promise<void> {
   });
   // Loading Ink blocks the event loop. On a busy machine, polls in flight would time out and show healthy nodes as down.
   if (mode === 'screen') await import('../../tui/run-screen.tsx');
-  const store = await createStore(run);
+  const store = await createStore(run, mode);
   await withMonitoringClient(run, async (client) => {
     const ending = new AbortController();
     const signal = AbortSignal.any([run.signal, ending.signal]);
@@ -121,14 +121,16 @@ async function runTop(run: Run<TopOptions>): Promise<void> {
   });
 }
 
-async function createStore(run: Run<TopOptions>): Promise<DashboardStore> {
+async function createStore(run: Run<TopOptions>, mode: TopMode): Promise<DashboardStore> {
   const { environment, options } = run;
   const connection = await resolveConnection(environment, options);
   const isDev = run.dashboardHost?.type === 'dev' || connection.endpoints.source === devSource;
+  // Scripts read the endpoint in the first line of a page.
+  const unnamed = mode === 'screen' ? (isDev ? 'dev' : '') : (connection.endpoints.value[0] ?? '');
   return createDashboardStore(
     initialState({
       setup: {
-        clusterName: shownContext(connection) ?? (isDev ? 'dev' : ''),
+        clusterName: shownContext(connection) ?? unnamed,
         isProduction: connection.production,
         charset: options.ascii ? 'ascii' : charsetOf(environment),
         host: run.dashboardHost?.type,
