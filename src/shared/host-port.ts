@@ -29,12 +29,13 @@ export function parseEndpoint(text: string): HostPort {
 }
 
 export const defaultPort = 8400;
+export const defaultGossipPort = 8401;
 
 /** Adds the default port to a host that a user gave without one. Returns any other text as it is. */
-export function withDefaultPort(text: string): string {
-  if (/^\[.*\]$/.test(text) && isIPv6(text.slice(1, -1))) return `${text}:${defaultPort}`;
+export function withDefaultPort(text: string, port: number = defaultPort): string {
+  if (/^\[.*\]$/.test(text) && isIPv6(text.slice(1, -1))) return `${text}:${port}`;
   // IPv6 needs its brackets, because `::1:8400` is a valid address too.
-  return isHostName(text) ? `${text}:${defaultPort}` : text;
+  return isHostName(text) ? `${text}:${port}` : text;
 }
 
 /** Splits a list of endpoints as users write it, such as `n1, n2:8410`. */

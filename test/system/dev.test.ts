@@ -95,6 +95,12 @@ it('a cluster that is kept goes on with its data, and refuses another number of 
   const flags = ['--nodes', '1', '--keep', keep];
   const first = await start(flags);
   expect(await mokv(['set', 'a', '1'], { env: first.variables })).toMatchObject({ code: 0 });
+  const config = await readFile(join(keep, 'n1.yaml'), 'utf8');
+  expect(await mokv(['dev', ...flags, '--tokens'], { env: { HOME: home } })).toMatchObject({
+    code: 6,
+    stderr: expect.stringContaining(`the cluster in ${keep} are in use`),
+  });
+  expect(await readFile(join(keep, 'n1.yaml'), 'utf8')).toBe(config);
   expect(await first.end('SIGTERM')).toBe(0);
   const second = await start(flags);
   expect(second.variables).toEqual(first.variables);

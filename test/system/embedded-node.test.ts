@@ -204,6 +204,15 @@ describe('serve --repl', () => {
   });
 });
 
+it('dev --repl runs a script, exits with its code and cleans up', async () => {
+  const result = await mokv(['dev', '--repl', '--nodes=1'], {
+    env,
+    stdin: 'set a 1 -q; get a; get b',
+  });
+  expect(result).toMatchObject({ code: 3, stdout: '1' });
+  expect(await leftovers()).toEqual([]);
+});
+
 it.each(['serve', 'dev'])('%s --top without a terminal starts nothing', async (name) => {
   const result = await mokv([name, '--top'], { env });
   expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('needs a terminal') });
@@ -226,7 +235,12 @@ describe('with mokv dev running', () => {
   it('repl finds its credentials with and without --join, for any of its addresses', async () => {
     const gossip = `127.0.0.1:${member.gossipPort}`;
     const rpc = `127.0.0.1:${member.rpcPort}`;
-    for (const words of [['--join'], ['--join', gossip], ['--join', rpc], ['-e', rpc]]) {
+    for (const words of [
+      ['--join'],
+      ['--join', gossip],
+      ['--join', rpc],
+      ['-e', `localhost:${member.rpcPort}`],
+    ]) {
       const result = await mokv(['repl', ...words, '-c', 'get greeting'], { env });
       expect(result, words.join(' ')).toEqual({ code: 0, stdout: 'hello', stderr: '' });
     }
@@ -248,7 +262,7 @@ describe('with mokv dev running', () => {
     const wrongKey = { MOKV_GOSSIP_KEY_FILE: `${home}/other/gossip.key` };
     expect(await attempt(`127.0.0.1:${member.gossipPort}`, wrongKey)).toMatchObject({
       code: 8,
-      stderr: expect.stringMatching(/no leader added this node within .*: a gossip /),
+      stderr: expect.stringMatching(/could not join within 2s: \S.*\nhint: .*gossip key/),
     });
     expect(await leftovers()).toHaveLength(1);
     expect(existsSync(join(home, '.mokv'))).toBe(false);

@@ -7,8 +7,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
-import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
-import { formatContact } from '../../shared/quantity.ts';
+import {
+  defaultGossipPort,
+  formatHostPort,
+  type HostPort,
+  parseHostPort,
+  withDefaultPort,
+} from '../../shared/host-port.ts';
+import { formatAge } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import type { Run } from '../command-context.ts';
@@ -58,7 +64,7 @@ export async function joinCluster(
 }
 
 function parseAddress(address: string): HostPort {
-  const member = parseHostPort(address);
+  const member = parseHostPort(withDefaultPort(address, defaultGossipPort));
   if (member !== undefined) return member;
   throw new MokvError('USAGE', `${quoted(address)} is not an address of the form host:port`, {
     hint: addressHint,
@@ -114,12 +120,12 @@ function waitUntilJoined(run: Run, child: ChildNode): Promise<void> {
       const { hasLeader, reason, warning } = child.progress;
       if (hasLeader) deadline = performance.now() + limitMs;
       if (performance.now() > deadline) {
-        const message = `no leader added this node within ${formatContact(limitMs)}`;
+        const message = `could not join within ${formatAge(limitMs)}`;
         throw new MokvError(
           'UNHEALTHY',
           warning === undefined ? message : `${message}: ${warning}`,
           {
-            hint: `check the quorum with 'mokv doctor'. ${addressHint}`,
+            hint: "joining needs a member's gossip address, the current gossip key (or --insecure for a cluster without TLS) and a quorum; 'mokv doctor' checks the cluster",
           },
         );
       }

@@ -44,6 +44,8 @@ with the same certificates, tokens and permissions. For a node started with
     curl "\${tls[@]}" $url
     curl "\${tls[@]}" -X DELETE $url
 
+For 'mokv dev', use an address and the three files from the variables it prints.
+
 The body is the value, byte for byte. With --insecure nodes, use http:// and no
 certificates. proto/openapi.yaml in the package describes the whole API,
 including lists, watches and conditional writes.

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
-import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
@@ -20,11 +19,12 @@ import { DevNodes } from './dev/dev-nodes.ts';
 import {
   configFileOf,
   type DevNode,
+  isAnyServed,
   portsPerNode,
   prepareDevCluster,
 } from './dev/prepare-cluster.ts';
 import { untilReady, whileAllRun } from './dev/wait-until-ready.ts';
-import { openDashboard, requireTerminal } from './open-dashboard.ts';
+import { openDashboard, openRepl, requireTerminal } from './foreground.ts';
 
 const limits = { nodesMax: 7 } as const;
 
@@ -34,6 +34,7 @@ interface DevOptions {
   readonly keep?: string;
   readonly tokens?: boolean;
   readonly top?: boolean;
+  readonly repl?: boolean;
 }
 
 interface Place {
@@ -60,7 +61,8 @@ export const command: Declaration = {
   ],
   exitCodes: [0, 2, 6, 8],
   flags: [
-    flag('--top', 'open the dashboard, where you can kill and restart nodes'),
+    flag('--top', 'open the dashboard, where you can kill and restart nodes').conflicts('repl'),
+    flag('--repl', 'open the REPL'),
     flag('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount),
     flag('--port <port>', 'first port, of ten for each node (by default, free ones)', parsePort),
     flag('--keep <directory>', 'keep the data here; the next run goes on with it'),
@@ -129,7 +131,7 @@ async function dev(run: LocalRun<DevOptions>): Promise<void> {
     ready = nodes;
     const isFound = await announce(run, directory, nodes);
     const cluster = { place, nodes, processes, isFound };
-    if (run.options.top) return await showDashboard(run, cluster, children);
+    if (run.options.top || run.options.repl) return await runForeground(run, cluster, children);
     await printCluster(run, cluster);
     await untilOver(run, directory, processes);
   } finally {
@@ -174,7 +176,8 @@ async function printCluster(
   );
 }
 
-async function showDashboard(
+/** Runs the dashboard or the REPL until the user quits. */
+async function runForeground(
   run: LocalRun<DevOptions>,
   { place: { directory }, nodes, isFound }: RunningCluster,
   children: DevNodes,
@@ -182,13 +185,10 @@ async function showDashboard(
   const path = join(directory, 'env');
   const text = `${exportsText(directory, nodes)}\n`;
   await writeNewFile({ path, text, access: 'public', ifPresent: 'replace', isTemporary: true });
-  const welcome = [
-    'K kills the selected node, U restarts it. Or type: set greeting hello',
-    isFound
-      ? `Other terminals reach this cluster too. Logs: ${directory}`
-      : `In other terminals, first run: . ${shellWord(path)}`,
-  ];
-  // Nothing of the user's variables and current context may apply, because they can be those of another cluster.
+  const elsewhere = isFound
+    ? `Other terminals reach this cluster too. Logs: ${directory}`
+    : `In other terminals, first run: . ${shellWord(path)}`;
+  // The user's variables and current context must not apply, because they may be those of another cluster.
   const environment = environmentFor(
     { ...run.environment, context: undefined, access: undefined },
     {
@@ -197,9 +197,18 @@ async function showDashboard(
       ...credentialFiles(directory),
     },
   );
-  const host = { type: 'dev', welcome, control: children.control.bind(children) } as const;
-  const exit = await openDashboard({ ...run, environment }, run.options, host);
-  if (exit !== 0 && !run.signal.aborted) throw new ReportedExit(exit);
+  const context = { ...run, environment };
+  const exit = run.options.top
+    ? await openDashboard(context, run.options, {
+        type: 'dev',
+        welcome: [
+          'K kills the selected node, U restarts it. Or type: set greeting hello',
+          elsewhere,
+        ],
+        control: (verb, name) => children.control(verb, name),
+      })
+    : await openRepl(context, run.options, ['The cluster stops when you quit.', elsewhere]);
+  if (exit !== 0) throw new ReportedExit(exit);
 }
 
 /** Reports each node that ends. Rejects when none is left. */
@@ -220,19 +229,6 @@ async function untilOver(
     if (!signal.aborted) throw new MokvError('UNAVAILABLE', 'all nodes have ended');
   });
   await Promise.race([signalled, allEnded]);
-}
-
-async function isAnyServed(nodes: readonly DevNode[]): Promise<boolean> {
-  const answers = nodes.map(async ({ rpcPort: port }) => {
-    const socket = connect({ host: '127.0.0.1', port });
-    const isServed = await once(socket, 'connect').then(
-      () => true,
-      () => false,
-    );
-    socket.destroy();
-    return isServed;
-  });
-  return (await Promise.all(answers)).includes(true);
 }
 
 function programOf({ environment }: CommandContext): string {

@@ -3,13 +3,10 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { type CommandContext, type LocalRun, withOptions } from '../command-context.ts';
-import { writeLines } from '../output/output.ts';
-import { showsProgress } from '../output/progress.ts';
-import { runShell } from '../repl/run-shell.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
 import type { NodeFlags } from './child-node.ts';
 import { runEmbeddedNode } from './embedded-node.ts';
-import { openDashboard, requireTerminal } from './open-dashboard.ts';
+import { openDashboard, openRepl, requireTerminal } from './foreground.ts';
 import type { StartedNode } from './serve/node-report.ts';
 
 const limits = { probeMs: 2000 } as const;
@@ -18,8 +15,7 @@ export function serveWithRepl(run: LocalRun, flags: NodeFlags): Promise<void> {
   return runEmbeddedNode(run, flags, async (outer, node) => {
     // Without credentials the REPL still opens, because `.use` can select some.
     const context = (await withCredentials(outer, node)) ?? outer;
-    if (showsProgress(run, run.options)) await writeLines(run.stderr, welcome(node));
-    return runShell(context, { commands: undefined, continues: false, home: node.address });
+    return openRepl(context, run.options, welcome(node), node.address);
   });
 }
 

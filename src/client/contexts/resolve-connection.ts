@@ -252,7 +252,9 @@ function layerOfDevCluster(
     ['ca.pem', 'data'].some((name) => home !== undefined && existsSync(join(home, '.mokv', name)));
   const cluster = hasOwn ? undefined : readDevCluster(environment);
   const chosen = flags.given.endpoints ? splitEndpoints(flags.given.endpoints.value) : [];
-  const isMeant = chosen.every((one) => cluster?.endpoints.split(',').includes(one));
+  const isMeant = chosen.every((one) =>
+    cluster?.endpoints.split(',').includes(one.replace(/^localhost:/, '127.0.0.1:')),
+  );
   return { insecure: undefined, given: givenBy((isMeant && cluster) || {}, () => devSource) };
 }
 

@@ -1,4 +1,4 @@
-import { defaultPort } from '../../shared/host-port.ts';
+import { defaultGossipPort, defaultPort } from '../../shared/host-port.ts';
 import { nodeNameOfHost } from '../../shared/names.ts';
 import type { ConfigKey, DefaultSituation } from './config-key.ts';
 import { limitKeys } from './limit-keys.ts';
@@ -55,7 +55,7 @@ export const configKeys = {
   'bind-addr': {
     topic: 'node',
     rule: hostPortRule,
-    default: '127.0.0.1:8401',
+    default: `127.0.0.1:${defaultGossipPort}`,
     help: 'address that gossip listens on, with UDP and TCP; rpc-port listens on the same host',
   },
   'rpc-port': {

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { issueIdentity } from '../../../pki/authority.ts';
 import { isPresent, readAuthority, writeKeyedCertificate } from '../../../pki/certificate-files.ts';
@@ -74,6 +76,15 @@ async function nodesIn(request: DevClusterRequest): Promise<readonly DevNode[] |
     });
   }
   refuseAnotherShape(request, nodes);
+  if (await isAnyServed(nodes)) {
+    throw new MokvError(
+      'UNAVAILABLE',
+      `the ports of the cluster in ${request.directory} are in use`,
+      {
+        hint: "stop the 'mokv dev' or 'mokv serve' that is running it, or give another directory",
+      },
+    );
+  }
   return nodes;
 }
 
@@ -157,4 +168,17 @@ peer-tls-key-file: ${file(`${peer}-key.pem`)}
 peer-tls-ca-file: ${file('ca.pem')}
 gossip-key-file: ${file('gossip.key')}
 `;
+}
+
+export async function isAnyServed(nodes: readonly DevNode[]): Promise<boolean> {
+  const answers = nodes.map(async ({ rpcPort: port }) => {
+    const socket = connect({ host: '127.0.0.1', port });
+    const isServed = await once(socket, 'connect').then(
+      () => true,
+      () => false,
+    );
+    socket.destroy();
+    return isServed;
+  });
+  return (await Promise.all(answers)).includes(true);
 }

@@ -47,7 +47,7 @@ export async function reportStart({ loaded, logFile, node, logger }: Started): P
     const progress = {
       hasLeader: node.hasLeader(),
       reason: state.reason,
-      warning: lastWarning(logger),
+      warning: firstWarning(logger),
     };
     const text = JSON.stringify(progress);
     if (text !== last) await send({ type: 'progress', ...progress });
@@ -61,12 +61,12 @@ export async function reportFailure(error: unknown): Promise<void> {
   await send({ type: 'failed', code, message, hint });
 }
 
-function lastWarning(logger: NodeLogger): string | undefined {
-  const warning = logger
+/** The first warning with a reason is the cause, and later ones describe its consequences. */
+function firstWarning(logger: NodeLogger): string | undefined {
+  return logger
     .lines(limits.logLines)
-    .map((line): { level: string; msg: string; reason?: string } => JSON.parse(line))
-    .findLast(({ level }) => level === 'warn' || level === 'error');
-  return warning && [warning.msg, warning.reason ?? []].flat().join(': ');
+    .map((line): { level: string; reason?: string } => JSON.parse(line))
+    .find(({ level, reason }) => level === 'warn' && reason !== undefined)?.reason;
 }
 
 /** A report that cannot be sent is dropped, because the parent is gone. */

@@ -33,6 +33,6 @@ export interface NodeProgress {
   readonly hasLeader: boolean;
   /** Why the node is not ready; undefined when it is. */
   readonly reason?: string | undefined;
-  /** The latest warning in its log. */
+  /** The reason of the first warning in its log, such as a failure to join. */
   readonly warning?: string | undefined;
 }

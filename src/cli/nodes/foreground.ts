@@ -1,6 +1,10 @@
 import { MokvError } from '../../shared/errors.ts';
+import type { HostPort } from '../../shared/host-port.ts';
 import type { DashboardHost } from '../../terminal/dashboard-host.ts';
 import type { CommandContext, OutputOptions } from '../command-context.ts';
+import { writeLines } from '../output/output.ts';
+import { showsProgress } from '../output/progress.ts';
+import { runShell } from '../repl/run-shell.ts';
 import { run } from '../run.ts';
 
 /** Called before any node starts. */
@@ -21,4 +25,15 @@ export function openDashboard(
   const interval = dashboardHost.type === 'dev' ? ['--interval=500ms'] : [];
   const argv = ['top', '--output=plain', `--color=${color}`, ...interval];
   return run({ ...context, argv, dashboardHost });
+}
+
+/** Runs the REPL on stdin, and returns its exit code. It reads from `home` if that is given. */
+export async function openRepl(
+  context: CommandContext,
+  options: OutputOptions,
+  welcome: readonly string[],
+  home?: HostPort,
+): Promise<number> {
+  if (showsProgress(context, options)) await writeLines(context.stderr, welcome);
+  return runShell(context, { commands: undefined, continues: false, ...(home && { home }) });
 }
