@@ -75,7 +75,7 @@ function endOnFailedOutput(context: CommandContext, interruption: AbortControlle
 function endOnClosedPipe({ argv }: CommandContext): void {
   const { name } = splitCommandLine(argv);
   // A shell knows whether commands remain.
-  if (name === 'repl') return;
+  if (name === 'repl' || ((name === 'serve' || name === 'dev') && argv.includes('--repl'))) return;
   if (name !== 'batch') process.exit(0);
   throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, and the batch may not be complete', {
     hint: 'write the results to a file, or leave them out with -q',

@@ -4,13 +4,14 @@ import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import type { NodeLogger } from '../../../node/observability/logger.ts';
 import type { RunningNode } from '../../../node/start/start-node.ts';
 import { isEveryAddress } from '../../../shared/host-port.ts';
+import { within } from '../../../shared/within.ts';
 import { asMokvError } from '../../report-error.ts';
 import { rootFilesOf } from './next-steps.ts';
 import type { NodeReport } from './node-report.ts';
 
 /** The child's side of child-node.ts. */
 
-const limits = { pollMs: 100, logLines: 50 } as const;
+const limits = { pollMs: 100, logLines: 50, failureMs: 1000 } as const;
 
 /** Aborts when the parent asks the node to stop, or when the kernel closes the channel because the parent is gone. */
 export function stopRequested(): AbortSignal {
@@ -58,7 +59,8 @@ export async function reportStart({ loaded, logFile, node, logger }: Started): P
 /** The parent prints the error, once it has restored the terminal. */
 export async function reportFailure(error: unknown): Promise<void> {
   const { code, message, hint } = asMokvError(error);
-  await send({ type: 'failed', code, message, hint });
+  // A failed node must exit even if its parent is suspended and the channel is full.
+  await within(limits.failureMs, send({ type: 'failed', code, message, hint }));
 }
 
 /** The first warning with a reason is the cause, and later ones describe its consequences. */
