@@ -50,10 +50,12 @@ export interface CommandContext {
 export interface CurrentFolder {
   /** Ends in `/`, or is empty at the root. */
   readonly prefix: string;
-  /** Undefined before the first `cd`. */
+  /** Undefined before the first `cd`, and if the previous folder is unknown. */
   readonly previous: string | undefined;
   /** False in a script. */
   readonly isTyped: boolean;
+  /** True after a script has continued past a failed `cd`: `prefix` is not the folder that it expects. */
+  readonly isUnknown?: boolean;
   change(prefix: string): void;
 }
 

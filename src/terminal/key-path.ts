@@ -43,3 +43,8 @@ export function pathTo(folder: string, key: string): string {
 export function asFolder(name: string): string {
   return name === '' || name.endsWith('/') ? name : `${name}/`;
 }
+
+/** Whether a path names the same key in every folder. */
+export function isAbsolutePath(path: string): boolean {
+  return /^(\/|~(\/|$))/.test(path);
+}

@@ -10,6 +10,7 @@ describe('a folder in place of a key', () => {
     ['get cfg/api', 3, '', 'get --prefix cfg/api/'],
     ['get cfg/api/', 3, '', 'get --prefix cfg/api/'],
     ['exists cfg/api/', 3, '', 'exists --prefix cfg/api/'],
+    ['delete cfg/api', 0, 'OK rev 1\n', 'delete -r cfg/api/'],
     ['delete cfg/api/', 0, 'OK rev 1\n', 'delete -r cfg/api/'],
     ['delete cfg/api --must-exist', 3, '', 'delete -r cfg/api/'],
     ['history cfg/api', 0, '', 'history --prefix cfg/api/'],
@@ -39,12 +40,18 @@ describe('a folder in place of a key', () => {
 describe('a script', () => {
   const cluster = commandsForEachTest();
 
-  it.each(['get a', 'get b --default 1', 'exists b', 'delete b', 'ttl a'])(
-    'pays no extra call for %s',
-    async (line) => {
-      cluster.setKeys({ a: '1', 'b/c': '2' });
-      await cluster.run(line);
-      expect(cluster.calls.filter((method) => /range/i.test(method))).toEqual([]);
-    },
-  );
+  it.each([
+    'get a',
+    'get b --default 1',
+    'exists b',
+    'delete a',
+    'delete b -q',
+    'delete b -j',
+    'delete b --if-exists',
+    'ttl a',
+  ])('pays no extra call for %s', async (line) => {
+    cluster.setKeys({ a: '1', 'b/c': '2' });
+    await cluster.run(line);
+    expect(cluster.calls.filter((method) => /range/i.test(method))).toEqual([]);
+  });
 });

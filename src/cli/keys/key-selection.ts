@@ -13,6 +13,7 @@ import { shellWord } from '../../shared/shell-word.ts';
 import { argument, flag } from '../arguments/flags.ts';
 import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
+import { type Place, pathHere } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';
 
 export interface SelectionOptions {
@@ -72,7 +73,9 @@ export function selectionInsteadOf(
   if (prefix === undefined && match === undefined && !ignoreCase) {
     for (const key of keys) checkKey(key);
     if (keys.length > 0) return undefined;
-    throw new MokvError('USAGE', 'there is no key', { hint: 'give one, or --prefix or --match' });
+    throw new MokvError('USAGE', 'missing argument: KEY', {
+      hint: 'name a key, or use --prefix or --match',
+    });
   }
   const selection = selectionOf(prefix === true ? keys[0] : undefined, options);
   if (keys.length <= (prefix === true ? 1 : 0)) return selection;
@@ -102,33 +105,39 @@ export function selectionText({ range, matching: { match } }: Selection): string
 }
 
 /** The hint for a key or a prefix that was not found, if it looks like a pattern. */
-export function patternHint(command: string, text: string): string | undefined {
-  if (!hasPatternCharacters(text)) return undefined;
-  return `for a pattern: mokv ${command} --match ${shellWord(text)}`;
+export function patternHint(place: Place, command: string, text: string): string | undefined {
+  const path = pathHere(place, text);
+  if (!hasPatternCharacters(path)) return undefined;
+  return `for a pattern: mokv ${command} --match ${shellWord(path)}`;
 }
 
 /** NOT_FOUND for keys that were named. `ofFolder` is the result of `folderHint`. */
 export function keysNotFound(
+  place: Place,
   command: string,
   keys: readonly string[],
   ofFolder?: string,
 ): MokvError {
   const names = `${keys.length === 1 ? 'key' : 'keys'} ${samplesText(keys, keys.length)}`;
-  const hint = ofFolder ?? keys.map((key) => patternHint(command, key)).find(Boolean);
+  const hint = ofFolder ?? keys.map((key) => patternHint(place, command, key)).find(Boolean);
   return new MokvError('NOT_FOUND', `${names} not found`, { hint });
 }
 
 /** NOT_FOUND for a selection without keys. */
-export function noneSelected(command: string, selection: Selection): MokvError {
+export function noneSelected(place: Place, command: string, selection: Selection): MokvError {
   const { match } = selection.matching;
   const hint =
-    match === undefined ? patternHint(command, selection.range.prefix ?? '') : partHint(match);
+    match === undefined
+      ? patternHint(place, command, selection.range.prefix ?? '')
+      : partHint(place, match);
   return new MokvError('NOT_FOUND', `there is no key ${selectionText(selection)}`, { hint });
 }
 
-function partHint(match: string): string | undefined {
+function partHint(place: Place, match: string): string | undefined {
   if (hasPatternCharacters(match)) return undefined;
-  return `a pattern is for the whole key; for a part of it: --match ${shellWord(`*${match}*`)}`;
+  const folder = place.folder?.prefix ?? '';
+  const pattern = match.startsWith(folder) ? `*${match.slice(folder.length)}*` : `~/*${match}*`;
+  return `a pattern is for the whole key; for a part of it: --match ${shellWord(pattern)}`;
 }
 
 /** Whether a person types the command and reads its messages. A script relies on the exit code. */
@@ -184,18 +193,18 @@ export async function isMeantAsPattern(
 
 /** Throws USAGE if the argument of the command is meant as a pattern. The value of --prefix never is. */
 export async function refusePattern(
+  place: Place,
   client: KvClient,
   read: ReadOptions,
-  command: string,
-  argument = '',
+  { command, argument = '' }: { readonly command: string; readonly argument: string | undefined },
 ): Promise<void> {
   if (await isMeantAsPattern(client, argument, { prefix: argument }, read)) {
-    throw patternAsPrefix(command, argument);
+    throw patternAsPrefix(place, command, argument);
   }
 }
 
-export function patternAsPrefix(command: string, text: string): MokvError {
+export function patternAsPrefix(place: Place, command: string, text: string): MokvError {
   return new MokvError('USAGE', `${quoted(text)} is taken as a prefix, and no key starts with it`, {
-    hint: `${patternHint(command, text)}; as it stands: --prefix ${shellWord(text)}`,
+    hint: `${patternHint(place, command, text)}; as it stands: --prefix ${shellWord(pathHere(place, text))}`,
   });
 }

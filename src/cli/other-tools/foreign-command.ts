@@ -7,6 +7,8 @@ export interface Translation {
   readonly operations?: readonly (readonly string[])[];
   /** What differs or what is destroyed. With it the command is only shown, and never run. */
   readonly caveat?: string;
+  /** Whether the command is equivalent only at the root of the REPL. */
+  readonly isForAllKeys?: boolean;
 }
 
 /** A command that people know from another tool. */
@@ -66,7 +68,11 @@ export function missing(names: string, reason: string, hint: string): ForeignCom
 
 export function deleteAllUnder(prefix: string): Translation {
   return prefix === ''
-    ? { words: ['delete', '--all'], caveat: 'this deletes every key of the cluster' }
+    ? {
+        words: ['delete', '--all'],
+        caveat: 'this deletes every key of the cluster',
+        isForAllKeys: true,
+      }
     : { words: ['delete', '--prefix', prefix], caveat: 'this deletes every key with the prefix' };
 }
 

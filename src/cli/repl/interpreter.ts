@@ -86,7 +86,10 @@ export async function runScriptText(
     run: (commands, masked) =>
       rejectShellSyntax(session.options.context, masked, 'script').then(
         () => runInSequence(session, commands, session.signal),
-        (error: unknown) => fail(session, error),
+        (error: unknown) => {
+          session.noteNotRun(commands);
+          return fail(session, error);
+        },
       ),
     runTogether: (commands) => attempt(session, () => runTogether(session, commands)),
     keyOf: (words) => keyOf(session, words),
@@ -131,8 +134,9 @@ async function runInSequence(
 ): Promise<number> {
   session.signal = signal;
   let exit = 0;
-  for (const words of commands) {
+  for (const [at, words] of commands.entries()) {
     exit = await runWords(session, words);
+    if (exit !== 0) session.noteNotRun(commands.slice(at));
     if (exit !== 0 || session.isOver) break;
   }
   if (session.options.isInteractive) await session.output.endLine();

@@ -3,6 +3,7 @@ import { quoted } from '../../shared/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { commandIndex, splitCommandLine, withFlags } from '../arguments/argv.ts';
 import { asksForHelp, type CommandContext, findCommand, mayChange } from '../command-context.ts';
+import { lineAtRoot } from '../keys/key-to-paste.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { lineInShell, translate, writeItAs } from '../other-tools/translate.ts';
 import { write } from '../output/output.ts';
@@ -26,7 +27,10 @@ export async function runCommand(
   const translation = translate(withFlags(words.slice(start), words.slice(0, start)));
   if (translation === undefined) return runOwn(session, await withListForLs(words));
   const line = lineInShell(translation);
-  if (translation.caveat !== undefined) throw writeItAs(line, translation.caveat);
+  if (translation.caveat !== undefined) {
+    const shown = translation.isForAllKeys ? lineAtRoot(session.context, line) : line;
+    throw writeItAs(shown, translation.caveat);
+  }
   if (!isRepeated) await write(session.context.stderr, `= ${escapeLine(line)}\n`);
   if (translation.operations === undefined) return runOwn(session, translation.words);
   session.refuseIfReadOnly(words[start] ?? '');

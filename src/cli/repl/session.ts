@@ -10,7 +10,7 @@ import { ClientPool } from '../client-pool.ts';
 import type { CommandContext, CommandEntry, CurrentFolder } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { ShellOutput } from './command-output.ts';
-import { withFolderCommands } from './folders/folder-commands.ts';
+import { isCd, withFolderCommands } from './folders/folder-commands.ts';
 import { noInput } from './no-input.ts';
 import { defaultSettings, type Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';
@@ -62,6 +62,8 @@ export class Session {
   #connection: ResolvedConnection;
   #prefix = '';
   #previousPrefix: string | undefined;
+  #hasRunCd = false;
+  #isFolderUnknown = false;
   #scriptDepth = 0;
   #isOver = false;
 
@@ -94,16 +96,26 @@ export class Session {
       prefix: this.#prefix,
       previous: this.#previousPrefix,
       isTyped: this.#isTyped,
+      isUnknown: this.#isFolderUnknown,
       change: (prefix) => {
-        this.#previousPrefix = this.#prefix;
+        this.#previousPrefix = this.#isFolderUnknown ? undefined : this.#prefix;
         this.#prefix = prefix;
+        this.#hasRunCd = true;
+        this.#isFolderUnknown = false;
       },
     };
   }
 
+  /** Notes commands that failed or were skipped. At a terminal, the prompt shows that the folder is unchanged. */
+  noteNotRun(commands: readonly (readonly string[])[]): void {
+    if (this.options.terminal !== undefined || !commands.some(isCd)) return;
+    this.#hasRunCd = true;
+    this.#isFolderUnknown = true;
+  }
+
   /** Whether keys are paths. In a script without `cd`, `./a` and `~/a` are literal keys. */
   get hasPaths(): boolean {
-    return !this.hasFullKeys && (this.#isTyped || this.#previousPrefix !== undefined);
+    return !this.hasFullKeys && (this.#isTyped || this.#hasRunCd);
   }
 
   get #isTyped(): boolean {

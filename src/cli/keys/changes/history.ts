@@ -3,7 +3,6 @@ import type { CallOptions, HistoryMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { wordToPaste } from '../../../shared/shell-word.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
@@ -24,6 +23,7 @@ import {
   selectionText,
   watchedRange,
 } from '../key-selection.ts';
+import { keyToPaste, type Place } from '../key-to-paste.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
 import { type ChangeOptions, ChangePrinter } from './change-printer.ts';
@@ -85,7 +85,7 @@ async function history(run: Run<HistoryOptions>, key: string | undefined): Promi
       if (message.type !== 'start') await printer.addChange(message);
       else {
         const start = { ...message, cutKeys: message.cutKeys.filter(isSelected) };
-        cuts.push(...(await cutsOf(client, start, range.prefix ?? key ?? '', call)));
+        cuts.push(...(await cutsOf(run, start, range.prefix ?? key ?? '', { client, call })));
       }
     }
     const keys = selection || printer.count > 0 ? [] : [key ?? ''];
@@ -95,7 +95,8 @@ async function history(run: Run<HistoryOptions>, key: string | undefined): Promi
     const subject = selection ? `a key ${selectionText(selection)}` : quoted(key ?? '');
     const ofLast =
       cuts.length > 0 ? "'mokv get KEY --meta' shows who changed a key last" : undefined;
-    const hint = ofFolder ?? patternHint('history', selection?.range.prefix ?? key ?? '') ?? ofLast;
+    const hint =
+      ofFolder ?? patternHint(run, 'history', selection?.range.prefix ?? key ?? '') ?? ofLast;
     const period = since === undefined ? '' : ' in that period';
     await printNote(run, `no change of ${subject} is known${period}`, hint);
   }
@@ -110,10 +111,10 @@ interface Cut {
 
 /** Says where the history of a key or a prefix is cut short, and how to keep more. */
 async function cutsOf(
-  client: KvClient,
+  place: Place,
   { completeFrom, cutKeys }: Extract<HistoryMessage, { type: 'start' }>,
   name: string,
-  call: CallOptions,
+  { client, call }: { readonly client: KvClient; readonly call: CallOptions },
 ): Promise<Cut[]> {
   const [cutKey] = cutKeys;
   if (completeFrom === 1 && cutKey === undefined) return [];
@@ -127,24 +128,24 @@ async function cutsOf(
     const folder = name.replace(/(?<=\/)[^/]*$/, '') || 'PREFIX';
     cuts.push({
       note: keepsSome ? `changes before revision ${completeFrom} may be missing` : note,
-      hint: ruleOf(name) ? undefined : keepMoreHint({ prefix: folder, versions: 0 }),
+      hint: ruleOf(name) ? undefined : keepMoreHint(place, { prefix: folder, versions: 0 }),
     });
   }
   if (cutKey !== undefined) {
     const rule = ruleOf(cutKey);
     cuts.push({
       note: `the oldest versions of ${samplesText(cutKeys, cutKeys.length)} are not kept`,
-      hint: rule && keepMoreHint(rule),
+      hint: rule && keepMoreHint(place, rule),
     });
   }
   return cuts;
 }
 
-function keepMoreHint({
-  prefix,
-  versions,
-}: Pick<RetentionRule, 'prefix' | 'versions'>): string | undefined {
+function keepMoreHint(
+  place: Place,
+  { prefix, versions }: Pick<RetentionRule, 'prefix' | 'versions'>,
+): string | undefined {
   const more = Math.min(Math.max(2 * versions, 50), limits.versionsMax);
   if (more === versions) return undefined;
-  return `to keep more: mokv retention set ${wordToPaste(prefix, 'PREFIX')} --versions ${more}`;
+  return `to keep more: mokv retention set ${keyToPaste(place, prefix, 'PREFIX')} --versions ${more}`;
 }

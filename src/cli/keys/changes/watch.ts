@@ -107,8 +107,8 @@ async function watchKeys(run: Run<WatchOptions>, argument: string | undefined): 
 
 /** Warns of a prefix that no key has and that looks like a pattern. No key need match it yet. */
 async function checkPrefix(run: Run<WatchOptions>, argument = ''): Promise<void> {
-  if (argument.includes('*') && isAttended(run)) throw patternAsPrefix('watch', argument);
-  const hint = patternHint('watch', argument);
+  if (argument.includes('*') && isAttended(run)) throw patternAsPrefix(run, 'watch', argument);
+  const hint = patternHint(run, 'watch', argument);
   if (hint) await printNote(run, `${quoted(argument)} is taken as a prefix`, hint);
 }
 

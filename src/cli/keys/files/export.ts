@@ -21,6 +21,7 @@ import {
   selectionOf,
   watchedRange,
 } from '../key-selection.ts';
+import { type Place, pathHere } from '../key-to-paste.ts';
 import { LeftOutKeys } from '../left-out-keys.ts';
 import { namesNoKeys } from '../read/list-entries.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
@@ -72,7 +73,7 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
   const past = run.options.rev ?? run.options.at;
   const { prefix = '' } = selection.range;
   const isTree = format === 'yaml' || format === 'env';
-  if (isTree && run.options.prefix === undefined && endsInName(prefix)) throw noFolder(prefix);
+  if (isTree && run.options.prefix === undefined && endsInName(prefix)) throw noFolder(run, prefix);
   const tree: Item[] = [];
   const names = keysFrom === undefined ? undefined : await readKeyNames(run, keysFrom);
   const output = new BufferedOutput(run.stdout);
@@ -85,7 +86,7 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
       // Retained versions are read by prefix, and a pattern may name it.
       const range = past ? watchedRange(selection) : selection.range;
       const read = await readAsOf(client, range, past, call);
-      await refusePattern(client, call, 'export', argument);
+      await refusePattern(run, client, call, { command: 'export', argument });
       const items =
         names === undefined
           ? client.rangeAll(range, { ...read, ...selection.matching, ...restriction })
@@ -110,14 +111,15 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
   leftOut.end();
   if (!isEmpty) return;
   // An empty file that passes for a backup is worth a note, although the output is JSON.
-  const { message, hint } = noneSelected('export', selection);
+  const { message, hint } = noneSelected(run, 'export', selection);
   await printWarning(run, `${message}; the export is empty`, hint);
 }
 
 /** To add the `/` here would mislead, because `apply --prefix` adds none. */
-function noFolder(prefix: string): MokvError {
+function noFolder(place: Place, prefix: string): MokvError {
+  const path = pathHere(place, prefix);
   return new MokvError('USAGE', `the prefix ${quoted(prefix)} ends without a /`, {
-    hint: `for the folder: ${shellWord(`${prefix}/`)}; as it stands: --prefix ${shellWord(prefix)}`,
+    hint: `for the folder: ${shellWord(`${path}/`)}; as it stands: --prefix ${shellWord(path)}`,
   });
 }
 

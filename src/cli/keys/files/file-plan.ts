@@ -107,7 +107,7 @@ async function planFile(
     changes: [...written, ...deleted],
     unchanged: file.values.size - written.length,
     objection: deletes
-      ? (siblingError(run.options, 'delete', reach) ?? partialFileError(file, deleted))
+      ? (siblingError(run, run.options, 'delete', reach) ?? partialFileError(file, deleted))
       : await checkLeftovers(run, file, stored),
     roundTripNotes: file.roundTripNotes(written.map(({ key }) => key)),
   };

@@ -32,3 +32,8 @@ export async function warnOfKeys(
 export function expiring(items: readonly Item[]): Item[] {
   return items.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
 }
+
+/** The prefix that `-r` covers. As with `cp -r`, `app` means the folder `app/`. */
+export function treePrefix(name: string): string {
+  return endsInName(name) ? `${name}/` : name;
+}

@@ -1,9 +1,9 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { wordToPaste } from '../../../shared/shell-word.ts';
 import { flag } from '../../arguments/flags.ts';
 import { samplesText } from '../key-selection.ts';
+import { keyToPaste, type Place } from '../key-to-paste.ts';
 import { endsInName } from './read-tree.ts';
 
 export interface SiblingOptions {
@@ -52,6 +52,7 @@ export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): 
 
 /** The USAGE error for a plan that affects a sibling tree, unless --include-siblings allows that. */
 export function siblingError(
+  place: Place,
   { includeSiblings }: SiblingOptions,
   verb: 'delete' | 'revert',
   reach: Reach,
@@ -66,7 +67,7 @@ export function siblingError(
     'USAGE',
     `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${which}`,
     {
-      hint: `if you mean a tree, use --prefix ${wordToPaste(tree ?? `${prefix}/`, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`,
+      hint: `if you mean a tree, use --prefix ${keyToPaste(place, tree ?? `${prefix}/`, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`,
     },
   );
 }

@@ -8,7 +8,7 @@ import { type Run, withOptions } from '../../command-context.ts';
 import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
 import { type Plan, planChanges, planPruning } from './plan.ts';
 import { readAllItems } from './read-items.ts';
-import { endsInName, withoutLeased } from './read-tree.ts';
+import { treePrefix, withoutLeased } from './read-tree.ts';
 
 export interface TreeOptions {
   readonly recursive?: boolean;
@@ -55,13 +55,12 @@ const noAddress = {
   insecure: undefined,
 };
 
-/** As with `cp -r`, `app` means the folder `app/`. */
 export function treeOf<Options>(
   run: Run<Options>,
   given: string,
   context: string | undefined,
 ): Tree<Options> {
-  const prefix = checkText('the prefix', endsInName(given) ? `${given}/` : given);
+  const prefix = checkText('the prefix', treePrefix(given));
   if (context === undefined) return { run, prefix, name: quoted(prefix) };
   const there = withOptions(run, { ...run.options, ...noAddress, context });
   return { run: there, prefix, name: `${quoted(prefix)} in ${context}` };

@@ -4,7 +4,6 @@ import type { Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { wordToPaste } from '../../../shared/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseDurationOrZero } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
@@ -13,6 +12,7 @@ import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote } from '../../output/output.ts';
 import { contactNotes } from '../contact-notes.ts';
+import { keyToPaste, type Place } from '../key-to-paste.ts';
 import { graceFlag, type HolderOptions, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 
@@ -84,7 +84,7 @@ async function acquire(
   const { lock } = await import('../../../client/keys/lock.ts');
   const { options } = run;
   const first = await firstInQueue(client, name, call);
-  if (options.wait === 0 && first !== undefined) throw alreadyHeld(name, first);
+  if (options.wait === 0 && first !== undefined) throw alreadyHeld(run, name, first);
   if (first?.leaseId === 0) await printNote(run, 'waiting for the lock', strayHint(first));
   const waitMs = options.wait === 0 ? limits.freeWaitMs : options.wait;
   const timer = new AbortController();
@@ -96,14 +96,15 @@ async function acquire(
     if (!timer.signal.aborted || run.signal.aborted) throw error;
     // The time is also over when the cluster has not answered. Then this read says so.
     const again = { deadline: Date.now() + options.timeout, signal: run.signal };
-    throw alreadyHeld(name, (await firstInQueue(client, name, again)) ?? first);
+    throw alreadyHeld(run, name, (await firstInQueue(client, name, again)) ?? first);
   } finally {
     clearTimeout(timeout);
   }
 }
 
-function alreadyHeld(name: string, holder: Item | undefined): MokvError {
-  const since = holder && `mokv get ${wordToPaste(holder.key, 'KEY')} --meta tells since when`;
+function alreadyHeld(place: Place, name: string, holder: Item | undefined): MokvError {
+  const since =
+    holder && `mokv get ${keyToPaste(place, holder.key, 'KEY')} --meta tells since when`;
   return new MokvError('CONDITION_FAILED', `somebody else holds the lock ${quoted(name)}`, {
     hint: holder?.leaseId === 0 ? strayHint(holder) : since,
   });

@@ -40,7 +40,7 @@ export const command: Declaration = {
 async function countKeys(run: Run<CountOptions>, prefix: string | undefined): Promise<void> {
   const selection = selectionOf(prefix, run.options);
   const { count, revision } = await withReadClient(run, async (client, read) => {
-    await refusePattern(client, read, 'count', prefix);
+    await refusePattern(run, client, read, { command: 'count', argument: prefix });
     return client.count(selection.range, {
       ...read,
       ...selection.matching,
@@ -48,6 +48,6 @@ async function countKeys(run: Run<CountOptions>, prefix: string | undefined): Pr
     });
   });
   await printData(run, { text: `${count}`, record: { count, rev: revision } });
-  const { message, hint } = noneSelected('count', selection);
+  const { message, hint } = noneSelected(run, 'count', selection);
   if (count === 0 && hint !== undefined) await printNote(run, message, hint);
 }

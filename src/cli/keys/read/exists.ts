@@ -50,7 +50,7 @@ async function allExist(run: Run<ExistsOptions>, keys: readonly string[]): Promi
   const records = keys.map((key, index) => ({ key, exists: items[index] !== undefined }));
   if (isJson(run.options.output)) await printJson(run, records);
   if (absent.length === 0) return;
-  const { message, hint } = keysNotFound('exists', absent, ofFolder);
+  const { message, hint } = keysNotFound(run, 'exists', absent, ofFolder);
   // The exit code does not say which of several keys is absent, or that a pattern was not taken as one.
   if (keys.length > 1 || hint !== undefined) await printNote(run, message, hint);
   throw new ReportedExit(3);
@@ -62,7 +62,7 @@ async function anyExists(run: Run<ExistsOptions>, selection: Selection): Promise
   );
   if (isJson(run.options.output)) await printJson(run, [{ exists }]);
   if (exists) return;
-  const { message, hint } = noneSelected('exists', selection);
+  const { message, hint } = noneSelected(run, 'exists', selection);
   if (hint !== undefined) await printNote(run, message, hint);
   throw new ReportedExit(3);
 }

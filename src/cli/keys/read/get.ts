@@ -87,7 +87,7 @@ async function getSelected(run: Run<GetOptions>, selection: Selection): Promise<
     };
     return printWithValues(run, listEntries(client, { ...selection, range }, request));
   });
-  if (printed === 0) throw noneSelected('get', selection);
+  if (printed === 0) throw noneSelected(run, 'get', selection);
 }
 
 async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<void> {
@@ -108,7 +108,7 @@ async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<
   if (alone === undefined) await printWithValues(run, found);
   else if (options.meta && alone.meta) await writeLines(stdout, metaLines(run, alone.meta));
   else await printValue(alone.value, options, stdout);
-  if (absent.length > 0) throw keysNotFound('get', absent, hint);
+  if (absent.length > 0) throw keysNotFound(run, 'get', absent, hint);
 }
 
 async function readAsAsked(

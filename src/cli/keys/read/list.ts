@@ -72,7 +72,7 @@ async function list(run: Run<ListOptions>, argument: string | undefined): Promis
   const { stdout, options } = run;
   const selection = selectionOf(argument, options);
   const printed = await withReadClient(run, async (client, read) => {
-    await refusePattern(client, read, 'list', argument);
+    await refusePattern(run, client, read, { command: 'list', argument });
     const request = {
       ...options,
       ...read,
@@ -82,7 +82,7 @@ async function list(run: Run<ListOptions>, argument: string | undefined): Promis
     return printEntries(run, listEntries(client, selection, request));
   });
   const isPart = (options.after ?? options.from ?? options.to) !== undefined;
-  const { message, hint } = noneSelected('list', selection);
+  const { message, hint } = noneSelected(run, 'list', selection);
   // A person at a terminal hears why the output is empty, and so does anybody who may have meant something else.
   if (printed === 0 && !isPart && (hint || stdout.isTTY)) await printNote(run, message, hint);
   if (printed > 1 && options.output === 'json' && stdout.isTTY) {

@@ -64,7 +64,10 @@ async function remainderOfUndo(
   const flags = `--undo ${revision}${author?.changeset ? ' --whole' : ''}`;
   const command = commandFor(
     'revert',
-    isComplete ? { range: {} } : scopeOf(lost.length > 0 ? lost : rest),
+    {
+      ...(isComplete ? { range: {} } : scopeOf(lost.length > 0 ? lost : rest)),
+      folder: scope.folder,
+    },
     flags,
   );
   if (force || !isTreeMove(lost, replaced)) return [restWarning(rest, isComplete, command)];
@@ -106,7 +109,7 @@ async function renamesSince(
     const flags = `--undo ${first.revision}${first.author?.changeset ? ' --whole' : ''}`;
     warnings.push({
       message: `revision ${first.revision} looks like a rename of ${keysText(lost)}, and this deletes the new names without restoring the old ones`,
-      hint: `to restore them: ${commandFor('revert', scopeOf(lost), flags)}`,
+      hint: `to restore them: ${commandFor('revert', { ...scopeOf(lost), folder: scope.folder }, flags)}`,
     });
   }
   return warnings;

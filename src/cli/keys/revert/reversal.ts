@@ -1,12 +1,12 @@
 import type { KeyRange } from '../../../client/kv-api.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { wordToPaste } from '../../../shared/shell-word.ts';
 import { rangeText } from '../../arguments/key-argument.ts';
+import { keyToPaste, lineAtRoot, type Place } from '../key-to-paste.ts';
 import type { StepBack } from './revert-plan.ts';
 import type { Revision } from './revision-log.ts';
 
 /** The keys that the user named: one key, a prefix or all keys. A revert writes no others. */
-export interface Scope {
+export interface Scope extends Place {
   readonly key?: string;
   readonly range: KeyRange;
 }
@@ -46,13 +46,14 @@ export function subjectOf({ key, range }: Scope): string {
 }
 
 /** A command line for a hint. */
-export function commandFor(
-  command: 'revert' | 'history',
-  { key, range: { prefix } }: Scope,
-  flags = '',
-): string {
+export function commandFor(command: 'revert' | 'history', scope: Scope, flags = ''): string {
+  const {
+    key,
+    range: { prefix },
+  } = scope;
   const keys = key
-    ? wordToPaste(key, 'KEY')
-    : prefix && `--prefix ${wordToPaste(prefix, 'PREFIX')}`;
-  return ['mokv', command, keys, flags].filter(Boolean).join(' ');
+    ? keyToPaste(scope, key, 'KEY')
+    : prefix && `--prefix ${keyToPaste(scope, prefix, 'PREFIX')}`;
+  const line = ['mokv', command, keys, flags].filter(Boolean).join(' ');
+  return keys ? line : lineAtRoot(scope, line);
 }

@@ -71,7 +71,7 @@ Stderr reports what it leaves out.`,
 
 async function revert(run: Run<RevertOptions>, argument: string | undefined): Promise<void> {
   const { options } = run;
-  const scope = scopeOf(argument, options);
+  const scope = { ...scopeOf(argument, options), folder: run.folder };
   if (!options.dryRun) requireAnswer(run, 'revert');
   const prepared = await withTransferClient(run, (client, call) =>
     prepare({ client, call }, scope, options).catch(async (error: unknown) => {
@@ -112,7 +112,7 @@ async function prepare(
   if (leftOut && scope.key !== undefined)
     throw new MokvError('CONDITION_FAILED', leftOutText(leftOut), { hint: leftOutHint([leftOut]) });
   const prefix = scope.range.prefix ?? '';
-  const siblings = siblingError(options, 'revert', {
+  const siblings = siblingError(scope, options, 'revert', {
     prefix,
     affected: plan.changes.map(({ key }) => key),
     intended: await existingTrees(cluster, prefix, reversal),

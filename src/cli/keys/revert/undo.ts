@@ -181,7 +181,7 @@ async function noChange(
   if (revision) await checkKnown(cluster, scope, revision, revision);
   const message = `no revertible change of ${subjectOf(scope)} is known${revision ? ` at revision ${revision}` : ''}`;
   const hint = scope.key?.endsWith('/')
-    ? `for the keys under it: ${commandFor('revert', { range: { prefix: scope.key } })}`
+    ? `for the keys under it: ${commandFor('revert', { range: { prefix: scope.key }, folder: scope.folder })}`
     : `to see what is known and what is forgotten: ${commandFor('history', scope, isNamed(scope) ? '' : "--match '*'")}`;
   return new MokvError('NOT_FOUND', message, { hint });
 }

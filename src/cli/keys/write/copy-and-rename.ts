@@ -12,7 +12,8 @@ import { applyFlags } from '../files/apply-plan.ts';
 import { outcomeSchema } from '../files/plan-output.ts';
 import { replaceListsFlag } from '../files/stored-lists.ts';
 import { refuseTreeFlags, treeFlags } from '../files/two-trees.ts';
-import { folderHint, keyToPaste } from '../folder-hint.ts';
+import { folderHint } from '../folder-hint.ts';
+import { keyToPaste } from '../key-to-paste.ts';
 import { type Move, moveKey } from './move-key.ts';
 import { copyTree, type MoveTreeOptions, renameTree } from './move-tree.ts';
 

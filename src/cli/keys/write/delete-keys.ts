@@ -13,7 +13,7 @@ import {
 import type { Run } from '../../command-context.ts';
 import { printNote, printResult, type Result } from '../../output/output.ts';
 import { inChangeset } from '../changeset.ts';
-import { folderHint, mayBeFolders } from '../folder-hint.ts';
+import { folderHint, mayBeFolders, showsHints } from '../folder-hint.ts';
 import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
 import { withDoneCount } from './change-selected.ts';
 
@@ -39,13 +39,14 @@ export async function deleteKeys(
   const { deleted, absent, revision, isKnown, ofFolder } = await withClient(
     run,
     async (client, call) => {
-      if (isAttended(run)) await refusePatterns(client, keys, call, options);
+      if (isAttended(run)) await refusePatterns(run, client, keys, call);
       // A key that is named twice is deleted once. Under --must-exist the second time fails.
       const each = options.mustExist ? keys : [...new Set(keys)];
       const write = each.length > 1 && !options.dryRun ? await inChangeset(client, call) : call;
       const done = await deleteEach(run, client, each, write);
       const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
-      const doubtful = isKnown && !options.ifExists ? mayBeFolders(run, done.absent) : [];
+      const absent = done.deleted === 0 ? done.absent : mayBeFolders(run, done.absent);
+      const doubtful = isKnown && !options.ifExists && showsHints(run) ? absent : [];
       const asked = { keys: doubtful, command: 'delete -r' };
       return { ...done, isKnown, ofFolder: await folderHint(run, client, call, asked) };
     },
@@ -56,7 +57,9 @@ export async function deleteKeys(
     await printDeleted(run, deleted, { text: doneText(revision), record });
   if (!isKnown) return;
   const missing =
-    absent.length > 0 && !options.ifExists ? keysNotFound('delete', absent, ofFolder) : undefined;
+    absent.length > 0 && !options.ifExists
+      ? keysNotFound(run, 'delete', absent, ofFolder)
+      : undefined;
   const parts = [options.dryRun ? undefined : `${count(deleted, 'key')} deleted`, missing?.message];
   const note = parts.filter(Boolean).join('; ');
   if (note !== '') await printNote(run, note, missing?.hint);
@@ -71,11 +74,12 @@ export function printDeleted(run: Run<DeleteKeysOptions>, deleted: number, done:
 
 /** Throws USAGE before anything is deleted. Flags that say what an absent key means leave no doubt. */
 async function refusePatterns(
+  run: Run<DeleteKeysOptions>,
   client: KvClient,
   keys: readonly string[],
   call: CallOptions,
-  { ifExists, mustExist, ifRev, requestId }: DeleteKeysOptions,
 ): Promise<void> {
+  const { ifExists, mustExist, ifRev, requestId } = run.options;
   if (ifExists || mustExist || ifRev !== undefined || requestId !== undefined) return;
   for (const key of keys) {
     if (!(await isMeantAsPattern(client, key, onlyKey(key), call))) continue;
@@ -83,7 +87,7 @@ async function refusePatterns(
       'USAGE',
       `${quoted(key)} is taken as a key, and there is none; nothing was deleted`,
       {
-        hint: `${patternHint('delete', key)}; as it stands: --if-exists`,
+        hint: `${patternHint(run, 'delete', key)}; as it stands: --if-exists`,
       },
     );
   }
@@ -104,7 +108,7 @@ async function deleteEach(
       const result = await deleteKey(client, key, call, options);
       if (options.mustExist && !result.deleted) {
         const hint = await folderHint(run, client, call, { keys: [key], command: 'delete -r' });
-        throw keysNotFound('delete', [key], hint);
+        throw keysNotFound(run, 'delete', [key], hint);
       }
       revision = result.revision;
       if (result.deleted) deleted += 1;

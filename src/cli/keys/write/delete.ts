@@ -25,6 +25,7 @@ import {
   selectionOf,
 } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
+import { slashHint } from '../slash-hint.ts';
 import { changeSelected } from './change-selected.ts';
 import { type DeleteKeysOptions, deleteKeys, printDeleted } from './delete-keys.ts';
 
@@ -138,12 +139,15 @@ async function deleteSelected(run: Run<DeleteOptions>, selection: Selection): Pr
   const { deleted, revision } = await (range === undefined
     ? deleteMatching(run, selection)
     : deleteRange(run, range).catch((error: unknown) => deleteInParts(run, selection, error)));
-  const none = deleted === 0 ? noneSelected('delete', selection) : undefined;
+  const none = deleted === 0 ? noneSelected(run, 'delete', selection) : undefined;
   if (mustExist && none) throw none;
   const text = `OK ${count(deleted, 'key')} deleted, rev ${revision}`;
   await printDeleted(run, deleted, { text, record: { deleted, rev: revision } });
-  if (none && (none.hint || run.options.recursive) && !ifExists)
-    await printNote(run, none.message, none.hint);
+  if (!none || ifExists || !(none.hint || run.options.recursive)) return;
+  const { prefix = '' } = selection.range;
+  const hint =
+    none.hint ?? (await withClient(run, (client, call) => slashHint(run, client, call, prefix)));
+  await printNote(run, none.message, hint);
 }
 
 /** A server refuses to delete very many keys at once if they keep their versions. */

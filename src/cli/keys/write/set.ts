@@ -17,9 +17,11 @@ import {
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import type { CommandContext, Declaration, Run } from '../../command-context.ts';
-import { isJson, printNote, printResult } from '../../output/output.ts';
+import { isJson, printNote, printResult, printWarning } from '../../output/output.ts';
 import { printValue } from '../../output/value-output.ts';
 import { isAttended } from '../key-selection.ts';
+import { type Place, pathHere } from '../key-to-paste.ts';
+import { twinKeyHint } from '../slash-hint.ts';
 
 interface SetOptions extends RequestIdOptions {
   readonly base64?: boolean;
@@ -78,7 +80,7 @@ export const command: Declaration = {
 async function set(run: Run<SetOptions>, key: string, typed: string | undefined): Promise<void> {
   const { options } = run;
   checkKey(key);
-  if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValue(key);
+  if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValue(run, key);
   const value = await readValue(run, {
     argument: typed,
     isLiteral: isAfterDashes(run.argv),
@@ -87,7 +89,7 @@ async function set(run: Run<SetOptions>, key: string, typed: string | undefined)
   const isEmptyInput = typed === undefined && value.length === 0;
   // The stdin of a shell is that of all its commands, and may be used up.
   const isUnmeant = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
-  if (isEmptyInput && isUnmeant) throw noValue(key);
+  if (isEmptyInput && isUnmeant) throw noValue(run, key);
   const setOptions = {
     ttlMs: options.ttl,
     keepTtl: options.keepTtl,
@@ -100,19 +102,30 @@ async function set(run: Run<SetOptions>, key: string, typed: string | undefined)
     client.set(key, value, { ...call, ...setOptions }),
   );
   await print(run, key, result);
+  await warnOfTwin(run, key, result);
   if (isEmptyInput) {
-    const hint = `an empty value that is meant: mokv set ${shellWord(key)} '', or - for stdin`;
+    const hint = `an empty value that is meant: mokv set ${shellWord(pathHere(run, key))} '', or - for stdin`;
     await printNote(run, `stdin was empty, and so is ${quoted(key)} now`, hint);
   } else if (isAssignment(key) && isAssignment(typed ?? '')) {
     await printNote(run, `one key was set, ${quoted(key)}`, "'mokv batch' sets several");
   } else if (/^\{\w+:.*\}$/.test(typed ?? '') && isAttended(run)) {
-    const hint = `for JSON, use single quotes: mokv set ${shellWord(key)} '{"a":1}'`;
+    const hint = `for JSON, use single quotes: mokv set ${shellWord(pathHere(run, key))} '{"a":1}'`;
     await printNote(
       run,
       `the shell may have removed double quotes from ${quoted(typed ?? '')}`,
       hint,
     );
   }
+}
+
+async function warnOfTwin(
+  run: Run<SetOptions>,
+  key: string,
+  { created }: SetResult,
+): Promise<void> {
+  if (!created || !run.folder?.isTyped) return;
+  const hint = await withClient(run, (client, call) => twinKeyHint(run, client, call, key));
+  if (hint) await printWarning(run, `created a new key ${quoted(key)}`, hint);
 }
 
 /** Whether the text looks like `name=value`. Base64 may end with =, and a URL has a ? before its first one. */
@@ -125,11 +138,14 @@ function isDevice(stdin: CommandContext['stdin']): boolean {
   return 'fd' in stdin && typeof stdin.fd === 'number' && fstatSync(stdin.fd).isCharacterDevice();
 }
 
-function noValue(key: string): MokvError {
-  const equals = key.indexOf('=');
-  const words = isAssignment(key) ? [key.slice(0, equals), key.slice(equals + 1)] : [key, 'VALUE'];
+function noValue(place: Place, key: string): MokvError {
+  const path = pathHere(place, key);
+  const equals = path.indexOf('=');
+  const words = isAssignment(path)
+    ? [path.slice(0, equals), path.slice(equals + 1)]
+    : [path, 'VALUE'];
   return new MokvError('USAGE', `there is no value for the key ${quoted(key)}`, {
-    hint: `mokv set ${words.map(shellWord).join(' ')}; for an empty value: mokv set ${shellWord(key)} ''`,
+    hint: `mokv set ${words.map(shellWord).join(' ')}; for an empty value: mokv set ${shellWord(path)} ''`,
   });
 }
 

@@ -115,7 +115,7 @@ async function notFound(
       ? ''
       : `--set ${set % 1000 === 0 ? `${set / 1000}s` : `${set}ms`}`;
   const hint = await folderHint(run, client, call, { keys: [key], command: 'ttl --prefix', rest });
-  return keysNotFound('ttl', [key], hint);
+  return keysNotFound(run, 'ttl', [key], hint);
 }
 
 async function changeAll(run: Run<TtlOptions>, selection: Selection, ttlMs: number): Promise<void> {
@@ -132,7 +132,7 @@ async function changeAll(run: Run<TtlOptions>, selection: Selection, ttlMs: numb
     operationOf: (key) => ({ type: 'touch', key, ttlMs }),
     done: 'changed',
   });
-  if (changed === 0) throw noneSelected('ttl', selection);
+  if (changed === 0) throw noneSelected(run, 'ttl', selection);
   const text = `OK ${count(changed, 'key')} changed, rev ${revision}`;
   await printResult(run, { text, record: { changed, rev: revision } });
 }
@@ -171,7 +171,7 @@ async function showSelected(run: Run<TtlOptions>, selection: Selection): Promise
     }
   }).finally(() => printer.flush());
   printer.leftOut.end();
-  if (printer.count === 0) throw noneSelected('ttl', selection);
+  if (printer.count === 0) throw noneSelected(run, 'ttl', selection);
 }
 
 /** The milliseconds that leases have left, by their ids. */

@@ -39,9 +39,9 @@ describe('cd', () => {
     ['cd app/db; CD ..', 'app/'],
     ['cd app; cd db; cd -', 'app/'],
     ['cd app; cd', '~'],
-    ['cd app; cd /', '~'],
+    ['cd app; cd -f /', '/'],
     ['cd app; cd "../my dir"', 'my dir/'],
-    ['cd app; cd /app/db', 'app/db/'],
+    ['cd app; cd ~/app/db', 'app/db/'],
     ['cd -f new/deep; cd ..', 'new/'],
   ])('%s leads to %s', async (line, folder) => {
     expect(await type(`${line}; pwd`)).toBe(folder);
@@ -80,9 +80,10 @@ describe('ls and tree', () => {
     ['ls app', 'a    db/'],
     ['cd app; ls -l', 'a    1\ndb/  2 keys'],
     ['cd app; ls db/p*', 'port'],
-    ['ls app/a', 'a'],
+    ['ls -la app', 'a    1\ndb/  2 keys'],
+    ['ls app/a', 'mokv: folder "app/a/" not found\nhint: "app/a" is a key: get app/a'],
     ['cd app; ls -j', '{"key":"app/a"}\n{"prefix":"app/db/","keys":2}'],
-    ['ls gone', 'mokv: there is no key under "gone"'],
+    ['ls ap', `mokv: folder "ap/" not found\nhint: for names that start with it: ls 'ap*'`],
     ['tree app', 'app/\n├── a\n└── db/\n    ├── host\n    └── port'],
     ['tree app -L 1', 'app/\n├── a\n└── db/ (2 keys)'],
   ])('%s', async (line, output) => {
@@ -133,4 +134,91 @@ describe('a script', () => {
 
 it('ls with a flag that only list has runs list, in the current folder', async () => {
   expect(await type("cd app; ls --match 'db/*'")).toBe('app/db/host\napp/db/port');
+});
+
+describe('a leading slash', () => {
+  it.each([
+    ['cd /app', 'app'],
+    ['ls /app/db', 'app/db'],
+    ['tree /app', 'app'],
+    ['get /app/a', 'app/a'],
+    ['delete -r /app', 'app/'],
+    ['cd app; cd /app/db', "'~/app/db'"],
+    ['cd app; get /top', "'~/top'"],
+    ['cd registry', '/registry'],
+    ['cd app; ls registry', '/registry'],
+  ])('is part of the key in: %s', async (line, path) => {
+    cluster.setKeys({ '/registry/a': '' });
+    expect(await type(line)).toMatch(new RegExp(`hint: a leading / .*, write ${path}$`));
+    expect(cluster.store.items.has('app/a')).toBe(true);
+  });
+
+  it('alone selects the same keys in every folder', async () => {
+    cluster.setKeys({ '/registry/a': '' });
+    expect(await type('cd app; ls /; tree / -L 1')).toBe('registry/\n/\n└── registry/ (1 key)');
+    expect(await type('cd /; pwd')).toBe('/');
+  });
+
+  it.each(['cd /; pwd', 'ls /', 'tree /'])(
+    'means the root in %s if no key has it',
+    async (line) => {
+      expect(await type(`cd app; ${line}`)).toMatch(/^mokv: .*using the root.*\n(~|app\/)/);
+    },
+  );
+
+  it('is ambiguous for cd in a script', async () => {
+    const result = await cluster.run(['repl', '-c', 'cd /; delete --all -y']);
+    expect(result).toMatchObject({ exit: 2, stderr: expect.stringContaining("'cd -f /'") });
+    expect(cluster.store.items.has('top')).toBe(true);
+  });
+
+  it('gets a warning when a typed set creates the twin of a key', async () => {
+    expect(await type('set /app/a 2')).toMatch(/created a new key "\/app\/a"\n.*write app\/a$/);
+    expect(await type('set /app/a 3; set /app/z 1')).not.toContain('new key');
+    expect((await cluster.run(['repl', '-c', 'cd; set /top 1'])).stderr).toBe('');
+  });
+});
+
+describe('a script that has run cd', () => {
+  const continued = (...lines: string[]) =>
+    cluster.run(['repl', '--continue', '-c', lines.join('\n')]);
+
+  it.each(['cd "a" b', 'CD -', 'get gone; cd app', 'cd app && pwd'])(
+    'rejects relative paths after: %s',
+    async (line) => {
+      const before = [...cluster.store.items.keys()];
+      const relative = ['set x 1', 'delete --all -y', 'list', 'mset x 1', 'cd app', 'cd -', 'pwd'];
+      const { stderr } = await continued(line, ...relative, 'set ~/y 1', 'cd ~/app', 'set z 1');
+      expect(stderr.match(/the current folder is unknown/g)).toHaveLength(relative.length);
+      expect([...cluster.store.items.keys()].sort()).toEqual([...before, 'app/z', 'y'].sort());
+    },
+  );
+
+  it('keeps its folder after another failure', async () => {
+    expect((await continued('cd app; get gone', 'pwd')).stdout).toBe('app/\n');
+  });
+
+  it.each(['set app/db/port 9', 'cd app/db', 'tree app/db'])('rejects %s', async (line) => {
+    expect((await continued('cd app/db', line)).stderr).toContain('looks like a full key');
+  });
+});
+
+describe('a message in a folder', () => {
+  it.each([
+    ['delete *', "mokv delete --match '*'"],
+    ['list d*', "mokv list --match 'd*'; as it stands: --prefix 'd*'"],
+    ['get d*', "mokv get --match 'd*'"],
+    ['get ~/t*', "mokv get --match '~/t*'"],
+    ['list --match host', "--match '*host*'"],
+    ['export db -o yaml', 'for the folder: db/; as it stands: --prefix db'],
+    ['set k=v', "mokv set k v; for an empty value: mokv set 'k=v' ''"],
+    ['FLUSHALL', 'write it as: cd; delete --all; cd -'],
+    ['delete -r ..', '".." is the root; nothing was deleted\nhint: to delete every key'],
+    ['delete -r ~/', 'cd; delete --all; cd -'],
+    ['delete --prefix ~', 'cd; delete --all; cd -'],
+    ['delete -r db --dry-run', 'prefix "app/db/"\n'],
+    ['copy -r db db2 --dry-run', 'prefix "app/db/", prefix "app/db2/"\n'],
+  ])('fits that folder: %s', async (line, text) => {
+    expect(await type(`cd app; ${line}`)).toContain(text);
+  });
 });

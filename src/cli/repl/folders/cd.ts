@@ -1,14 +1,20 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
+import { asFolder } from '../../../terminal/key-path.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
-import { onlyKey } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { hasKey } from '../../keys/read-keys.ts';
 import { printNote, writeLines } from '../../output/output.ts';
-import { findFolder, folderArgument, folderNotFound, folderOf } from './find-folder.ts';
+import { checkFolderIsKnown } from './check-path.ts';
+import {
+  findFolder,
+  folderArgument,
+  folderNotFound,
+  type Target,
+  targetOf,
+} from './find-folder.ts';
 
 interface CdOptions {
   readonly force?: boolean;
@@ -25,7 +31,7 @@ full key a. A key that starts with / is always a full key.`,
   flags: [flag('-f, --force', 'enter the folder even if it has no keys yet')],
   formats: [],
   action: async (run: Run<CdOptions>, path: string | undefined) =>
-    run.folder?.change(await targetOf(run, path ?? '~')),
+    run.folder?.change(await destinationOf(run, path ?? '~')),
 };
 
 export const pwdCommand: Declaration = {
@@ -34,36 +40,43 @@ export const pwdCommand: Declaration = {
   exitCodes: [0, 2],
   formats: [],
   connection: 'none',
-  action: ({ stdout, folder }) => writeLines(stdout, [folder?.prefix || '~']),
+  action: async (run) => {
+    checkFolderIsKnown(run);
+    await writeLines(run.stdout, [run.folder?.prefix || '~']);
+  },
 };
 
-async function targetOf(run: Run<CdOptions>, path: string): Promise<string> {
-  const { prefix: current = '', previous, isTyped } = run.folder ?? {};
-  if (path === '-') {
-    if (previous !== undefined) return previous;
-    throw new MokvError('USAGE', 'there is no previous folder', { hint: "use 'cd FOLDER' first" });
-  }
-  const folder = folderOf(current, path);
-  // After a failed cd, a script under --continue would run its commands in the wrong folder.
-  if (run.options.force || !isTyped) return folder;
+async function destinationOf(run: Run<CdOptions>, path: string): Promise<string> {
+  if (path === '-') return previousFolder(run);
+  const target = targetOf(run, path, asFolder);
+  if (run.options.force) return target.prefix;
+  if (run.folder?.isTyped) return checkedFolder(run, target);
+  // What a script means must not depend on which keys exist.
+  if (path !== '/') return target.prefix;
+  throw new MokvError('USAGE', '"cd /" is ambiguous in a script', {
+    hint: "use 'cd' for the root, or 'cd -f /' for the keys that start with /",
+  });
+}
+
+function previousFolder(run: Run<CdOptions>): string {
+  checkFolderIsKnown(run);
+  if (run.folder?.previous !== undefined) return run.folder.previous;
+  throw new MokvError('USAGE', 'there is no previous folder', { hint: "use 'cd FOLDER' first" });
+}
+
+function checkedFolder(run: Run<CdOptions>, target: Target): Promise<string> {
   return withClient(run, async (client, call) => {
-    const found = await orFailure(findFolder(client, current, path, call), [
+    const found = await orFailure(findFolder(run, client, call, target), [
       'PERMISSION_DENIED',
       'UNIMPLEMENTED',
     ]);
     // A user may be allowed to write keys but not to list them.
     if (found instanceof MokvError) {
-      await printNote(run, `cannot check that ${quoted(folder)} exists: ${found.message}`);
-      return folder;
+      await printNote(run, `cannot check that ${quoted(target.prefix)} exists: ${found.message}`);
+      return target.prefix;
     }
     if (found !== undefined) return found;
-    const key = folder.slice(0, -1);
-    const isKey = key !== '' && (await orFailure(hasKey(client, onlyKey(key), call))) === true;
-    throw folderNotFound(
-      folder,
-      isKey
-        ? `${quoted(key)} is a key: get ${shellWord(path.replace(/\/$/, ''))}`
-        : `no key that you can read is in it; to enter it anyway: cd -f ${shellWord(path)}`,
-    );
+    const hint = `no key that you can read is in it; to enter it anyway: cd -f ${shellWord(target.path)}`;
+    throw await folderNotFound(run, client, call, { ...target, otherwise: hint });
   });
 }

@@ -2,47 +2,62 @@ import type { ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { asFolder, looksLikeFullKey, resolvePath } from '../../../terminal/key-path.ts';
+import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { argument } from '../../arguments/flags.ts';
-import { checkText } from '../../arguments/key-argument.ts';
+import { checkText, onlyKey } from '../../arguments/key-argument.ts';
+import type { LocalRun } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
+import { keyToPaste, type Place } from '../../keys/key-to-paste.ts';
 import { hasKey } from '../../keys/read-keys.ts';
+import { slashHint } from '../../keys/slash-hint.ts';
+import { printWarning } from '../../output/output.ts';
+import { checkPath } from './check-path.ts';
 
 export const folderArgument = argument(
   '[folder]',
   'a name, .. for the parent, or ~/name from the root',
 );
 
-/** The folder that a path names, whether or not it has keys. `/` is the top of the tree that the user is in. */
-export function folderOf(current: string, path: string): string {
-  if (path === '/' && !current.startsWith('/')) return '';
-  return asFolder(resolvePath(current, checkText('the folder', path)));
+/** The argument of `cd`, `ls` or `tree`. */
+export interface Target {
+  readonly path: string;
+  readonly prefix: string;
 }
 
-/**
- * The folder that a typed path names; undefined if it has no keys. Browsing changes nothing, so it also accepts
- * `/config` for `config/`, and a full name that was pasted.
- */
+/** Resolves a path as every other command does. `toPrefix` adds the trailing separator. */
+export function targetOf(place: Place, path: string, toPrefix: (name: string) => string): Target {
+  checkPath(place, 'folder', checkText('the folder', path));
+  return { path, prefix: toPrefix(resolvePath(place.folder?.prefix ?? '', path)) };
+}
+
+/** The prefix of the target; undefined if it has no keys. A typed `/` without keys means the root. */
 export async function findFolder(
+  run: LocalRun,
   client: KvClient,
-  current: string,
-  path: string,
   read: ReadOptions,
+  { path, prefix }: Target,
 ): Promise<string | undefined> {
-  const candidates = [
-    // Without this, `ls /` and `cd /` could not enter a store whose keys all start with a slash.
-    ...(path === '/' && current === '' ? ['/'] : []),
-    folderOf(current, path),
-    ...(/^\/./.test(path) ? [asFolder(path.slice(1))] : []),
-    ...(looksLikeFullKey(current, path) ? [asFolder(path)] : []),
-  ];
-  for (const prefix of candidates) {
-    // The way up stays open, even if the cluster is down or the keys are gone.
-    const isAbove = current.startsWith(prefix) && (prefix === '' || /^[./]*$/.test(path));
-    if (isAbove || (await hasKey(client, { prefix }, read))) return prefix;
-  }
-  return undefined;
+  // The way up stays open, even if the cluster is down or the keys are gone.
+  const isAbove = run.folder?.prefix.startsWith(prefix) && /^\.[./]*$/.test(path);
+  if (prefix === '' || isAbove || (await hasKey(client, { prefix }, read))) return prefix;
+  if (path !== '/' || !run.folder?.isTyped) return undefined;
+  await printWarning(run, 'no key starts with "/", so using the root, which is written ~');
+  return '';
 }
 
-export function folderNotFound(folder: string, hint?: string): MokvError {
-  return new MokvError('NOT_FOUND', `folder ${quoted(folder)} not found`, { hint });
+/** The error for a target without keys. `otherwise` is the hint if no similar name exists. */
+export async function folderNotFound(
+  run: LocalRun,
+  client: KvClient,
+  read: ReadOptions,
+  { path, prefix, otherwise }: Target & { readonly otherwise?: string | undefined },
+): Promise<MokvError> {
+  const key = prefix.replace(/\/$/, '');
+  const isKey = key !== '' && (await orFailure(hasKey(client, onlyKey(key), read))) === true;
+  const hint = isKey
+    ? `${quoted(key)} is a key: get ${keyToPaste(run, key)}`
+    : await slashHint(run, client, read, splitPath('', path).rest);
+  return new MokvError('NOT_FOUND', `folder ${quoted(prefix)} not found`, {
+    hint: hint ?? otherwise,
+  });
 }

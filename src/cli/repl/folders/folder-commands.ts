@@ -1,3 +1,5 @@
+import { withoutRepeat } from '../../../terminal/shell-words.ts';
+import { commandIndex } from '../../arguments/argv.ts';
 import type { CommandEntry } from '../../command-context.ts';
 
 const common = { group: 'Keys', readOnly: true } as const;
@@ -35,4 +37,9 @@ export function withFolderCommands(
 
 export function isFolderCommand(entry: CommandEntry | undefined): boolean {
   return entry !== undefined && folderCommands.includes(entry);
+}
+
+export function isCd(typed: readonly string[]): boolean {
+  const words = withoutRepeat(typed);
+  return words[commandIndex(words)]?.toLowerCase() === 'cd';
 }

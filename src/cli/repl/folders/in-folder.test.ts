@@ -87,9 +87,9 @@ describe('every command of the REPL', () => {
       const { exit, values, options } = await receivedBy([name, ...words].join(' '));
       if (exit === 0 && !JSON.stringify([values, options]).includes('"app/')) others.push(name);
     }
-    // Without a key, the first six fail by themselves.
+    // Without a key, the first five fail by themselves.
     expect(others.join(', ')).toBe(
-      'get, delete, exists, ttl, history, revert, outcome, lease grant, lease list, lease show, lease keep-alive, lease revoke',
+      'get, delete, exists, ttl, revert, outcome, lease grant, lease list, lease show, lease keep-alive, lease revoke',
     );
   });
 });
@@ -99,6 +99,7 @@ describe('a command in a folder', () => {
     ['delete --all', { options: { prefix: 'app/', all: undefined } }],
     ['delete --match *.json -i', { options: { prefix: 'app/', match: 'app/*.json' } }],
     ['list --match ../web/*', { options: { match: 'web/*' } }],
+    ['history', { options: { prefix: 'app/' } }],
     ['revert --undo 7', { options: { prefix: 'app/' } }],
     ['get --prefix a', { options: { prefix: 'app/a' } }],
     ['get a --prefix', { values: [['app/a']], options: { prefix: true } }],

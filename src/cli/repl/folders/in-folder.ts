@@ -2,8 +2,7 @@ import type { Option } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { escapePattern } from '../../../shared/key-pattern.ts';
 import { jsonText, quoted } from '../../../shared/quoted.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
-import { looksLikeFullKey, pathTo, resolvePath, splitPath } from '../../../terminal/key-path.ts';
+import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { wantsJson } from '../../arguments/argv.ts';
 import { placeholderOf } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
@@ -16,16 +15,22 @@ import {
   mayChange,
   withOptions,
 } from '../../command-context.ts';
+import { treePrefix } from '../../keys/files/read-tree.ts';
+import { lineAtRoot, type Place } from '../../keys/key-to-paste.ts';
 import { writeLines } from '../../output/output.ts';
+import { checkFolderIsKnown, checkPath } from './check-path.ts';
+
+type Kind = 'key' | 'prefix' | 'pattern' | 'tree';
 
 /** The placeholder of an argument or a flag, such as `<key>`, decides whether its value is a path. */
-const kinds: Readonly<Record<string, 'key' | 'prefix' | 'pattern'>> = {
+const kinds: Readonly<Record<string, Kind>> = {
   key: 'key',
   keys: 'key',
   'new-key': 'key',
   prefix: 'prefix',
   election: 'prefix',
   pattern: 'pattern',
+  tree: 'tree',
 };
 
 type Options = Record<string, unknown>;
@@ -53,10 +58,11 @@ function withPaths(
   }
   const action = async (run: LocalRun<Options>, ...typed: unknown[]): Promise<void> => {
     const paths = new Paths(run);
-    rejectFullKeyInput(name, paths.folder, run.options);
-    const placeholders = placeholdersOf(name, command, run.options);
-    const input = { values: typed, options: run.options };
+    rejectFullKeyInput(name, run);
+    const placeholders = placeholdersOf(command, run.options);
+    const input = { name, values: typed, options: run.options };
     const { values, options } = resolveInput(paths, placeholders, command.flags ?? [], input);
+    if (name === 'delete') rejectRoot(run, input);
     const isShown = !run.options.quiet && !wantsJson(run.argv, run.environment);
     if (isShown && mayChange(run, run.argv)) await writeLines(run.stderr, paths.summary());
     return command.action(withOptions(run, options), ...values);
@@ -65,28 +71,41 @@ function withPaths(
 }
 
 /** These commands read keys from their input. To prefix those would be as surprising as to leave the folder. */
-function rejectFullKeyInput(name: string, folder: string, { prefix }: Options): void {
-  const isImport = name === 'import' && prefix === undefined;
-  if (folder === '' || !(isImport || name === 'txn' || name === 'batch')) return;
+function rejectFullKeyInput(name: string, run: LocalRun<Options>): void {
+  const isImport = name === 'import' && run.options.prefix === undefined;
+  if (!(isImport || name === 'txn' || name === 'batch')) return;
+  checkFolderIsKnown(run);
+  const folder = run.folder?.prefix;
+  if (!folder) return;
   const message = `${name} reads full keys, which may be outside the current folder ${quoted(folder)}`;
   throw new MokvError('USAGE', message, {
     hint: isImport
       ? "add '--prefix .' to put them under this folder, or '--prefix ~' to keep their names"
-      : `run it at the root: cd; ${name} FILE; cd -`,
+      : `run it at the root: ${lineAtRoot(run, `${name} FILE`)}`,
+  });
+}
+
+/** Only --all deletes every key. */
+function rejectRoot(place: Place, { values, options }: Input): void {
+  const root = [...values.flat(), options.prefix]
+    .filter((path) => typeof path === 'string')
+    .find((path) => path !== '' && resolvePath(place.folder?.prefix ?? '', path) === '');
+  if (root === undefined) return;
+  throw new MokvError('USAGE', `${quoted(root)} is the root; nothing was deleted`, {
+    hint: `to delete every key of the cluster: ${lineAtRoot(place, 'delete --all')}`,
   });
 }
 
 /** The arguments and flags of one command line. */
 interface Input {
+  readonly name: string;
   readonly values: readonly unknown[];
   readonly options: Readonly<Options>;
 }
 
-/** The placeholder of each argument. Under -r, the file argument of `diff` is a prefix. */
-function placeholdersOf(name: string, command: Declaration, { recursive }: Options): string[] {
-  return (command.arguments ?? []).map((one) =>
-    name === 'diff' && recursive ? 'prefix' : one.name(),
-  );
+/** The placeholder of each argument. Under -r, all arguments are trees, including the file argument of `diff`. */
+function placeholdersOf(command: Declaration, { recursive }: Options): string[] {
+  return (command.arguments ?? []).map((one) => (recursive ? 'tree' : one.name()));
 }
 
 function resolveInput(
@@ -94,28 +113,34 @@ function resolveInput(
   placeholders: readonly string[],
   flags: readonly Option[],
   typed: Input,
-): Input {
+): Omit<Input, 'name'> {
   const values = typed.values.map((value, at) => paths.resolve(placeholders[at] ?? '', value));
   const options = { ...typed.options };
   for (const flag of flags) {
     const name = flag.attributeName();
     if (name in options) options[name] = paths.resolve(placeholderOf(flag), options[name]);
   }
-  const scope = paths.patternBase ?? paths.folder;
-  if (scope === '' || !reachesAllKeys(placeholders, typed)) return { values, options };
-  if (flags.some(({ long }) => long === '--prefix'))
-    return { values, options: { ...options, all: undefined, prefix: paths.imply(scope) } };
+  const hasFlag = flags.some(({ long }) => long === '--prefix');
   const at = placeholders.indexOf('prefix');
-  return { values: at < 0 ? values : values.with(at, paths.imply(scope)), options };
+  if (!(hasFlag || at >= 0) || !reachesAllKeys(placeholders, typed)) return { values, options };
+  const prefix = paths.impliedPrefix();
+  if (prefix === '') return { values, options };
+  return hasFlag
+    ? { values, options: { ...options, all: undefined, prefix } }
+    : { values: values.with(at, prefix), options };
 }
 
 /** Whether the line names no key and no prefix. A command that lacks its key, such as a bare `delete`, must still fail. */
-function reachesAllKeys(placeholders: readonly string[], { values, options }: Input): boolean {
+function reachesAllKeys(
+  placeholders: readonly string[],
+  { name, values, options }: Input,
+): boolean {
   const isNamed = placeholders.some(
     (one, at) => kinds[one] !== undefined && [values[at] ?? []].flat().length > 0,
   );
   if (isNamed || options.prefix !== undefined) return false;
-  const needsKey = placeholders.some((one) => kinds[one] === 'key');
+  const needsKey =
+    name !== 'history' && placeholders.some((one) => kinds[one] === 'key' || one === 'tree');
   return !needsKey || (options.all ?? options.match ?? options.undo) !== undefined;
 }
 
@@ -138,13 +163,13 @@ export async function resolveKeys<
 class Paths {
   readonly folder: string;
   /** The folder in which --match searches. */
-  patternBase: string | undefined;
-  readonly #isTyped: boolean;
+  #patternBase: string | undefined;
+  readonly #place: Place;
   readonly #resolved: string[] = [];
 
-  constructor({ folder }: CommandContext) {
-    this.folder = folder?.prefix ?? '';
-    this.#isTyped = folder?.isTyped ?? false;
+  constructor(place: Place) {
+    this.folder = place.folder?.prefix ?? '';
+    this.#place = place;
   }
 
   /** Returns any other value as it is. */
@@ -155,42 +180,27 @@ class Paths {
     return typeof value === 'string' ? this.resolveOne(kind, value) : value;
   }
 
-  resolveOne(kind: 'key' | 'prefix' | 'pattern', path: string): string {
-    this.#check(kind, path);
+  resolveOne(kind: Kind, path: string): string {
+    const label = kind === 'tree' ? 'prefix' : kind;
+    checkPath(this.#place, label, path);
     const { base, rest } = splitPath(this.folder, path);
-    if (kind === 'pattern') this.patternBase = base;
+    if (kind === 'pattern') this.#patternBase = base;
     const full = (kind === 'pattern' ? escapePattern(base) : base) + rest;
-    if (full !== path || this.folder !== '') this.#resolved.push(`${kind} ${jsonText(full)}`);
+    const covered = kind === 'tree' ? treePrefix(full) : full;
+    if (full !== path || this.folder !== '') this.#resolved.push(`${label} ${jsonText(covered)}`);
     return full;
   }
 
-  /** Notes a prefix that the user did not name. */
-  imply(prefix: string): string {
-    if (this.patternBase === undefined) this.#resolved.push(`prefix ${jsonText(prefix)}`);
-    return prefix;
+  /** The prefix of a command that names none. */
+  impliedPrefix(): string {
+    if (this.#patternBase !== undefined) return this.#patternBase;
+    checkFolderIsKnown(this.#place);
+    if (this.folder !== '') this.#resolved.push(`prefix ${jsonText(this.folder)}`);
+    return this.folder;
   }
 
   /** A line such as `key "config/a"`, unless the user typed full keys at the root. */
   summary(): readonly string[] {
     return this.#resolved.length === 0 ? [] : [this.#resolved.join(', ')];
-  }
-
-  #check(kind: string, path: string): void {
-    const { folder } = this;
-    if (path === '' && folder !== '') {
-      throw new MokvError('USAGE', `the ${kind} is empty`, {
-        hint: "'.' is the current folder, and '~' is the root",
-      });
-    }
-    // Listings and hints print full keys, and people paste them.
-    if (!this.#isTyped || !looksLikeFullKey(folder, path)) return;
-    const nested = quoted(resolvePath(folder, path));
-    throw new MokvError(
-      'USAGE',
-      `${quoted(path)} looks like a full key, but keys are relative here`,
-      {
-        hint: `write ${shellWord(pathTo(folder, path))}, or ${shellWord(`./${path}`)} if you mean ${nested}`,
-      },
-    );
   }
 }

@@ -1,9 +1,9 @@
 import type { ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { escapePattern, hasPatternCharacters } from '../../../shared/key-pattern.ts';
-import { wordToPaste } from '../../../shared/shell-word.ts';
+import { shellWord } from '../../../shared/shell-word.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { pathTo, resolvePath, splitPath } from '../../../terminal/key-path.ts';
+import { splitPath } from '../../../terminal/key-path.ts';
 import { quoteWord } from '../../../terminal/shell-words.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
 import { widthOf } from '../../../terminal/terminal-text.ts';
@@ -12,7 +12,9 @@ import { withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { treePrefix } from '../../keys/files/read-tree.ts';
 import { noneSelected, type Selection } from '../../keys/key-selection.ts';
+import { keyToPaste } from '../../keys/key-to-paste.ts';
 import { printEntries } from '../../keys/read/entry-output.ts';
 import { type ListOptions, command as list } from '../../keys/read/list.ts';
 import { type ListedEntry, listEntries } from '../../keys/read/list-entries.ts';
@@ -20,7 +22,7 @@ import { isForPerson } from '../../keys/record-printer.ts';
 import { noteIfRestricted } from '../../keys/restricted-reads.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
-import { findFolder } from './find-folder.ts';
+import { findFolder, folderNotFound, targetOf } from './find-folder.ts';
 
 const limits = { entriesOnScreen: 1000, gapColumns: 2 } as const;
 
@@ -39,8 +41,9 @@ export const command: Declaration = {
   exitCodes: [0, 2, 3, 5, 6],
   notes: `A pipe gets full keys. 'list' prints all levels. In a script, and with a flag
 that only list has, ls is an alias of list.`,
-  arguments: [argument('[entry]', 'a folder, the start of a name, or a pattern')],
+  arguments: [argument('[entry]', 'a folder or a pattern')],
   flags: [
+    flag('-a, --all', 'has no effect, because no name is hidden'),
     flag('-l, --long', 'show values, and how many keys each folder has'),
     flag(
       '--limit <n>',
@@ -65,7 +68,7 @@ async function ls(typed: Run<LsOptions>, path: string | undefined): Promise<void
   const run = withOptions(typed, { ...typed.options, values: values ?? false });
   const { limit = run.stdout.isTTY ? limits.entriesOnScreen : undefined } = run.options;
   await withReadClient(run, async (client, read) => {
-    const selection = await selectionAt(client, run.folder?.prefix ?? '', path ?? '.', read);
+    const selection = await selectionAt(run, client, read, path ?? '.');
     const request = {
       ...run.options,
       ...read,
@@ -85,24 +88,29 @@ async function ls(typed: Run<LsOptions>, path: string | undefined): Promise<void
     await reportEmpty(run, selection, path, shown.length);
     const last = shown.at(-1);
     if (last === undefined || entries.length === shown.length) return;
-    const after = wordToPaste(pathTo(run.folder?.prefix ?? '', nameOf(last)), 'KEY');
+    const after = keyToPaste(run, nameOf(last), 'KEY');
     const hint = `for the next ones, add --after ${after}`;
     await printNote(run, `only the first ${limit} entries are shown`, hint);
   });
 }
 
-/** A path that is no folder selects the names that start with it, or that match it. */
+/** Selects what `delete -r` would cover, or else the names that match a pattern. */
 async function selectionAt(
+  run: Run<LsOptions>,
   client: KvClient,
-  current: string,
-  path: string,
   read: ReadOptions,
+  path: string,
 ): Promise<Selection> {
-  const folder = await findFolder(client, current, path, read);
+  const target = targetOf(run, path, treePrefix);
+  const folder = await findFolder(run, client, read, target);
   if (folder !== undefined) return { range: underPrefix(folder), matching: {} };
-  if (!hasPatternCharacters(path))
-    return { range: underPrefix(resolvePath(current, path)), matching: {} };
-  const { base, rest } = splitPath(current, path);
+  if (!hasPatternCharacters(path)) {
+    const otherwise = path.endsWith('/')
+      ? undefined
+      : `for names that start with it: ls ${shellWord(`${path}*`)}`;
+    throw await folderNotFound(run, client, read, { ...target, otherwise });
+  }
+  const { base, rest } = splitPath(run.folder?.prefix ?? '', path);
   const parent = rest.replace(/[^/]*[*?[\\].*/s, '');
   return { range: underPrefix(base + parent), matching: { match: escapePattern(base) + rest } };
 }
@@ -114,7 +122,7 @@ async function reportEmpty(
   printed: number,
 ): Promise<void> {
   if (printed > 0 || run.options.after !== undefined) return;
-  const error = noneSelected('list', selection);
+  const error = noneSelected(run, 'list', selection);
   if (path !== undefined) throw error;
   await printNote(run, error.message);
 }

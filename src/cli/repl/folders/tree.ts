@@ -10,10 +10,11 @@ import {
 import { flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
+import { treePrefix } from '../../keys/files/read-tree.ts';
 import { noteIfRestricted } from '../../keys/restricted-reads.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
-import { findFolder, folderArgument, folderNotFound, folderOf } from './find-folder.ts';
+import { findFolder, folderArgument, folderNotFound, targetOf } from './find-folder.ts';
 
 const limits = {
   entries: 200,
@@ -52,10 +53,10 @@ interface TreeNode {
 }
 
 async function tree(run: Run<TreeOptions>, path: string | undefined = '.'): Promise<void> {
-  const current = run.folder?.prefix ?? '';
+  const target = targetOf(run, path, treePrefix);
   await withReadClient(run, async (client, read) => {
-    const name = await findFolder(client, current, path, read);
-    if (name === undefined) throw folderNotFound(folderOf(current, path));
+    const name = await findFolder(run, client, read, target);
+    if (name === undefined) throw await folderNotFound(run, client, read, target);
     const root: TreeNode = { name };
     const options = { ...read, ...noteIfRestricted(run, underPrefix(name)) };
     const isCut = await expand(client, root, run.options, options);

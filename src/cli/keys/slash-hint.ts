@@ -1,0 +1,49 @@
+import type { ReadOptions } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { wordToPaste } from '../../shared/shell-word.ts';
+import { asFolder } from '../../terminal/key-path.ts';
+import { onlyKey } from '../arguments/key-argument.ts';
+import type { CommandContext } from '../command-context.ts';
+import { orFailure } from '../errors.ts';
+import { keyToPaste } from './key-to-paste.ts';
+import { hasKey } from './read-keys.ts';
+
+/**
+ * The hint for an absent key or folder that exists without its leading slash, or with one. It costs up to two calls,
+ * which a script makes only after `cd`.
+ */
+export async function slashHint(
+  context: CommandContext,
+  client: KvClient,
+  read: ReadOptions,
+  name: string,
+): Promise<string | undefined> {
+  if (context.folder === undefined && !context.stderr.isTTY) return undefined;
+  if (name === '' || name === '/') return undefined;
+  const other = name.startsWith('/') ? name.slice(1) : `/${name}`;
+  for (const range of [onlyKey(other), { prefix: asFolder(other) }]) {
+    if ((await orFailure(hasKey(client, range, read))) === true)
+      return existsHint(context, other, range.prefix ?? other);
+  }
+  return undefined;
+}
+
+/** The hint if a key that starts with a slash also exists without it. */
+export async function twinKeyHint(
+  context: CommandContext,
+  client: KvClient,
+  read: ReadOptions,
+  key: string,
+): Promise<string | undefined> {
+  if (!/^\/./s.test(key)) return undefined;
+  const twin = key.slice(1);
+  const exists = (await orFailure(hasKey(client, onlyKey(twin), read))) === true;
+  return exists ? existsHint(context, twin, twin) : undefined;
+}
+
+function existsHint(context: CommandContext, name: string, found: string): string {
+  const needsRoot = context.folder?.prefix && !name.startsWith('/');
+  const path = needsRoot ? wordToPaste(`~/${name}`, '~/NAME') : keyToPaste(context, name);
+  return `a leading / is part of the key; for ${quoted(found)}, write ${path}`;
+}
