@@ -43,8 +43,8 @@ async function loadAndRun(
       ? await runCommand(await withPaths(entry, context), rest, context)
       : new MokvError('USAGE', foreign);
   if (refusal === undefined) return;
-  const { withQuotesHint } = await import('./arguments/unquoted-value.ts');
-  throw await advised(context, entry.name === 'set' ? withQuotesHint(refusal, rest) : refusal);
+  const { withExcessHint } = await import('./arguments/excess-arguments.ts');
+  throw await advised(context, withExcessHint(refusal, entry.name, rest));
 }
 
 async function withPaths(entry: CommandEntry, { folder }: CommandContext): Promise<CommandEntry> {

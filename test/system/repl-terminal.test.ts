@@ -259,6 +259,21 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await at.ends('^C\nn1*> ');
   });
 
+  it('prints once why it cannot connect, above the first prompt', async () => {
+    await node.end('SIGKILL');
+    try {
+      terminal = await Terminal.start(`${process.execPath} ${binary} repl`, {
+        columns: 200,
+        rows: 24,
+        env: { HOME: home, MOKV_ENDPOINTS: node.endpoint },
+      });
+      await terminal.ends('(no connection)> ');
+      expect(await terminal.screen()).toMatch(/^mokv: .+\nhint: .+\n\(no connection\)>/);
+    } finally {
+      await node.start();
+    }
+  });
+
   it('says when the connection is lost, and once when it is back', async () => {
     const at = await shell();
     await node.end('SIGKILL');

@@ -40,6 +40,9 @@ const translations = [
   ['kv put -cas k @file', 'set k @file --if-absent'],
   ['kv put k', "set k ''"],
   ['kv delete -cas -modify-index=7 k', '! delete k --if-rev 7'],
+  ['cat port', '! get port'],
+  ['rm -rf spring', '! delete -r spring'],
+  ['rm -f a', '! delete a'],
   ['apply -f keys.yaml', '! apply keys.yaml'],
 ] as const;
 
@@ -94,6 +97,7 @@ describe('translate', () => {
     'set k v --if-value NX',
     'set --request-id x k NX',
     'del a b',
+    'rm -r a',
     'del --prefix a',
     'copy a replace',
     'watch a --from-rev 7',
@@ -109,6 +113,7 @@ describe('translate', () => {
     ['set k v EX 10 XX', 'set has nothing for "XX"'],
     ['mset a 1 b', 'the key "b" has no value'],
     ['MOVE session/7 1', 'no database to move a key to'],
+    ['mkdir -p a', 'a folder exists while it has keys'],
     ['hset h f v', 'there are no hashes'],
   ])('refuses %s', (line, message) => {
     expect(() => shown(line)).toThrow(message);

@@ -7,9 +7,16 @@ import { etcdctlCommands } from './etcdctl.ts';
 import type { ForeignCommand, Translation } from './foreign-command.ts';
 import { kubectlCommands } from './kubectl.ts';
 import { redisCommands } from './redis.ts';
+import { unixCommands } from './unix.ts';
 
 export const foreignCommands: ReadonlyMap<string, ForeignCommand> = new Map(
-  Object.entries({ ...redisCommands, ...etcdctlCommands, ...consulCommands, ...kubectlCommands }),
+  Object.entries({
+    ...redisCommands,
+    ...etcdctlCommands,
+    ...consulCommands,
+    ...kubectlCommands,
+    ...unixCommands,
+  }),
 );
 
 const limits = { nameWordsMax: 3 } as const;
@@ -34,8 +41,8 @@ export function findForeign(words: readonly string[]): Named | undefined {
 }
 
 /**
- * Translates a command of redis-cli, etcdctl, consul or kubectl. Returns undefined for any other line, and so for
- * every line that mokv takes as it is. Throws USAGE if the operands are wrong, or mokv has nothing like it.
+ * Translates a command of redis-cli, etcdctl, consul, kubectl or Unix. Returns undefined for any other line, and so
+ * for every line that mokv takes as it is. Throws USAGE if the operands are wrong, or mokv has nothing like it.
  */
 export function translate(words: readonly string[]): Translation | undefined {
   const found = findForeign(words);

@@ -3,6 +3,7 @@ import { type CommandContext, findCommand, shownCommands } from '../command-cont
 import { completeWords } from '../completion/complete-words.ts';
 import { subcommandsOf, withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { findForeign, foreignCommands, operandsIn } from '../other-tools/translate.ts';
+import { filesStartingWith } from './complete-files.ts';
 import { dotCommandNames } from './dot-commands.ts';
 import { settingChoices, settingNames } from './settings.ts';
 import { transactionMarks } from './transaction.ts';
@@ -57,10 +58,8 @@ async function candidatesFor(
       dotCommandNames.map((name) => `.${name}`),
     );
   }
-  if (first === '.help') return commandCandidates(context, ['help', current]);
-  if (first === '.context') return commandCandidates(context, ['context', 'use', current]);
   if (first === ':set') return settingCandidates(before.slice(1));
-  if (first?.startsWith('.')) return settingCandidates([first.slice(1), ...before.slice(1)]);
+  if (first?.startsWith('.')) return dotCandidates(context, [first, ...before.slice(1)], current);
   const words = await withLowerCaseNames(context, before);
   const { foreign, rest = [] } = findForeign(words) ?? {};
   if (foreign?.usage !== undefined) {
@@ -74,6 +73,17 @@ async function candidatesFor(
   }
   const own = inCaseOf(current, names);
   return own.length > 0 ? own : inCaseOf(current, foreignNamesAfter(words));
+}
+
+async function dotCandidates(
+  context: CommandContext,
+  [name = '', ...rest]: readonly string[],
+  current: string,
+): Promise<readonly string[]> {
+  if (name === '.help') return commandCandidates(context, ['help', current]);
+  if (name === '.context') return commandCandidates(context, ['context', 'use', current]);
+  if (name === '.read' || name === '.output') return filesStartingWith(current);
+  return settingCandidates([name.slice(1), ...rest]);
 }
 
 /** The names of mokv that may follow; undefined if an argument does. */
@@ -115,8 +125,13 @@ async function commandCandidates(
   context: CommandContext,
   words: readonly string[],
 ): Promise<readonly string[]> {
-  const { candidates } = await completeWords(context, words);
-  return candidates.map(({ word }) => word);
+  const { candidates, next } = await completeWords(context, words);
+  const current = words.at(-1) ?? '';
+  if (next === 'files') return filesStartingWith(current);
+  const isValue = findCommand(context, words[0] ?? '')?.name === 'set' && words.length > 2;
+  if (!isValue || !current.startsWith('@') || words.includes('--'))
+    return candidates.map(({ word }) => word);
+  return (await filesStartingWith(current.slice(1))).map((path) => `@${path}`);
 }
 
 /** Resolves with undefined when the time is over. The work goes on. */

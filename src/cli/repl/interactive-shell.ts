@@ -3,6 +3,7 @@ import type { ChalkInstance } from 'chalk';
 import { bracketedPaste, PastedText } from '../../terminal/paste.ts';
 import { splitTyped } from '../../terminal/shell-words.ts';
 import type { OutputStream } from '../command-context.ts';
+import { errorReport } from '../report-error.ts';
 import { completeLine, within } from './complete.ts';
 import { hintFor } from './hint.ts';
 import type { History } from './history.ts';
@@ -230,6 +231,13 @@ export class InteractiveShell {
     if (this.#running !== undefined || this.#options.session.isOver) return;
     const isBack = now.type === 'connected' && before.type === 'lost';
     if (isBack) this.#editor.printAbove(`connected to ${now.node} again\n`);
+    const { failure } = this.#watch;
+    if (now.type === 'lost' && before.type === 'unknown' && failure !== undefined) {
+      const { environment } = this.#options.session.context;
+      this.#editor.printAbove(
+        errorReport(failure, environment, { kind: 'client', json: false }).text,
+      );
+    }
     this.#editor.changePrompt(this.#promptText());
   }
 

@@ -92,6 +92,7 @@ export class ServerLinkMonitor {
   /** Index of the endpoint that answered last. */
   #endpoint = 0;
   #isPolling = false;
+  #failure: MokvError | undefined;
   /** Each denied request is an audit record and a cluster event, so it is not repeated with the same credentials. */
   #denied: Session['connection'] | undefined;
 
@@ -103,6 +104,11 @@ export class ServerLinkMonitor {
 
   get link(): ServerLink {
     return this.#link;
+  }
+
+  /** Why the last request failed. */
+  get failure(): MokvError | undefined {
+    return this.#failure;
   }
 
   /** Resolves after the answer or the timeout. */
@@ -131,6 +137,7 @@ export class ServerLinkMonitor {
       return linkTo(status);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
+      this.#failure = error;
       if (error.code === 'PERMISSION_DENIED') this.#denied = connection;
       const mayNotAsk = error.code === 'PERMISSION_DENIED' || error.code === 'UNIMPLEMENTED';
       return { type: mayNotAsk ? 'unknown' : 'lost' };

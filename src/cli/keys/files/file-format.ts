@@ -73,6 +73,11 @@ export async function formatOfFile(
   return format && !isYamlInstead(format, await readHead(path)) ? format : undefined;
 }
 
+/** Whether the name suggests a format that `apply` reads and `import` does not. */
+export function isConfigFileName(path: string): boolean {
+  return /\.(ya?ml|toml|properties)$|\.env(\.|$)/i.test(basename(path));
+}
+
 /** Releases up to 0.3.0 read such files as YAML. A flat `a: b` is also a property, so there only nesting counts. */
 function isYamlInstead(format: 'toml' | 'properties', head: string): boolean {
   const lines = head

@@ -1,5 +1,6 @@
 import type { ImportedItem, ImportResult } from '../../../client/kv-api.ts';
 import { count } from '../../../shared/quantity.ts';
+import { shellWord } from '../../../shared/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { readJsonRecords } from '../../arguments/json-records.ts';
@@ -10,7 +11,8 @@ import { hasCode, reworded } from '../../errors.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
-import { type ExportFormat, exportFormats } from './file-format.ts';
+import { keyToPaste } from '../key-to-paste.ts';
+import { type ExportFormat, exportFormats, isConfigFileName } from './file-format.ts';
 import { ExportReader } from './read-export.ts';
 
 interface ImportOptions {
@@ -67,7 +69,8 @@ async function importKeys(run: Run<ImportOptions>, file: string): Promise<void> 
         sent += 1;
       }
     } catch (error) {
-      failure = sent === 0 || dryRun ? error : withPartialWrite(error, sent);
+      if (sent === 0) failure = withApplyHint(run, error, file);
+      else failure = dryRun ? error : withPartialWrite(error, sent);
       throw error;
     }
   }
@@ -80,6 +83,14 @@ async function importKeys(run: Run<ImportOptions>, file: string): Promise<void> 
   await print(run, result, reader.leased.count);
   for (const note of reader.notes()) await printWarning(run, note);
   reader.refuseBinaryKeys();
+}
+
+function withApplyHint(run: Run<ImportOptions>, error: unknown, file: string): unknown {
+  if (!hasCode(error, 'USAGE') || !isConfigFileName(file)) return error;
+  const { prefix } = run.options;
+  const flags = prefix ? ` --prefix ${keyToPaste(run, prefix, 'PREFIX')}` : '';
+  const hint = `import reads exports; for a configuration file: mokv apply ${shellWord(file)}${flags}`;
+  return reworded(error, { hint });
 }
 
 /** An import is streamed, so a bad record is found only after those before it were sent. */

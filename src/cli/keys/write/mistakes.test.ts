@@ -1,4 +1,7 @@
-import { expect, it } from 'vitest';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 
 const node = nodeForEachTest();
@@ -37,8 +40,25 @@ it('warns of a write that does less than it seems to', async () => {
 it.each([
   ['set k {a: 1}', '', `mokv set k '{"a": 1}'`],
   ['put k two words', '', "mokv set k 'two words'"],
+  ['repl s.txt', '', 'mokv repl < s.txt'],
+  ['repl get a', '', "mokv repl -c 'get a'"],
+  ['history', '', 'missing argument: KEY'],
   ['import -', '{\n "db": {"host": "h"}\n}', "'mokv apply FILE'"],
 ])('%s suggests what works', async (line, stdin, hint) => {
   const stderr = expect.stringContaining(hint);
   expect(await node.run(line, { stdin })).toEqual({ exit: 2, stdout: '', stderr });
+});
+
+it.each([
+  ['application.yml', 'server:\n  port: 80\n'],
+  ['app.toml', '[server]\nport = 80\n'],
+  ['.env', 'PORT=80\n'],
+  ['app.properties', '# ports\nserver.port=80\n'],
+])('import %s suggests apply', async (name, text) => {
+  const directory = await mkdtemp(join(tmpdir(), 'mokv-import-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const file = join(directory, name);
+  await writeFile(file, text);
+  const stderr = expect.stringContaining(`mokv apply ${file}\n`);
+  expect(await node.run(['import', file])).toEqual({ exit: 2, stdout: '', stderr });
 });

@@ -212,6 +212,7 @@ describe('a message in a folder', () => {
     ['list --match host', "--match '*host*'"],
     ['export db -o yaml', 'for the folder: db/; as it stands: --prefix db'],
     ['set k=v', "mokv set k v; for an empty value: mokv set 'k=v' ''"],
+    ['cd my service', "in quotes: cd 'my service'"],
     ['FLUSHALL', 'write it as: cd; delete --all; cd -'],
     ['delete -r ..', '".." is the root; nothing was deleted\nhint: to delete every key'],
     ['delete -r ~/', 'cd; delete --all; cd -'],

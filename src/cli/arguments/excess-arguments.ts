@@ -1,0 +1,48 @@
+import type { MokvError } from '../../shared/errors.ts';
+import { shellWord } from '../../shared/shell-word.ts';
+import { reworded } from '../errors.ts';
+import { sortArguments } from './sort-arguments.ts';
+
+/** Adds the likely fix if a command was given too many arguments. `rest` are the words after its name. */
+export function withExcessHint(error: MokvError, name: string, rest: readonly string[]): MokvError {
+  if (!error.message.startsWith('too many arguments')) return error;
+  const hint = hintFor(name, rest);
+  return hint === undefined ? error : reworded(error, { hint });
+}
+
+function hintFor(name: string, rest: readonly string[]): string | undefined {
+  switch (name) {
+    case 'set':
+      return valueHint(sortArguments(rest, []).operands);
+    case 'cd':
+    case 'ls':
+    case 'tree':
+      return folderHint(name, rest);
+    case 'repl':
+      return scriptHint(sortArguments(rest, ['--continue']).operands);
+    default:
+      return undefined;
+  }
+}
+
+function valueHint([key = '', ...words]: readonly string[]): string | undefined {
+  if (words.length < 2) return undefined;
+  // The shell has already removed the double quotes of JSON, so only an example can be shown.
+  const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
+  return `put the value in quotes, as in: mokv set ${shellWord(key)} ${shellWord(value)}`;
+}
+
+function folderHint(name: string, rest: readonly string[]): string | undefined {
+  const { operands, flags } = sortArguments(rest, ['-f', '-l']);
+  if (operands.length < 2) return undefined;
+  const line = [name, ...flags.keys(), shellWord(operands.join(' '))].join(' ');
+  return `put a name with spaces in quotes: ${line}`;
+}
+
+function scriptHint(operands: readonly string[]): string | undefined {
+  const [file] = operands;
+  if (file === undefined) return undefined;
+  return operands.length === 1
+    ? `to run a script: mokv repl < ${shellWord(file)}`
+    : `to run a command: mokv repl -c ${shellWord(operands.map(shellWord).join(' '))}`;
+}

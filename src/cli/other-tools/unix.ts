@@ -1,0 +1,22 @@
+import { command, type ForeignCommands, missing, withCaveat } from './foreign-command.ts';
+
+/** The file commands that people try once they have seen `cd` and `ls`. */
+export const unixCommands: ForeignCommands = {
+  cat: withCaveat('get', '<key...>', 'get prints the value of a key'),
+  rm: {
+    flags: ['-rf', '-fr', '-Rf', '-fR', '-R', '-f'],
+    translate: (operands, flags) => {
+      if (flags.size === 0) return undefined;
+      const isRecursive = [...flags.keys()].some((flag) => /r/i.test(flag));
+      return {
+        ...command(isRecursive ? 'delete -r' : 'delete', operands),
+        caveat: 'this deletes keys, and -y skips the confirmation',
+      };
+    },
+  },
+  ...missing(
+    'mkdir',
+    'folders are not created: a folder exists while it has keys',
+    "use 'set FOLDER/KEY VALUE'; in the REPL, 'cd -f FOLDER' enters an empty folder",
+  ),
+};
