@@ -60,3 +60,9 @@ it('a usage error of a subcommand points to the help of that subcommand', async 
   const { stderr } = await runCommand(['context', 'import']);
   expect(stderr).toContain("hint: run 'mokv context import --help'");
 });
+
+it('repl -e does not blame a variable', async () => {
+  const words = ['repl', '-e', '127.0.0.1:1', '--insecure', '-c', 'get a'];
+  const { stderr } = await runCommand(words, { environment: { home } });
+  expect(stderr).toContain(`connection refused\nhint: ${unreachableHint}\n`);
+});

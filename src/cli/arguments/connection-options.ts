@@ -108,12 +108,17 @@ async function withOpenClient<Result>(
 }
 
 /** The client library does not know which flag, variable or context led it to a wrong or missing cluster. */
-async function withConnectionHint(error: unknown, { environment, options }: Run): Promise<unknown> {
+async function withConnectionHint(
+  error: unknown,
+  { environment, options, clients }: Run,
+): Promise<unknown> {
   if (!(error instanceof MokvError)) return error;
   const isOtherCluster = error.metadata.reason === clusterReasons.other;
   if (!isOtherCluster && error.code !== 'CONFIG' && error.code !== 'UNAVAILABLE') return error;
   const connection = await resolveConnection(environment, options);
   const { context, clusterId } = connection;
+  // A REPL turns its flags into variables, so a hint about those would name variables that the user has not set.
+  if (!isOtherCluster && clients !== undefined && environment.endpoints !== undefined) return error;
   const { noClusterHint } = await import('./connection-hints.ts');
   const hint =
     isOtherCluster && clusterId !== undefined
