@@ -5,6 +5,7 @@ import { createEffects } from './effects/effects.ts';
 import type { ScreenOptions, TerminalControl } from './effects/screen-options.ts';
 import { keyActions } from './input/key-actions.ts';
 import { Keyboard } from './input/keyboard.ts';
+import { KillGuard } from './input/kill-guard.ts';
 import { mouseActions } from './input/mouse-actions.ts';
 import { pasteActions } from './input/prompt-keys.ts';
 import { TypeAhead } from './input/type-ahead.ts';
@@ -73,9 +74,10 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
     const keyboard = new Keyboard(options, {
       press: (key) => {
         const act = (): void => {
+          if (key !== 'ctrl-c') store.dispatch({ type: 'quitDisarmed' });
           const word = words.take(store.getState(), key, performance.now());
           if (word) store.dispatch(word);
-          carryOut(keyActions(store.getState(), key));
+          killGuard.run(key, keyActions(store.getState(), key), words.continuesWord());
         };
         if (key !== 'ctrl-c') return typeAhead.take(act);
         typeAhead.clear();
@@ -111,6 +113,7 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
       },
     };
     const carryOut = createEffects(options, control, typeAhead);
+    const killGuard = new KillGuard(carryOut);
     return { control, keyboard };
   }, [options, exit, suspendTerminal, waitUntilRenderFlush, write]);
   // A layout effect starts before the first frame, so that no key is echoed, and stops at once when Ink ends.

@@ -3,6 +3,7 @@ import { detailArea, inside, isTiny } from '../screen/layout.ts';
 import { noticed } from '../state/actions.ts';
 import { listedVersions } from '../state/selectors.ts';
 import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
+import { interruptOf, quitAction } from './interrupt.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 import { listActions } from './list-keys.ts';
@@ -18,13 +19,12 @@ const screenKeys: ReadonlyMap<string, KeyAction> = new Map([
 
 /** Returns the actions of a key. The topmost of dialog, prompt, detail and list decides. */
 export function keyActions(state: DashboardState, key: KeyPress): readonly KeyAction[] {
-  const { prompt, dialog, console } = state.ui;
+  const { prompt, dialog } = state.ui;
   const always = screenKeys.get(key);
   if (always !== undefined) return [always];
-  if (isTiny(state)) return key === 'q' || key === 'ctrl-c' ? [effect({ type: 'quit' })] : [];
+  if (key === 'ctrl-c') return [isTiny(state) ? quitAction(state) : interruptOf(state).action];
+  if (isTiny(state)) return key === 'q' ? [effect({ type: 'quit' })] : [];
   if (dialog === undefined && prompt !== undefined) return promptActions(state, prompt, key);
-  if (key === 'ctrl-c')
-    return [effect({ type: console.activity === 'idle' ? 'quit' : 'stopCommand' })];
   if (key === 'escape') return [{ type: 'dismissed' }];
   if (dialog !== undefined) return dialogActions(state, dialog, key);
   const scrolled = versionAction(state, key) ?? scrollAction(state, key);

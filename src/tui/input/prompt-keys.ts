@@ -33,7 +33,7 @@ export function promptActions(
   if (own !== undefined) return own;
   if (isCharacter(key)) return insertActions(prompt, key);
   if (key === 'enter') return acceptActions(state, prompt);
-  if (key === 'escape' || key === 'ctrl-c') return [{ type: 'dismissed' }];
+  if (key === 'escape') return [{ type: 'dismissed' }];
   const next = edited([...prompt.text], prompt.cursor, key);
   if (next !== undefined) return [editAction(next.characters, next.cursor)];
   const to = movementOf(key);
@@ -58,12 +58,7 @@ function consoleActions(
   { text }: Prompt,
   key: string,
 ): readonly KeyAction[] | undefined {
-  const { console } = state.ui;
   if (key === 'pageUp' || key === 'pageDown') return [scrolledAction(state, 'console', key)];
-  if (key === 'ctrl-c') {
-    if (console.activity !== 'idle') return [effect({ type: 'stopCommand' })];
-    return [text === '' ? effect({ type: 'quit' }) : editAction([], 0)];
-  }
   // So `:get` works wherever the focus is.
   if (key === ':' && text === '') return [];
   const action = commandKeys.get(key);

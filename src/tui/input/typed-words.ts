@@ -69,6 +69,11 @@ export class TypedWords {
     return command ?? (isText ? this.#words[0] : undefined);
   }
 
+  /** Whether the last key was not the first letter of its word. */
+  continuesWord(): boolean {
+    return (this.#words.at(-1)?.text.length ?? 0) > 1;
+  }
+
   forget(): void {
     this.#words = [];
     this.#isText = false;

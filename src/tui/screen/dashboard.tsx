@@ -34,7 +34,10 @@ export function Dashboard({
   const { charset } = setup;
   const theme = useMemo(() => ({ charset, colors }), [charset, colors]);
   const { columns: width, rows: height } = ui.size;
-  if (isTiny(state)) return <Row line={plain(oneLine(state, width))} width={width} />;
+  if (isTiny(state)) {
+    const text = ui.notice?.armsQuit ? ui.notice.text : oneLine(state, width);
+    return <Row line={plain(text)} width={width} />;
+  }
   const dataTheme =
     state.connection.type === 'stale' ? ({ charset, colors: 'faded' } as const) : theme;
   return (

@@ -1,6 +1,7 @@
 import { Box, Spacer } from 'ink';
 import type { ReactNode } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
+import { interruptOf } from '../input/interrupt.ts';
 import { momentHint, ttlHint } from '../state/moments.ts';
 import { showsValues } from '../state/selectors.ts';
 import type { DashboardState, Purpose, View } from '../state/state.ts';
@@ -115,22 +116,21 @@ const viewHints: Readonly<Record<View, Hints>> = {
 
 function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
   const { dialog, prompt, console } = state.ui;
-  if (dialog?.type === 'confirm') return [[], [prompt ? 'Esc back to the text' : 'Esc cancel']];
+  if (dialog?.type === 'confirm')
+    return [[], [prompt ? 'Esc/Ctrl-C back to the text' : 'Esc/Ctrl-C cancel']];
   if (dialog !== undefined)
     return [
       dialog.type === 'help' ? ['j/k scroll'] : ['arrows choose', 'Enter take'],
-      ['Esc back'],
+      ['Esc/Ctrl-C back'],
     ];
-  const stop = console.activity === 'idle' ? undefined : 'Ctrl-C stop';
+  const { verb } = interruptOf(state);
+  const interrupt = `Ctrl-C ${verb}`;
   if (prompt !== undefined) {
     const size = console.isLarge ? 'Ctrl-O smaller' : 'Ctrl-O larger';
-    return [
-      ['Esc panes', 'Tab complete', 'PgUp/PgDn scroll', size, 'Up history'],
-      [stop ?? (prompt.text === '' ? 'Ctrl-C quit' : 'Ctrl-C clear')],
-    ];
+    return [['Esc panes', 'Tab complete', 'PgUp/PgDn scroll', size, 'Up history'], [interrupt]];
   }
   return [
-    [devHints(state), ': console', stop ?? [], screenHints(state)].flat(),
+    [devHints(state), ': console', verb === 'quit' ? [] : interrupt, screenHints(state)].flat(),
     ['? help', quitHint(state)],
   ];
 }

@@ -17,7 +17,7 @@ const sections = {
     Z: 'zoom the focused pane to the full screen, and back',
     'click wheel': 'focus and select, again to open; scroll',
     M: 'mouse off, to select text with it, and on again',
-    'q Ctrl-C': 'quit',
+    'q Ctrl-C': 'quit; Ctrl-C first cancels a dialog, command or watch',
   },
   'The console': {
     'get set ...': 'any command of the shell; help lists them',

@@ -134,6 +134,7 @@ export type UiAction =
   /** A message of the dashboard that is too long for a notice. */
   | { readonly type: 'consoleNoted'; readonly title: Line; readonly lines: readonly Line[] }
   | { readonly type: 'consoleCleared' | 'consoleToggled' }
+  | { readonly type: 'quitDisarmed' }
   | { readonly type: 'noticed'; readonly notice: Omit<Notice, 'untilMs'> }
   /**
    * For Esc: closes the topmost of prompt, dialog and detail. Then it clears the filter, the

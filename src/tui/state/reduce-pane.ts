@@ -72,7 +72,9 @@ export const paneReducers = {
   watchPinned: (state, action) => withPinnedWatch(state, action.prefix),
   watchEnded: (state) => withoutPin(state),
   changesShown: (state, action) => withChanges(state, action.prefix, action.since),
-  noticed: (state, action) => withNotice(state, action.notice.severity, action.notice.text),
+  noticed: (state, { notice }) => withNotice(state, notice.severity, notice.text, notice.armsQuit),
+  quitDisarmed: (state) =>
+    state.ui.notice?.armsQuit ? withUi(state, { notice: undefined }) : state,
   dismissed: dismiss,
 } satisfies Partial<Reducers>;
 

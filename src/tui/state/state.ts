@@ -203,6 +203,8 @@ export interface Notice {
   readonly text: string;
   readonly severity: 'info' | 'warning';
   readonly untilMs: number;
+  /** Ctrl-C quits while this notice is shown. */
+  readonly armsQuit?: boolean;
 }
 
 export const nothing: Resource<never> = { latest: undefined, failure: undefined };
@@ -295,6 +297,8 @@ export function withNotice(
   state: DashboardState,
   severity: Notice['severity'],
   text: string,
+  armsQuit = false,
 ): DashboardState {
-  return withUi(state, { notice: { text, severity, untilMs: state.nowMs + limits.noticeMs } });
+  const untilMs = state.nowMs + limits.noticeMs;
+  return withUi(state, { notice: { text, severity, untilMs, ...(armsQuit && { armsQuit }) } });
 }
