@@ -6,8 +6,11 @@ import {
   exampleDashboard,
   exampleNowMs,
 } from '../../test/support/tui/example-dashboard.ts';
+import { textOf } from '../terminal/styled-text.ts';
 import { widthOf } from '../terminal/terminal-text.ts';
 import { failureText, pageHeader as header, oneLine, quorumText } from './header.ts';
+import { headerProps } from './screen/header.tsx';
+import { initialState } from './state/state.ts';
 import { reduce } from './state/store.ts';
 
 const state = exampleDashboard({ size: { columns: 100, rows: 30 } });
@@ -80,4 +83,24 @@ it('failureText tells a right that is missing from an answer that did not come',
   ]);
   expect(failureText(failed.keys, failed)).toBe('no answer, 5s old: no leader');
   expect(failureText(state.keys, state)).toBeUndefined();
+});
+
+describe('while no node answers', () => {
+  const lostMs = exampleNowMs + 5000;
+  const lost = { type: 'disconnected', reason: 'refused', retryAtMs: lostMs } as const;
+
+  it('the header counts from the last answer, and names no leader or quorum', () => {
+    const dev = { ...calm, setup: { ...calm.setup, host: 'dev' } } as const;
+    const stale = arrive(dev, lostMs, [{ type: 'cluster', value: exampleCluster }, lost]);
+    const text = textOf(headerProps(stale).line);
+    expect(text).toMatch(/STALE 5s.*U restarts/);
+    expect(text + oneLine(stale, 80)).not.toMatch(/leader|quorum|ops/);
+  });
+
+  it('a dashboard that never had data is not stale', () => {
+    const fresh = initialState({ setup: state.setup, nowMs: 0, intervalMs: 1000, writes: 'off' });
+    expect(textOf(headerProps(arrive(fresh, lostMs, [lost])).line)).toMatch(
+      /^prod +cannot connect/,
+    );
+  });
 });

@@ -59,13 +59,12 @@ export function pageHeader(state: DashboardState, width: number): string {
 export function oneLine(state: DashboardState, width: number): string {
   const { charset } = state.setup;
   const cluster = shownCluster(state);
-  if (cluster === undefined)
-    return clip(printable(connectionText(state, 'withReason'), charset), width, charset);
+  if (cluster === undefined || state.connection.type === 'stale')
+    return clip(printable(connectionText(state, 'brief'), charset), width, charset);
   const { leaderId, term, quorum, nodes } = cluster;
   const lag = Math.max(0, ...nodes.map((node) => node.lag ?? 0));
   const writes = loadSummary(state, undefined, limits.loadSeconds)?.keysWritten.perSecond;
   const parts = [
-    ...(state.connection.type === 'live' ? [] : ['STALE']),
     leaderId === undefined ? 'no leader' : `leader ${leaderId}`,
     `t${term}`,
     `${quorum.healthy}/${quorum.voters}`,
@@ -115,10 +114,14 @@ export function paneStatus(
   const failure = state[part].failure ?? lost;
   const staleMs = hasData ? staleAgeMs(state, part) : undefined;
   const isExplained = hasData && failure?.type === 'failed' && outageOf(state) !== undefined;
-  return {
-    staleMs,
-    failure: isExplained ? undefined : failureText({ failure, latest: undefined }, state),
-  };
+  const shown = isExplained ? undefined : failureText({ failure, latest: undefined }, state);
+  return { staleMs, failure: shown ?? (hasData ? behindText(state, part) : undefined) };
+}
+
+function behindText(state: DashboardState, part: Part): string | undefined {
+  const { revision } = state.newest;
+  const read = state[part].latest?.staleRevision ?? revision;
+  return read < revision ? `node is behind: rev ${read}, last seen ${revision}` : undefined;
 }
 
 /** The reason for a lost connection lists addresses, which the screen shows in a pane instead. */
@@ -134,11 +137,34 @@ export function stateSegments(state: DashboardState, detail: Detail): readonly S
     ...(isFrozen
       ? [segment(`FROZEN ${formatClock(state.nowMs - shownAtMs(state))}`, 'warning', 0)]
       : []),
-    ...(cluster === undefined ? [] : clusterSegments(cluster)),
+    ...(cluster === undefined
+      ? []
+      : detail === 'brief' && !isFrozen
+        ? presentSegments(state, cluster)
+        : clusterSegments(cluster)),
   ];
 }
 
-function connectionText({ connection, nowMs }: DashboardState, detail: Detail): string {
+/** Nobody knows the leader or the quorum while no node answers, and a node that is behind does not set the term back. */
+function presentSegments(state: DashboardState, cluster: ClusterState): readonly Segment[] {
+  const outage = outageOf(state);
+  if (outage === undefined) return clusterSegments(cluster);
+  const { term, commitIndex, revision } = state.newest;
+  const fix = state.setup.host === 'dev' ? [segment('U restarts', 'warning', 9)] : [];
+  if (outage === 'unreachable') return fix;
+  return [
+    ...clusterSegments({ ...cluster, term, commitIndex }),
+    ...(cluster.quorum.canLose < 0 ? fix : []),
+    ...(cluster.revision < revision
+      ? [segment(`${cluster.connectedId} is behind`, 'warning', 7)]
+      : []),
+  ];
+}
+
+function connectionText(
+  { connection, nowMs, cluster, keys }: DashboardState,
+  detail: Detail,
+): string {
   switch (connection.type) {
     case 'live':
       return 'connected';
@@ -147,6 +173,8 @@ function connectionText({ connection, nowMs }: DashboardState, detail: Detail): 
     case 'stale': {
       const { sinceMs, retryAtMs, reason } = connection;
       const retry = Math.max(Math.ceil((retryAtMs - nowMs) / 1000), 0);
+      if (detail === 'brief' && cluster.latest === undefined && keys.latest === undefined)
+        return `cannot connect, retry in ${retry}s`;
       return `STALE ${formatAge(Math.max(nowMs - sinceMs, 0))}, retry in ${retry}s (${detail === 'brief' ? 'no node answers' : reason})`;
     }
   }

@@ -1,5 +1,5 @@
 import type { LineTerminal } from '../../terminal/command-shell.ts';
-import { type Line, plain } from '../../terminal/styled-text.ts';
+import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
 import { commonStart } from '../../terminal/terminal-text.ts';
 import type { KeyAction } from '../input/key-action.ts';
 import {
@@ -180,7 +180,7 @@ export class CommandLine {
       columns: consoleColumns(state),
       readOnlyHint: refusalOfCommands(state),
       signal,
-      onLine: (line) => void lines.push(line),
+      onLine: (line) => void lines.push(state.setup.host === 'dev' ? withDevHint(line) : line),
     };
   }
 
@@ -239,4 +239,12 @@ export class CommandLine {
       source.refresh();
     }
   }
+}
+
+/** The nodes of `dev --top` are never lost for good, so the fix for a lost quorum is to start them. */
+function withDevHint(line: Line): Line {
+  const text = textOf(line);
+  if (!/\bfor good\b/.test(text) || !text.includes('mokv data recover')) return line;
+  const label = /^\s*(?:\w+: +)?/.exec(text)?.[0] ?? '';
+  return plain(`${label}U in a pane, or start here, starts the nodes that are down`, line[0]?.tone);
 }

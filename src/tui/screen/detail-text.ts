@@ -71,14 +71,16 @@ function statusOf(state: DashboardState, detail: Detail): PaneStatus {
   return paneStatus(state, listedEntry(state, detail.key) ? 'keys' : 'keyDetail');
 }
 
-/** While no node answers, the row of the key stands in for its details. */
+/** During an outage, the row of the key stands in for details that are missing or older. */
 function listedEntry(
   state: DashboardState,
   key: string,
 ): Extract<KeyEntry, { type: 'key' }> | undefined {
-  if (outageOf(state) === undefined || state.keyDetail.latest !== undefined) return undefined;
-  const entry = selectedEntry(state);
-  return entry?.type === 'key' && entry.key === key ? entry : undefined;
+  const entry = outageOf(state) === undefined ? undefined : selectedEntry(state);
+  if (entry?.type !== 'key' || entry.key !== key) return undefined;
+  const { latest } = state.keyDetail;
+  const isOlder = latest?.staleRevision !== undefined && latest.staleRevision < entry.revision;
+  return latest === undefined || isOlder ? entry : undefined;
 }
 
 function nodeLines(state: DashboardState, id: string): readonly Line[] {

@@ -39,15 +39,13 @@ export function headerProps(state: DashboardState): HeaderProps {
   const { setup, ui } = state;
   const mode = ui.writes === 'on' ? ' WRITES ON ' : refusalOfCommands(state) ? ' READ-ONLY ' : '';
   const width = ui.size.columns - mode.length - 2;
+  const isLive = state.connection.type === 'live';
   const load = loadSummary(state, undefined, limits.loadSeconds);
   const segments = [
     ...(ui.size.columns >= 100 ? [segment('mokv', 'leader', 0)] : []),
     segment(clusterLabel(state), setup.isProduction ? 'bad' : 'strong', 0),
-    // Nobody knows the quorum while no node answers.
-    ...stateSegments(state, 'brief').filter(
-      ({ text }) => state.connection.type === 'live' || !text.startsWith('quorum'),
-    ),
-    ...(load === undefined
+    ...stateSegments(state, 'brief'),
+    ...(load === undefined || !isLive
       ? []
       : [
           segment(`${formatCount(load.all.perSecond)} ops/s`, 'normal', 3.5),
@@ -58,6 +56,7 @@ export function headerProps(state: DashboardState): HeaderProps {
   const alarms = shownCluster(state)?.alarms.length ?? 0;
   // An alarm whose words have no room must still be seen.
   if (
+    isLive &&
     alarms > 0 &&
     !fitSegments(segments, width, setup.charset).some(({ text }) => text.startsWith('!'))
   )

@@ -36,6 +36,8 @@ export class KeyWatch {
   #isWatched = false;
   /** Set by a stale read, until the outage is over. */
   #staleSinceMs: number | undefined;
+  /** The store revision of the stale read that `#item` is from. */
+  #staleRevision: number | undefined;
   /** The key would take the failure off the screen, so only stale reads publish it while the watch is out of touch. */
   #isInTouch = true;
 
@@ -100,7 +102,9 @@ export class KeyWatch {
       const result = await client.range(this.#range, options);
       const [item] = result.entries;
       this.#staleSinceMs = staleSinceOf(result);
-      if (!this.#isWatched && item?.type === 'item' && item.modRevision !== this.#item?.revision) {
+      const isNewer = !this.#isWatched && result.revision >= (this.#staleRevision ?? 0);
+      if (isNewer) this.#staleRevision = result.revision;
+      if (isNewer && item?.type === 'item' && item.modRevision !== this.#item?.revision) {
         this.#onEvent({ type: 'set', item, previous: undefined });
         await this.#stepBack('stale', signal).catch(ignoreCompacted);
       }
@@ -119,6 +123,7 @@ export class KeyWatch {
         return;
       case 'initialEnd':
         this.#isWatched = true;
+        this.#staleRevision = undefined;
         this.#publish('now');
         return;
       case 'created':
@@ -210,7 +215,10 @@ export class KeyWatch {
     const staleSinceMs = this.#staleSinceMs;
     if (!this.#isInTouch && staleSinceMs === undefined) return;
     const detail: KeyDetail = { key: this.#key, item: this.#item, history: this.#history };
-    this.#context.updates.add({ type: 'keyDetail', value: detail, staleSinceMs }, when);
+    this.#context.updates.add(
+      { type: 'keyDetail', value: detail, staleSinceMs, revision: this.#staleRevision },
+      when,
+    );
   }
 }
 

@@ -236,11 +236,11 @@ export class KeysPane {
     this.#isOutdated = false;
     this.#shown = undefined;
     const late = setTimeout(() => this.#showLate(), limits.lateMs);
-    const page = await readKeys(client, { ...query, consistency }, signal).finally(() =>
+    const read = await readKeys(client, { ...query, consistency }, signal).finally(() =>
       clearTimeout(late),
     );
     signal.throwIfAborted();
-    pages.remember(query, page);
+    const page = pages.keepNewest(query, read);
     this.#shown = new Set(page.entries.map(nameOf));
     const isWhole = !page.more && !page.earlier;
     if (isWhole)
@@ -249,7 +249,7 @@ export class KeysPane {
         0,
       );
     this.#publish(page, when);
-    if (isWhole || this.#isCounted) return page;
+    if (isWhole || this.#isCounted || page !== read) return page;
     const { count } = await client.count(
       { prefix: query.prefix },
       { ...searchOptions(query), consistency, signal },
@@ -261,14 +261,17 @@ export class KeysPane {
     return page;
   }
 
-  #publish({ staleSinceMs, ...page }: Page, when: Urgency): void {
+  #publish({ staleSinceMs, revision, wasCurrent, ...page }: Page, when: Urgency): void {
     this.#isLit = false;
     const entries = page.entries.map((entry) => ({
       ...entry,
       changedAtMs: this.#changed.get(nameOf(entry)),
     }));
     const shown = { ...page, entries, query: this.#query, total: this.#total };
-    this.#context.updates.add({ type: 'keys', value: shown, staleSinceMs }, when);
+    this.#context.updates.add(
+      { type: 'keys', value: shown, staleSinceMs, revision, wasCurrent },
+      when,
+    );
   }
 
   /** A watch that is out of touch has named a cause already. */

@@ -1,26 +1,44 @@
 import type { KeysPage, KeysQuery } from '../lists/keys.ts';
+import type { Freshness } from '../state/actions.ts';
 
 const limits = { pagesMax: 32 } as const;
 
-export interface Page extends Pick<KeysPage, 'entries' | 'more' | 'earlier'> {
-  /** Only for a stale read: when its data was last current, in Unix milliseconds. */
-  readonly staleSinceMs?: number | undefined;
-}
+export interface Page extends Pick<KeysPage, 'entries' | 'more' | 'earlier'>, Freshness {}
 
 /** The last page of each recently visited folder, so that the user can still browse when no node answers. */
 export class KnownPages {
-  readonly #pages = new Map<string, Page>();
+  readonly #pages = new Map<string, { readonly page: Page; readonly anchor: string }>();
 
-  remember(query: KeysQuery, page: Page): void {
+  /**
+   * Remembers a page, unless it is a stale read of a lower revision than the known one. A linearizable
+   * read always wins, because a recovered cluster may really have gone back.
+   * @returns the page to show.
+   */
+  keepNewest(query: KeysQuery, page: Page): Page {
     const id = idOf(query);
+    const anchor = JSON.stringify(query.anchor);
+    const known = this.#pages.get(id);
+    const wasCurrent = page.staleSinceMs === undefined;
+    if (known !== undefined && !wasCurrent && (page.revision ?? 0) < (known.page.revision ?? 0)) {
+      const isWhole = !known.page.more && !known.page.earlier;
+      return isWhole || known.anchor === anchor ? known.page : page;
+    }
     this.#pages.delete(id);
-    this.#pages.set(id, { ...page, staleSinceMs: page.staleSinceMs ?? Date.now() });
+    this.#pages.set(id, {
+      page: { ...page, wasCurrent, staleSinceMs: page.staleSinceMs ?? Date.now() },
+      anchor,
+    });
     const [oldest = ''] = this.#pages.keys();
     if (this.#pages.size > limits.pagesMax) this.#pages.delete(oldest);
+    return page;
+  }
+
+  clear(): void {
+    this.#pages.clear();
   }
 
   recall(query: KeysQuery): Page | undefined {
-    return this.#pages.get(idOf(query));
+    return this.#pages.get(idOf(query))?.page;
   }
 }
 

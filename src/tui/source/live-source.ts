@@ -47,6 +47,7 @@ export class LiveSource {
   readonly #controller = new AbortController();
   #intervalMs: number;
   #isFrozen = false;
+  #clusterId = '';
   #outage: ReturnType<typeof outageOf>;
   #fail: (error: unknown) => void = () => undefined;
 
@@ -117,6 +118,9 @@ export class LiveSource {
   }
 
   #follow(): void {
+    const { clusterId } = this.#store.getState().newest;
+    if (this.#clusterId !== '' && clusterId !== this.#clusterId) this.#context.pages.clear();
+    this.#clusterId = clusterId;
     const intervalMs = this.#context.intervalMs();
     if (intervalMs < this.#intervalMs) this.#context.polling.wake();
     this.#intervalMs = intervalMs;

@@ -49,6 +49,50 @@ it('keeps the visited folders and their values when no node answers', async () =
   expect(screenText(store.getState())).not.toContain('8080');
 });
 
+it('keeps newer data when only a node that is behind answers', async () => {
+  const { client, store, shows, start } = dashboard();
+  client.put('cfg/port', '9090', 5);
+  client.put('cfg/new', 'fresh', 4);
+  client.put('other/a', 'unseen');
+  client.revision = 5;
+  start();
+  await shows(/leader n1[\s\S]*port +9090/);
+  store.dispatch({ type: 'prefixEntered', prefix: 'cfg/' });
+  await shows(/─ cfg\/new /);
+
+  const setStatuses = (clusterId: string): void => {
+    for (const [id, status] of client.statuses)
+      client.statuses.set(id, {
+        ...status,
+        clusterId,
+        role: 'follower',
+        leaderId: '',
+        peers: [],
+        term: 1,
+      });
+  };
+  setStatuses('3fa9c1d27b40e865');
+  await shows(/NO LEADER/);
+  client.keys.delete('cfg/new');
+  client.put('cfg/port', '8080');
+  client.revision = 3;
+  client.asked.length = 0;
+  await until(
+    'stale reads',
+    () => client.asked.filter((one) => one.startsWith('staleRange')).length > 4 || undefined,
+  );
+  expect(await shows(/STALE/)).toMatch(/new +fresh[\s\S]*port +9090/);
+  expect(store.getState().newest).toMatchObject({ term: 2, revision: 5 });
+
+  store.dispatch({ type: 'prefixEntered', prefix: 'other/' });
+  await shows(/unseen[\s\S]*node is behind: rev 3, last seen 5/);
+
+  store.dispatch({ type: 'prefixEntered', prefix: 'cfg/' });
+  await shows(/port +9090/);
+  setStatuses('0123456789abcdef');
+  expect(await shows(/port +8080/)).not.toContain('last seen');
+});
+
 function dashboard() {
   const setup = { clusterName: '', isProduction: false, charset: 'unicode' } as const;
   const store = createDashboardStore(

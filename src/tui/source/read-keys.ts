@@ -47,8 +47,14 @@ export async function readKeys(
   foldersFirstMax: number = limits.foldersFirstMax,
 ): Promise<Page> {
   let staleSinceMs: number | undefined;
+  let revision: number | undefined;
   const read: Read = async (bounds, { keysOnly = query.values === 'hidden', ...options }) => {
-    const { entries, more, ageMs } = await client.range(
+    const {
+      entries,
+      more,
+      ageMs,
+      revision: readAt,
+    } = await client.range(
       { prefix: query.prefix, ...bounds },
       {
         ...options,
@@ -60,11 +66,12 @@ export async function readKeys(
         signal,
       },
     );
+    revision = Math.min(revision ?? readAt, readAt);
     if (consistency === 'stale') staleSinceMs ??= staleSinceOf({ ageMs });
     return { entries: entries.map((entry) => entryOf(entry, { keysOnly })), more };
   };
   const page = await readPage(read, query, foldersFirstMax);
-  return { ...page, staleSinceMs };
+  return { ...page, staleSinceMs, revision };
 }
 
 async function readPage(read: Read, query: KeysQuery, foldersFirstMax: number): Promise<Page> {
@@ -83,8 +90,11 @@ export function followFolder(
   const first = { layout: 'tree', search: '', anchor: { type: 'first' } } as const;
   const query = { ...first, prefix, rows: Math.ceil(rows / 4), values, consistency };
   let shownRow: string | undefined;
-  const publish = ({ entries, staleSinceMs }: Page, when: Urgency): void =>
-    context.updates.add({ type: 'folder', value: { prefix, entries }, staleSinceMs }, when);
+  const publish = (
+    { entries, more: _more, earlier: _earlier, ...freshness }: Page,
+    when: Urgency,
+  ): void =>
+    context.updates.add({ type: 'folder', value: { prefix, entries }, ...freshness }, when);
   const known = consistency === 'stale' ? context.pages.recall(query) : undefined;
   if (known !== undefined) publish(known, 'soon');
   return (signal) =>
@@ -93,8 +103,7 @@ export function followFolder(
       if (row === shownRow && context.stateOf().folder.failure === undefined) return;
       const page = await readKeys(context.client, query, signal, 2 * rows);
       if (signal.aborted) return;
-      context.pages.remember(query, page);
-      publish(page, shownRow ? 'later' : 'now');
+      publish(context.pages.keepNewest(query, page), shownRow ? 'later' : 'now');
       shownRow = row;
     });
 }

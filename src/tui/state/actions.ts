@@ -37,9 +37,17 @@ type Data = { [Type in Part]: { readonly type: Type; readonly value: Parts[Type]
   'load'
 >];
 
+export interface Freshness {
+  /** Marks stale data, and is when it was last current, in Unix milliseconds. */
+  readonly staleSinceMs?: number | undefined;
+  /** The revision of the store that was read. */
+  readonly revision?: number | undefined;
+  /** The data is from the cache, and was current when it was read. */
+  readonly wasCurrent?: boolean | undefined;
+}
+
 export type Update =
-  /** `staleSinceMs` marks the result of a stale read, and is when it was last current. */
-  | (Data & { readonly staleSinceMs?: number | undefined })
+  | (Data & Freshness)
   | { readonly type: 'load'; readonly nodeId: string; readonly buckets: readonly LoadBucket[] }
   | { readonly type: 'failure'; readonly part: Part; readonly failure: Failure }
   | { readonly type: 'connected' }

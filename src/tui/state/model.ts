@@ -47,6 +47,8 @@ export interface Resource<Value> {
         readonly atMs: number;
         /** It was already out of date when it arrived. */
         readonly isStale?: boolean;
+        /** The revision of the node that answered a stale read. */
+        readonly staleRevision?: number | undefined;
       }
     | undefined;
   readonly failure: Failure | undefined;

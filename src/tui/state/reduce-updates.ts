@@ -1,6 +1,6 @@
 import type { EventRow } from '../lists/events.ts';
 import { delimiters, foldersOf, type KeyEntry, type KeysPage, standsFor } from '../lists/keys.ts';
-import type { Update } from './actions.ts';
+import type { Freshness, Update } from './actions.ts';
 import { entryId, shownEntries, shownPage } from './lists.ts';
 import type { ClusterState, LoadBucket, Part, Parts, Resource } from './model.ts';
 import { outageOf } from './staleness.ts';
@@ -25,6 +25,7 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
       return withWatchesCurrentAt(update.value.heard.statusAtMs, {
         ...state,
         cluster: loaded(update.value, nowMs),
+        newest: newestOf(state.newest, update.value),
         recordings: recorded(state.recordings, update.value),
       });
     case 'load':
@@ -35,8 +36,16 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     }
     case 'keys':
       return acceptsPage(state, update.value)
-        ? withPage(state, update.value, update.staleSinceMs)
+        ? withPage(withRevision(state, update), update.value, update)
         : state;
+    case 'folder': {
+      const { latest } = state.folder;
+      const sameAtMs = latest?.value.prefix === update.value.prefix ? latest.atMs : 0;
+      return {
+        ...withRevision(state, update),
+        folder: loaded(update.value, nowMs, update, sameAtMs),
+      };
+    }
     case 'failure':
       return { ...state, [update.part]: { ...state[update.part], failure: update.failure } };
     case 'connected':
@@ -46,14 +55,43 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     default:
       return isHeld(state, update.type)
         ? state
-        : { ...state, [update.type]: loaded(update.value, nowMs, update.staleSinceMs) };
+        : { ...state, [update.type]: loaded(update.value, nowMs, update) };
   }
 }
 
-function loaded<Value>(value: Value, atMs: number, staleSinceMs?: number): Resource<Value> {
-  const latest =
-    staleSinceMs === undefined ? { value, atMs } : { value, atMs: staleSinceMs, isStale: true };
-  return { latest, failure: undefined };
+/** `sameAtMs` is when the same data on the screen was last current, which the cache does not know. */
+function loaded<Value>(
+  value: Value,
+  atMs: number,
+  { staleSinceMs, revision, wasCurrent }: Freshness = {},
+  sameAtMs = 0,
+): Resource<Value> {
+  if (staleSinceMs === undefined) return { latest: { value, atMs }, failure: undefined };
+  const age = wasCurrent
+    ? { atMs: Math.max(staleSinceMs, sameAtMs) }
+    : { atMs: staleSinceMs, staleRevision: revision };
+  return { latest: { value, isStale: true, ...age }, failure: undefined };
+}
+
+/** Another cluster starts over, and so does a new leader with a quorum: it may have been recovered from older data. */
+function newestOf(
+  known: DashboardState['newest'],
+  { clusterId, term, commitIndex, revision, leaderId, quorum }: ClusterState,
+): DashboardState['newest'] {
+  const isOther = clusterId !== '' && known.clusterId !== '' && clusterId !== known.clusterId;
+  if (isOther || (leaderId !== undefined && quorum.canLose >= 0 && term !== known.term))
+    return { clusterId, term, commitIndex, revision };
+  return {
+    clusterId: clusterId || known.clusterId,
+    term: Math.max(term, known.term),
+    commitIndex: Math.max(commitIndex, known.commitIndex),
+    revision: Math.max(revision, known.revision),
+  };
+}
+
+function withRevision(state: DashboardState, { revision = 0 }: Freshness): DashboardState {
+  const { newest } = state;
+  return revision > newest.revision ? { ...state, newest: { ...newest, revision } } : state;
 }
 
 /** Watched data stays current without updates, so its age counts from the start of an outage. */
@@ -75,12 +113,9 @@ function isHeld(state: DashboardState, part: Part): boolean {
 }
 
 /** When the selected key is gone, the one that takes its place is selected. */
-function withPage(
-  state: DashboardState,
-  page: KeysPage,
-  staleSinceMs: number | undefined,
-): DashboardState {
-  const next = { ...state, keys: loaded(page, state.nowMs, staleSinceMs) };
+function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): DashboardState {
+  const sameAtMs = shownPage(state) && state.keys.latest?.atMs;
+  const next = { ...state, keys: loaded(page, state.nowMs, freshness, sameAtMs) };
   if (page.entries.length === 0 && (page.earlier || page.more)) {
     // All keys on this side of the anchor are gone.
     const anchor = { type: page.earlier ? 'last' : 'first' } as const;
@@ -143,7 +178,9 @@ function stale(
   { connection, cluster, nowMs }: DashboardState,
   { reason, retryAtMs }: Extract<Update, { type: 'disconnected' }>,
 ): DashboardState['connection'] {
-  const sinceMs = connection.type === 'live' ? (cluster.latest?.atMs ?? nowMs) : connection.sinceMs;
+  // Failed polls also update the cluster state, so its own time is not that of an answer.
+  const answeredAtMs = cluster.latest?.value.heard.statusAtMs ?? nowMs;
+  const sinceMs = connection.type === 'live' ? answeredAtMs : connection.sinceMs;
   return { type: 'stale', sinceMs, retryAtMs, reason };
 }
 

@@ -15,6 +15,8 @@ export interface DashboardState extends Resources {
   readonly nowMs: number;
   readonly setup: Setup;
   readonly connection: ConnectionState;
+  /** The furthest that the cluster was seen to be. A node that returns during an outage may be behind it. */
+  readonly newest: Pick<ClusterState, 'clusterId' | 'term' | 'commitIndex' | 'revision'>;
 
   /** States of the last 15 minutes, oldest first, at most one for each second. */
   readonly recordings: readonly ClusterState[];
@@ -230,6 +232,7 @@ export function initialState({
     nowMs,
     setup,
     connection: { type: 'connecting', sinceMs: nowMs },
+    newest: { clusterId: '', term: 0, commitIndex: 0, revision: 0 },
     cluster: nothing,
     recordings: [],
     load: nothing,

@@ -75,6 +75,8 @@ export class FakeSourceClient implements SourceClient {
   connected = 'n1';
   /** What stale reads report. */
   ageMs = 0;
+  /** The revision that range reads report. */
+  revision = 1;
 
   constructor() {
     const ids = ['n1', 'n2', 'n3'];
@@ -170,7 +172,7 @@ export class FakeSourceClient implements SourceClient {
     const ordered = reverse ? entries.toReversed() : entries;
     return {
       entries: ordered.slice(0, limit || undefined),
-      revision: 1,
+      revision: this.revision,
       more: limit > 0 && ordered.length > limit,
       ageMs: consistency === 'stale' ? this.ageMs : undefined,
     };
