@@ -8,6 +8,7 @@ import { Keyboard } from './input/keyboard.ts';
 import { KillGuard } from './input/kill-guard.ts';
 import { mouseActions } from './input/mouse-actions.ts';
 import { pasteActions } from './input/prompt-keys.ts';
+import { RawPaste } from './input/raw-paste.ts';
 import { TypeAhead } from './input/type-ahead.ts';
 import { TypedWords } from './input/typed-words.ts';
 import { Dashboard } from './screen/dashboard.tsx';
@@ -71,10 +72,13 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
     const { store } = options;
     const typeAhead = new TypeAhead(store);
     const words = new TypedWords(options.shell.commands);
+    const rawPaste = new RawPaste();
     const keyboard = new Keyboard(options, {
-      press: (key) => {
+      press: (key, burst) => {
         const act = (): void => {
           if (key !== 'ctrl-c') store.dispatch({ type: 'quitDisarmed' });
+          const pasted = rawPaste.textOf(store.getState(), key, burst);
+          if (pasted !== undefined) return carryOut(pasteActions(store.getState(), pasted));
           const word = words.take(store.getState(), key, performance.now());
           if (word) store.dispatch(word);
           killGuard.run(key, keyActions(store.getState(), key), words.continuesWord());

@@ -12,6 +12,7 @@ import type { Change } from '../state/changes.ts';
 import { commandLine, consoleColumns } from '../state/reduce-console.ts';
 import { refusalOfChanges, refusalOfCommands } from '../state/selectors.ts';
 import type { Prompt } from '../state/state.ts';
+import { reportFailure } from './drafts.ts';
 import { Route } from './route.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 
@@ -81,13 +82,14 @@ export class CommandLine {
     store.dispatch({ type: 'costReceived', change, cost });
   }
 
-  async make({ command, retry, made }: Change): Promise<void> {
+  async make({ command, retry, made }: Change, draft: Prompt | undefined): Promise<void> {
     const { store, shell } = this.#options;
     if (this.#refuses()) return;
     // The leading space keeps the value out of the history file.
     if (retry !== undefined) await shell.history.add(` ${retry}`);
-    const exitCode = await this.#inTurn(() => this.#runInShell(command, true));
-    if (exitCode !== 0) store.dispatch(noticed('warning', 'it has failed: press : to see why'));
+    const output: Line[] = [];
+    const exitCode = await this.#inTurn(() => this.#runInShell(command, true, output));
+    if (exitCode !== 0) await reportFailure(this.#options, draft, reasonOf(output));
     else if (made !== undefined) store.dispatch({ type: 'keyShown', key: made });
   }
 
@@ -184,11 +186,12 @@ export class CommandLine {
     };
   }
 
-  async #runInShell(line: string, hasFullKeys = false): Promise<number> {
+  async #runInShell(line: string, hasFullKeys = false, output?: Line[]): Promise<number> {
     const { store, shell, source } = this.#options;
     const waiting: Line[] = [];
     const flush = (): void => {
       if (waiting.length === 0) return;
+      output?.push(...waiting);
       store.dispatch({
         type: 'commandPrinted',
         lines: waiting.splice(0),
@@ -247,4 +250,11 @@ function withDevHint(line: Line): Line {
   if (!/\bfor good\b/.test(text) || !text.includes('mokv data recover')) return line;
   const label = /^\s*(?:\w+: +)?/.exec(text)?.[0] ?? '';
   return plain(`${label}U in a pane, or start here, starts the nodes that are down`, line[0]?.tone);
+}
+
+/** The error message among the lines of a failed command. */
+function reasonOf(output: readonly Line[]): string {
+  const texts = output.map(textOf);
+  const error = texts.find((text) => text.startsWith('mokv: ')) ?? texts.at(-1);
+  return error?.replace(/^mokv: /, '') ?? 'interrupted';
 }

@@ -7,6 +7,7 @@ import { noticed } from '../state/actions.ts';
 import { showsValues } from '../state/selectors.ts';
 import { CommandLine } from './command-line.ts';
 import { copyToClipboard, copyValue, saveFrame } from './copy-and-save.ts';
+import { checkNewName } from './drafts.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 
 const limits = {
@@ -69,10 +70,12 @@ async function runEffect(
       return notify(await copyValue(options, wanted.key));
     case 'editInLine':
       return typeAhead.during(editInLine(options, wanted.key));
+    case 'checkNewName':
+      return checkNewName(options, wanted.key);
     case 'propose':
       return commandLine.propose(wanted.change);
     case 'make':
-      return typeAhead.during(commandLine.make(wanted.change));
+      return typeAhead.during(commandLine.make(wanted.change, wanted.draft));
     case 'runLine':
       return commandLine.run(wanted.line);
 

@@ -6,7 +6,7 @@ import type { DashboardStore } from '../state/store.ts';
 export interface ScreenOptions {
   readonly store: DashboardStore;
   /** Streams and polls follow from the state, so the screen asks for little itself. */
-  readonly source: Pick<LiveSource, 'refresh' | 'nodeAt' | 'readValue'>;
+  readonly source: Pick<LiveSource, 'refresh' | 'nodeAt' | 'readValue' | 'exists'>;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
   readonly colors: 'on' | 'off';

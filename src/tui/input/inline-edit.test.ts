@@ -61,3 +61,28 @@ it('shows pasted lines as lines, and edits them', async () => {
     .poll(commands)
     .toEqual(['run set --if-rev 7 --keep-ttl greeting "the! value\\ntwo"']);
 });
+
+it.each([
+  ['one\rtwo\r\r\tthree\r', 'one\ntwo\n\n\tthree\n'],
+  ['one\r\ntwo', 'one\ntwo'],
+  ['one\x0ftwo', 'one\ntwo'],
+])('keeps the lines of %j, which is not bracketed', async (keys, text) => {
+  await at.press('i', '\x15', keys);
+  await at.shows('Ctrl-O adds a line');
+  expect(at.store.getState().ui).toMatchObject({ prompt: { text }, dialog: undefined });
+});
+
+it('saves a value that is typed ahead together with its confirmation', async () => {
+  await at.press('i', `!\r${confirm}`);
+  await expect.poll(commands).toEqual(['run set --if-rev 7 --keep-ttl greeting "the value!"']);
+});
+
+it('stays in the dialog when more lines arrive there', async () => {
+  await at.press('i', '!\r', 'two\r', 'three\r');
+  await at.shows('Not saved yet');
+});
+
+it('rejects the name of an existing key before its value is typed', async () => {
+  await at.press('n', 'greeting\r');
+  await at.shows('new key: greeting  ! already exists');
+});

@@ -1,6 +1,7 @@
 import type { NodeVerb } from '../../terminal/dashboard-host.ts';
 import type { UiAction } from '../state/actions.ts';
 import type { Change } from '../state/changes.ts';
+import type { Prompt } from '../state/state.ts';
 
 /** What a key does: it changes the state, or has an effect outside of it. */
 export type KeyAction = UiAction | { readonly type: 'effect'; readonly effect: Effect };
@@ -10,8 +11,10 @@ export type Effect =
   | { readonly type: 'quit' | 'suspend' | 'redraw' | 'reconnect' | 'saveFrame' }
   | { readonly type: 'copy'; readonly text: string; readonly what: string }
   | { readonly type: 'copyValue'; readonly key: string }
-  | { readonly type: 'editInLine'; readonly key: string }
-  | { readonly type: 'propose' | 'make'; readonly change: Change }
+  | { readonly type: 'editInLine' | 'checkNewName'; readonly key: string }
+  | { readonly type: 'propose'; readonly change: Change }
+  /** `draft` is the text that was typed for the change. */
+  | { readonly type: 'make'; readonly change: Change; readonly draft: Prompt | undefined }
   | { readonly type: 'runLine'; readonly line: string }
   | { readonly type: 'controlNode'; readonly verb: NodeVerb; readonly name: string | undefined }
   | { readonly type: 'stopCommand' | 'complete' }

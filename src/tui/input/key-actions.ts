@@ -53,6 +53,9 @@ function confirmActions(
   if (key === 'enter') return answerActions(state, dialog);
   const { setup } = state;
   const { typed } = dialog;
+  // Otherwise the next line of a slow paste would close the dialog, and be missing from the text unnoticed.
+  if (!setup.isProduction && isCharacter(key) && state.ui.prompt !== undefined)
+    return [{ type: 'answerChosen', choice: 'required' }];
   if (!setup.isProduction || (!isCharacter(key) && key !== 'backspace'))
     return [{ type: 'answerChosen', choice: key === 'right' ? 'confirm' : 'cancel' }];
   return [
@@ -73,7 +76,11 @@ function answerActions(
       return [{ type: 'dismissed' }, noticed('warning', 'cancelled: nothing was changed')];
     case 'confirm':
       if (setup.isProduction && typed !== setup.clusterName) return [];
-      return [{ type: 'dismissed' }, { type: 'promptAccepted' }, effect({ type: 'make', change })];
+      return [
+        { type: 'dismissed' },
+        { type: 'promptAccepted' },
+        effect({ type: 'make', change, draft: ui.prompt }),
+      ];
   }
 }
 

@@ -21,6 +21,7 @@ const sequences = {
 const characters = {
   '\r': 'enter',
   '\n': 'enter',
+  '\r\n': 'enter',
   '\t': 'tab',
   '\b': 'backspace',
   '\x7f': 'backspace',
@@ -51,7 +52,7 @@ export interface MouseEvent {
  */
 const token =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: this is what it looks for
-  /\x1b\[M[^\x1b]{0,3}|\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|./gsu;
+  /\x1b\[M[^\x1b]{0,3}|\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|\r\n|./gsu;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: as above
 const unfinished = /\x1b(?:\[M[^\x1b]{0,2}|\[\[?[0-?]*[ -/]*|O|[\]P^_X][^\x07\x1b]*\x1b?)?$/;
 

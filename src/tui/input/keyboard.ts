@@ -1,5 +1,6 @@
 import { bracketedPaste, PasteFilter } from '../../terminal/paste.ts';
 import { isMouseReport, type KeyPress, type MouseEvent, parseKeys } from './key-press.ts';
+import { type Burst, burstsOf } from './raw-paste.ts';
 
 const limits = {
   /** Esc is also how a sequence begins, so it is a key only when nothing follows in this time. */
@@ -13,7 +14,7 @@ const mouseReports = { on: '\x1b[?1000h\x1b[?1006h', off: '\x1b[?1000l\x1b[?1006
 
 interface KeyboardEvents {
   mouse(event: MouseEvent): void;
-  press(press: KeyPress): void;
+  press(press: KeyPress, burst?: Burst): void;
   paste(text: string): void;
 }
 
@@ -111,9 +112,10 @@ export class Keyboard {
     const { presses, rest } = parseKeys(isMouseReport(resumed) ? resumed : input);
     this.#expired = '';
     this.#rest = rest;
-    for (const press of presses) {
+    const burstAt = burstsOf(presses);
+    for (const [index, press] of presses.entries()) {
       if (!this.#isOn) return;
-      if (typeof press === 'string') this.#events.press(press);
+      if (typeof press === 'string') this.#events.press(press, burstAt(index));
       else if (this.#mouse === 'on') this.#events.mouse(press);
     }
   }

@@ -32,6 +32,7 @@ export function promptActions(
   const own = type === 'command' ? consoleActions(state, prompt, key) : undefined;
   if (own !== undefined) return own;
   if (isCharacter(key)) return insertActions(prompt, key);
+  if (key === 'ctrl-o' && type === 'value') return insertActions(prompt, '\n');
   if (key === 'enter') return acceptActions(state, prompt);
   if (key === 'escape') return [{ type: 'dismissed' }];
   const next = edited([...prompt.text], prompt.cursor, key);
@@ -112,6 +113,7 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
           purpose: { type: 'value', key: text, revision: undefined },
           text: '',
         },
+        effect({ type: 'checkNewName', key: text }),
       ];
     case 'value': {
       const { key, revision } = purpose;

@@ -84,6 +84,7 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
           <DraftPane
             area={area}
             name={prompt.purpose.key}
+            notes={prompt.purpose.notes ?? []}
             prompt={prompt}
             hasFocus={dialog === undefined}
           />

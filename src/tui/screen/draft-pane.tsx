@@ -2,7 +2,7 @@ import { type ReactNode, use } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
 import type { Prompt } from '../state/state.ts';
-import { type Area, inside, scrollTo } from './layout.ts';
+import { type Area, clampScroll, inside, scrollTo } from './layout.ts';
 import { TextPane } from './pane.tsx';
 import { ThemeContext } from './theme.ts';
 
@@ -10,23 +10,30 @@ interface DraftPaneProps {
   readonly area: Area;
   /** The key that is edited. */
   readonly name: string;
+  /** These stay above the text while it scrolls. */
+  readonly notes: readonly string[];
   readonly prompt: Pick<Prompt, 'text' | 'cursor'>;
   readonly hasFocus: boolean;
 }
 
-/** A value of several lines while it is edited inline, with the cursor. */
-export function DraftPane({ area, name, prompt, hasFocus }: DraftPaneProps): ReactNode {
+/** A value that is edited inline, if it has several lines or could not be saved. */
+export function DraftPane({ area, name, notes, prompt, hasFocus }: DraftPaneProps): ReactNode {
   const { charset } = use(ThemeContext);
   const { width, height } = inside(area);
   const lines = linesWithCursor(prompt).flatMap((line) => wrapSpans(line, { width, charset }));
   const cursorLine = lines.findIndex((line) => line.some(({ tone }) => tone === 'current'));
+  const above = notes
+    .flatMap((note) => wrapSpans(plain(note, 'warning'), { width, charset }))
+    .slice(0, height - 1);
+  const room = height - above.length;
+  const scroll = clampScroll(scrollTo(cursorLine, room), lines.length, room);
   return (
     <TextPane
       area={area}
       title={`Editing ${name}`}
       hasFocus={hasFocus}
-      lines={lines}
-      scroll={scrollTo(cursorLine, height)}
+      lines={lines.toSpliced(scroll, 0, ...above)}
+      scroll={scroll}
     />
   );
 }

@@ -8,6 +8,8 @@ import type { DashboardState, Purpose, View } from '../state/state.ts';
 import { InputLine } from './input-line.tsx';
 import { Row } from './row.tsx';
 
+const newlineHint = 'Ctrl-O adds a line';
+
 interface FooterProps extends Pick<DashboardState['ui'], 'view' | 'prompt' | 'notice'> {
   readonly width: number;
   readonly hints: Hints;
@@ -32,8 +34,15 @@ export function footerProps(state: DashboardState): FooterProps {
 export function Footer({ view, prompt, notice, width, hints, ways }: FooterProps): ReactNode {
   if (prompt !== undefined && prompt.purpose.type !== 'command') {
     const [label, placeholder = ''] = wordsOf(prompt.purpose, view);
+    const isValue = prompt.purpose.type === 'value' && prompt.text !== '';
+    const hint = prompt.hint || (isValue ? `   ${newlineHint}` : '');
     return (
-      <InputLine label={` ${label}`} prompt={prompt} placeholder={placeholder} width={width} />
+      <InputLine
+        label={` ${label}`}
+        prompt={{ ...prompt, hint }}
+        placeholder={placeholder}
+        width={width}
+      />
     );
   }
   if (prompt?.candidates.length) {
@@ -88,7 +97,7 @@ function wordsOf(
     case 'newKey':
       return ['new key: '];
     case 'value':
-      return [`${purpose.key} = `, 'Enter alone opens the editor'];
+      return [`${purpose.key} = `, `Enter alone opens the editor; ${newlineHint}`];
     case 'copy':
     case 'rename':
       return [`${purpose.type} to: `];

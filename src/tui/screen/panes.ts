@@ -67,7 +67,7 @@ function stripPanes(state: DashboardState, area: Area): readonly SizedPane[] {
 function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
   const { view, detail, dialog, prompt, isZoomed } = state.ui;
   if (dialog?.type === 'help') return [{ kind: 'help', area }];
-  if (prompt?.purpose.type === 'value' && prompt.text.includes('\n'))
+  if (prompt?.purpose.type === 'value' && (prompt.text.includes('\n') || prompt.purpose.notes))
     return [{ kind: 'draft', area }];
   if (detail !== undefined) {
     const own = { kind: 'detail', area: detailArea(state) } as const;

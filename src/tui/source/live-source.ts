@@ -117,6 +117,14 @@ export class LiveSource {
     return { value: item.value, revision: item.modRevision };
   }
 
+  /** False also when the cluster does not say. */
+  async exists(key: string): Promise<boolean> {
+    const consistency = consistencyOf(this.#store.getState());
+    const range = { start: key, end: `${key}\0` };
+    const result = await this.#client.count(range, { consistency }).catch(() => undefined);
+    return (result?.count ?? 0) > 0;
+  }
+
   #follow(): void {
     const { clusterId } = this.#store.getState().newest;
     if (this.#clusterId !== '' && clusterId !== this.#clusterId) this.#context.pages.clear();

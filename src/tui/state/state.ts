@@ -178,8 +178,13 @@ export type Purpose =
   | { readonly type: 'command' }
   /** `since` is for the moment of Changes. */
   | { readonly type: 'since' | 'newKey' }
-  /** Without a revision the key is new. */
-  | { readonly type: 'value'; readonly key: string; readonly revision: number | undefined }
+  /** Without a revision the key is new. `notes` say why the last attempt to save has failed. */
+  | {
+      readonly type: 'value';
+      readonly key: string;
+      readonly revision: number | undefined;
+      readonly notes?: readonly string[];
+    }
   | { readonly type: 'copy' | 'rename' | 'ttl'; readonly key: string };
 
 export interface ConsoleState {

@@ -119,6 +119,7 @@ export function exampleSource(asked: string[]): ScreenOptions['source'] {
   return {
     refresh: () => undefined,
     nodeAt: async () => ({ nodeId: 'n2', role: 'leader' }),
+    exists: async (key) => key === 'greeting',
     readValue: async (key) => {
       asked.push(`read ${key}`);
       return { value: new TextEncoder().encode('the value'), revision: 7 };

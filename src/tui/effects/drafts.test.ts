@@ -1,0 +1,46 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { exampleDashboard } from '../../../test/support/tui/example-dashboard.ts';
+import {
+  exampleShell,
+  exampleSource,
+  startExampleScreen,
+} from '../../../test/support/tui/example-screen.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { plain } from '../../terminal/styled-text.ts';
+
+const save = '\r\x1b[C\r';
+
+it.each([
+  [7, /Not saved: it went wrong/, '--if-rev 7 --keep-ttl'],
+  [9, /the key has changed.*\n.*now: theirs/, '--if-rev 9 --keep-ttl'],
+  [undefined, /the key was deleted/, '--if-absent'],
+])('returns to the text when the key is at revision %s', async (after, note, flags) => {
+  const lines: string[] = [];
+  const at = await startExampleScreen(
+    exampleDashboard({ size: { columns: 80, rows: 24 }, writes: 'on' }),
+    {
+      shell: {
+        ...exampleShell([]),
+        run: async (line, { onLine }) => {
+          lines.push(line);
+          onLine(plain('mokv: it went wrong', 'bad'));
+          return 1;
+        },
+      },
+      source: {
+        ...exampleSource([]),
+        readValue: async () => {
+          if (lines.length === 0) return { value: Buffer.from('mine'), revision: 7 };
+          if (after === undefined) throw new MokvError('NOT_FOUND', 'not found');
+          return { value: Buffer.from('theirs'), revision: after };
+        },
+      },
+    },
+  );
+  onTestFinished(() => at.end());
+  await at.press('jj', 'i', `2${save}`);
+  expect(await at.shows('Not saved')).toMatch(note);
+  await at.shows('greeting = mine2');
+  await at.press(save);
+  await expect.poll(() => lines[1]).toBe(`set ${flags} greeting mine2`);
+});

@@ -1,0 +1,77 @@
+import { MokvError } from '../../shared/errors.ts';
+import { previewOf, previewText } from '../../terminal/value-preview.ts';
+import { noticed, refusedText } from '../state/actions.ts';
+import { showsValues } from '../state/selectors.ts';
+import { outageOf } from '../state/staleness.ts';
+import type { Prompt, Purpose } from '../state/state.ts';
+import type { ScreenOptions } from './screen-options.ts';
+
+const limits = { previewBytes: 256 } as const;
+
+type Options = Pick<ScreenOptions, 'store' | 'source'>;
+type ValuePurpose = Extract<Purpose, { type: 'value' }>;
+
+/** Reports a failed change, and returns the user to the text that was typed for it. */
+export async function reportFailure(
+  options: Options,
+  draft: Prompt | undefined,
+  reason: string,
+): Promise<void> {
+  const { store } = options;
+  const purpose =
+    draft?.purpose.type === 'value'
+      ? await afterFailure(options, draft.purpose, reason)
+      : draft?.purpose;
+  const { prompt, dialog } = store.getState().ui;
+  // After a slow answer the user may be typing something else.
+  if (
+    draft === undefined ||
+    purpose === undefined ||
+    prompt !== undefined ||
+    dialog !== undefined
+  ) {
+    const way = purpose?.type === 'value' ? ' (Up in the console has your text)' : '';
+    return store.dispatch(noticed('warning', `failed${way}: ${reason}`));
+  }
+  store.dispatch({ type: 'promptOpened', purpose, text: draft.text });
+  if (purpose.type !== 'value') store.dispatch(refusedText(draft, reason));
+}
+
+/** After a conflict, the next confirmation applies to the revision that the user is shown here. */
+async function afterFailure(
+  { store, source }: Options,
+  purpose: ValuePurpose,
+  reason: string,
+): Promise<ValuePurpose> {
+  const unchanged = { ...purpose, notes: [`Not saved: ${reason}`, 'Enter retries.'] };
+  if (outageOf(store.getState()) !== undefined) return unchanged;
+  try {
+    const { value, revision } = await source.readValue(purpose.key);
+    if (revision <= (purpose.revision ?? 0)) return unchanged;
+    const what = purpose.revision === undefined ? 'already exists' : 'has changed';
+    const shown = showsValues(store.getState())
+      ? previewText(previewOf(value, limits.previewBytes))
+      : '(hidden)';
+    const notes = [
+      `Not saved: the key ${what}. Confirm again to overwrite revision ${revision}.`,
+      `Its value is now: ${shown}`,
+    ];
+    return { ...purpose, revision, notes };
+  } catch (error) {
+    if (!(error instanceof MokvError)) throw error;
+    if (error.code !== 'NOT_FOUND' || purpose.revision === undefined) return unchanged;
+    const notes = ['Not saved: the key was deleted. Confirm again to create it.'];
+    return { ...purpose, revision: undefined, notes };
+  }
+}
+
+/** Returns to the name of a new key if it is taken, unless the user has already typed a value. */
+export async function checkNewName({ store, source }: Options, key: string): Promise<void> {
+  if (!(await source.exists(key))) return;
+  const { prompt, dialog } = store.getState().ui;
+  if (prompt?.purpose.type !== 'value' || prompt.purpose.key !== key || dialog !== undefined)
+    return;
+  const isEmpty = prompt.text === '';
+  if (isEmpty) store.dispatch({ type: 'promptOpened', purpose: { type: 'newKey' }, text: key });
+  store.dispatch(refusedText(isEmpty ? { ...prompt, text: key } : prompt, 'already exists'));
+}
