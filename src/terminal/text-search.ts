@@ -18,9 +18,9 @@ export function searchPattern(
 ): RegExp | undefined {
   const literal = (part: string): string =>
     printable(part, charset).replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-  // Only the text before the first `*` is marked, because `.*` would backtrack for long on a long name.
-  const [first = ''] = text.split('*').filter((part) => part !== '');
-  const source = syntax === 'literal' ? literal(text) : first.split('?').map(literal).join('.');
+  // Only the text after the last `*` is marked, because `.*` would backtrack for long on a long name.
+  const last = text.split('*').findLast((part) => part !== '') ?? '';
+  const source = syntax === 'literal' ? literal(text) : last.split('?').map(literal).join('.');
   return source === '' ? undefined : new RegExp(source, 'giu');
 }
 

@@ -104,3 +104,17 @@ describe('while no node answers', () => {
     );
   });
 });
+
+it('the header shows the keys that a single operation has written', () => {
+  const txn = { kind: 'txn', count: 1, errors: 0, p50Us: 1, p99Us: 1, maxUs: 1 } as const;
+  const buckets = [4, 3, 2, 1, 0].map((ago) => ({
+    second: Math.floor(exampleNowMs / 1000) - ago,
+    revision: 1,
+    loopDelayUs: 0,
+    operations: ago === 0 ? [txn] : [],
+    keysWritten: ago === 0 ? 3000 : 0,
+  }));
+  const idle = { ...calm, load: { latest: undefined, failure: undefined } };
+  const imported = arrive(idle, exampleNowMs, [{ type: 'load', nodeId: 'n1', buckets }]);
+  expect(textOf(headerProps(imported).line)).toContain('<1 ops/s, 600 keys/s');
+});

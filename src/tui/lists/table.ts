@@ -123,8 +123,18 @@ function fitted<Row>(
     const [match] = stretchesOf(text, column.sought);
     const short = usual[at] ?? text;
     const isHidden = match && stretchesOf(clip(short, width, charset), column.sought).length === 0;
-    return isHidden ? clipAround(text, match, width, charset) : short;
+    if (!isHidden) return short;
+    return (column.shorten ? clipKeepingEnd : clipAround)(text, match, width, charset);
   });
+}
+
+/** Names often differ only at their end, so half of the room beside the match goes to it. */
+function clipKeepingEnd(text: string, match: Stretch, width: number, charset: Charset): string {
+  const ellipses = 2;
+  const kept = Math.floor((width - widthOf(text.slice(match.start, match.end)) - ellipses) / 2);
+  const end = kept > 0 ? [...text.slice(match.end)].slice(-kept).join('') : '';
+  const start = text.slice(0, text.length - end.length);
+  return clipAround(start, match, width - widthOf(end), charset) + end;
 }
 
 function matchesOfRow(

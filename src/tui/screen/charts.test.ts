@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { widthOf } from '../../terminal/terminal-text.ts';
-import { barChart, sparkline } from './charts.ts';
+import { barChart, downsample, sparkline } from './charts.ts';
 
 it.each([
   [[0, 1, 4, 8], 4, 'unicode', '▁▂▅█'],
@@ -28,4 +28,9 @@ it('draws bars of several lines, in which 0 differs from a second without data',
   const { lines, largest } = barChart([undefined, 0, 5, 10], { width: 5, height: 2 }, 'unicode');
   expect(lines).toEqual(['   ▁█', '  ▁██']);
   expect(largest).toBe(10);
+});
+
+it('keeps the peak or the mean of the seconds in a column', () => {
+  expect(downsample([1, 99, undefined, 4], 2, 'peak')).toEqual([99, 4]);
+  expect(downsample([1, 99, undefined, 4], 2, 'mean')).toEqual([50, 4]);
 });

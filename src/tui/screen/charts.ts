@@ -8,13 +8,14 @@ const limits = {
 /** One value for each second or cell, oldest first; undefined without data. */
 export type Series = readonly (number | undefined)[];
 
-/** Averages neighbours, so that at most so many values remain. */
-export function averaged(counts: Series, cells: number): Series {
+/** Combines neighbors, so that at most `cells` values remain. */
+export function downsample(counts: Series, cells: number, keep: 'mean' | 'peak'): Series {
   const each = Math.ceil(counts.length / cells);
   return Array.from({ length: Math.ceil(counts.length / each) }, (_, cell) => {
     const end = counts.length - cell * each;
     const known = counts.slice(Math.max(end - each, 0), end).filter((count) => count !== undefined);
     if (known.length === 0) return undefined;
+    if (keep === 'peak') return Math.max(...known);
     return known.reduce((sum, count) => sum + count, 0) / known.length;
   }).toReversed();
 }

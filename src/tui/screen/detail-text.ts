@@ -27,7 +27,8 @@ import { shownValue } from './shown-value.ts';
 /** What Enter has opened: a node with its configuration and log, or a key with its last versions. */
 export function detailPaneProps(state: DashboardState, detail: Detail): TextPaneProps {
   const { lines, scroll, matches, current } = detailText(state, detail);
-  const place = matches.length === 0 ? 'no match' : `${current + 1} of ${matches.length}`;
+  const place =
+    matches.length === 0 ? noMatchText(state, detail) : `${current + 1} of ${matches.length}`;
   return {
     area: detailArea(state),
     title: detail.type === 'node' ? detail.id : detail.key,
@@ -37,6 +38,14 @@ export function detailPaneProps(state: DashboardState, detail: Detail): TextPane
     lines: highlightMatches(lines, matches, current),
     scroll,
   };
+}
+
+/** Only the loaded start of a long value is searched. */
+function noMatchText(state: DashboardState, detail: Detail): string {
+  if (detail.type === 'node') return 'no match';
+  const { value } = listedEntry(state, detail.key) ?? state.keyDetail.latest?.value.item ?? {};
+  if (value === undefined || value.head.length >= value.sizeBytes) return 'no match';
+  return `no match in the first ${Math.round(value.head.length / 1024)} KiB`;
 }
 
 interface DetailText {

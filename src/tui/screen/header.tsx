@@ -1,10 +1,10 @@
 import { Box, Spacer, Text } from 'ink';
 import type { ReactNode } from 'react';
-import { count, formatCount } from '../../shared/quantity.ts';
+import { count } from '../../shared/quantity.ts';
 import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
 import { clusterLabel, fitSegments, segment, stateSegments } from '../header.ts';
 import { joinCells } from '../lists/table.ts';
-import { loadSummary } from '../state/load-summary.ts';
+import { formatRate, type LoadSummary, loadSummary } from '../state/load-summary.ts';
 import { refusalOfCommands, shownCluster } from '../state/selectors.ts';
 import { type DashboardState, type View, views, viewTitle } from '../state/state.ts';
 import { sparkline } from './charts.ts';
@@ -48,7 +48,7 @@ export function headerProps(state: DashboardState): HeaderProps {
     ...(load === undefined || !isLive
       ? []
       : [
-          segment(`${formatCount(load.all.perSecond)} ops/s`, 'normal', 3.5),
+          segment(loadText(load), 'normal', 3.5),
           segment(sparkline(load.counts, setup.charset), 'normal', 3.2),
         ]),
     segment(`every ${ui.intervalMs / 1000}s`, 'dim', 2),
@@ -63,6 +63,14 @@ export function headerProps(state: DashboardState): HeaderProps {
     segments.push(segment(`! ${count(alarms, 'alarm')}`, 'bad', 5));
   const line = joinCells(fitSegments(segments, width, setup.charset));
   return { line, width, mode, modeTone: ui.writes === 'on' ? 'warning' : 'normal' };
+}
+
+/** An import or a transaction is one operation that writes many keys. */
+function loadText({ all, keysWritten }: LoadSummary): string {
+  const operations = `${formatRate(all.perSecond)} ops/s`;
+  return keysWritten.perSecond > 2 * all.perSecond
+    ? `${operations}, ${formatRate(keysWritten.perSecond)} keys/s`
+    : operations;
 }
 
 interface TabsProps {

@@ -6,10 +6,15 @@ import type { Charset } from '../../terminal/terminal-text.ts';
 import { paneStatus } from '../header.ts';
 import { type Column, numberColumn, textColumn } from '../lists/table.ts';
 import { type List, plainList } from '../state/lists.ts';
-import { type KindSummary, type LoadSummary, loadSummary } from '../state/load-summary.ts';
+import {
+  formatRate,
+  type KindSummary,
+  type LoadSummary,
+  loadSummary,
+} from '../state/load-summary.ts';
 import { hasViewFocus } from '../state/selectors.ts';
 import { type DashboardState, viewTitle } from '../state/state.ts';
-import { averaged, barChart, type Series, sparkline } from './charts.ts';
+import { barChart, downsample, type Series, sparkline } from './charts.ts';
 import { type Area, inside } from './layout.ts';
 import { type FrameProps, Pane, TextPane } from './pane.tsx';
 import { Row } from './row.tsx';
@@ -100,7 +105,7 @@ function kindColumns(charset: Charset, width: number): readonly Column<KindSumma
     );
   return [
     textColumn('KIND', 0, ({ kind }) => kind),
-    numberColumn('OPS/s', 0, ({ perSecond }) => perSecond, formatCount),
+    numberColumn('OPS/s', 0, ({ perSecond }) => perSecond, formatRate),
     timeColumn('P50', 3, 'p50Us'),
     timeColumn('P99', 5, 'p99Us'),
     timeColumn('MAX', 2, 'maxUs'),
@@ -108,7 +113,7 @@ function kindColumns(charset: Charset, width: number): readonly Column<KindSumma
       ...numberColumn('ERRORS', 4, ({ errorShare }) => errorShare, formatShare),
       tone: ({ errorShare }) => (errorShare > 0 ? 'bad' : 'normal'),
     },
-    textColumn('', 1, ({ counts }) => sparkline(averaged(counts, cells), charset), {
+    textColumn('', 1, ({ counts }) => sparkline(downsample(counts, cells, 'mean'), charset), {
       tone: () => 'name',
     }),
   ];
@@ -118,6 +123,8 @@ interface Chart {
   readonly name: string;
   readonly values: Series;
   readonly now: number;
+  /** What a column shows of its seconds. A mean would hide a latency spike. */
+  readonly keep: 'mean' | 'peak';
   readonly format: (value: number) => string;
 }
 
@@ -131,9 +138,16 @@ function chartsOf({ keysWritten, reads, p99sUs, all }: LoadSummary): readonly Ch
       values: keysWritten.counts,
       now: keysWritten.perSecond,
       format: formatCount,
+      keep: 'mean',
     },
-    { name: 'read/s', values: reads.counts, now: reads.perSecond, format: formatCount },
-    { name: 'p99', values: p99sUs, now: all.p99Us, format: latency },
+    {
+      name: 'read/s',
+      values: reads.counts,
+      now: reads.perSecond,
+      format: formatCount,
+      keep: 'mean',
+    },
+    { name: 'p99', values: p99sUs, now: all.p99Us, format: latency, keep: 'peak' },
   ];
 }
 
@@ -146,8 +160,8 @@ function Charts({
   const { charset } = use(ThemeContext);
   const styleOf = useStyle();
   const bars = { width: width - 2 * limits.labelCells, height: Math.floor(height / charts.length) };
-  return charts.map(({ name, values, now, format }, at) => {
-    const { lines, largest } = barChart(averaged(values, bars.width), bars, charset);
+  return charts.map(({ name, values, now, format, keep }, at) => {
+    const { lines, largest } = barChart(downsample(values, bars.width, keep), bars, charset);
     return (
       <Box
         key={name}

@@ -32,9 +32,13 @@ async function searched(filter: string): Promise<ExampleScreen> {
   return screen;
 }
 
-async function open({ press, store }: ExampleScreen): Promise<void> {
+async function open({ press, store }: ExampleScreen, shown = value): Promise<void> {
   await press('\r');
-  const detail = { key, item: { ...facts, createRevision: 1, version: 1 }, history: [] };
+  const detail = {
+    key,
+    item: { ...facts, value: shown, createRevision: 1, version: 1 },
+    history: [],
+  };
   store.dispatch({
     type: 'received',
     nowMs: exampleNowMs,
@@ -45,6 +49,17 @@ async function open({ press, store }: ExampleScreen): Promise<void> {
 
 it('shows the match in the middle of a long name', async () => {
   expect((await searched('DATAB')).terminal.styledText()).toMatch(/▸….*⟦bi:datab⟧/);
+});
+
+it('shows the last part of a pattern, and the end of the name', async () => {
+  expect((await searched('serv*primary')).terminal.text()).toMatch(/▸….*primary.*….*size /);
+});
+
+it('says how much of a long value was searched', async () => {
+  const screen = await searched('');
+  await open(screen, previewOf(Buffer.from(`${'hay '.repeat(20_000)}needle`), 64 * 1024));
+  await screen.press('/needle\r');
+  expect(screen.terminal.text()).toContain('/needle no match in the first 64 KiB');
 });
 
 it('shows the match of a value search in the row, in the preview and in the opened key', async () => {

@@ -1,3 +1,4 @@
+import { formatCount } from '../../shared/quantity.ts';
 import {
   type LoadBucket,
   type OperationKind,
@@ -178,4 +179,9 @@ function ratesOf(
 
 function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {
   return items.reduce((total, item) => total + numberOf(item), 0);
+}
+
+/** A few requests in the averaged seconds must not read as none. */
+export function formatRate(perSecond: number): string {
+  return perSecond > 0 && perSecond < 1 ? '<1' : formatCount(perSecond);
 }
