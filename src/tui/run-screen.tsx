@@ -78,7 +78,10 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
         const act = (): void => {
           if (key !== 'ctrl-c') store.dispatch({ type: 'quitDisarmed' });
           const pasted = rawPaste.textOf(store.getState(), key, burst);
-          if (pasted !== undefined) return carryOut(pasteActions(store.getState(), pasted));
+          if (pasted !== undefined) {
+            carryOut(pasteActions(store.getState(), pasted));
+            return;
+          }
           const word = words.take(store.getState(), key, performance.now());
           if (word) store.dispatch(word);
           killGuard.run(key, keyActions(store.getState(), key), words.continuesWord());

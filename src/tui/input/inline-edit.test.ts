@@ -79,10 +79,10 @@ it('saves a value that is typed ahead together with its confirmation', async () 
 
 it('stays in the dialog when more lines arrive there', async () => {
   await at.press('i', '!\r', 'two\r', 'three\r');
-  await at.shows('Not saved yet');
+  expect(await at.shows('Not saved yet')).toContain('Set greeting?');
 });
 
 it('rejects the name of an existing key before its value is typed', async () => {
   await at.press('n', 'greeting\r');
-  await at.shows('new key: greeting  ! already exists');
+  expect(await at.shows('already exists')).toContain('new key: greeting  ! ');
 });

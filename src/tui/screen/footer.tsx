@@ -149,7 +149,6 @@ function screenHints(state: DashboardState): Hints {
   return [
     isZoomed ? 'Z unzoom' : [],
     detail?.search ? 'n/N next/previous' : [],
-    watch?.isPinned ? 'w unwatch' : [],
     showsValues(state) ? [] : 'v values',
     writes === 'off' ? 'W write' : [],
     paneHints(state).filter((hint) => !(watch?.isPinned && hint === 'w watch')),

@@ -52,7 +52,11 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
   };
   if (entry.type === 'group') {
     const list = folderList(state, entry.prefix);
-    const { failure, staleMs } = paneStatus(state, 'folder', list.total > 0);
+    const { failure, staleMs } = paneStatus(
+      state,
+      'folder',
+      state.folder.latest?.value.prefix === entry.prefix,
+    );
     const from = clampScroll(peeked ?? 0, list.total, height);
     return {
       ...frameOf(staleMs),

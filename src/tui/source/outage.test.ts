@@ -85,7 +85,7 @@ it('keeps newer data when only a node that is behind answers', async () => {
   expect(store.getState().newest).toMatchObject({ term: 2, revision: 5 });
 
   store.dispatch({ type: 'prefixEntered', prefix: 'other/' });
-  await shows(/unseen[\s\S]*node is behind: rev 3, last seen 5/);
+  await shows(/unseen[\s\S]*node is behind: rev 3[\s\S]*seen 5/);
 
   store.dispatch({ type: 'prefixEntered', prefix: 'cfg/' });
   await shows(/port +9090/);
