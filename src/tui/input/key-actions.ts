@@ -3,7 +3,7 @@ import { detailArea, inside, isTiny } from '../screen/layout.ts';
 import { noticed } from '../state/actions.ts';
 import { listedVersions } from '../state/selectors.ts';
 import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
-import { interruptOf, quitAction } from './interrupt.ts';
+import { interruptAction, quitAction } from './interrupt.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 import { listActions } from './list-keys.ts';
@@ -22,7 +22,7 @@ export function keyActions(state: DashboardState, key: KeyPress): readonly KeyAc
   const { prompt, dialog } = state.ui;
   const always = screenKeys.get(key);
   if (always !== undefined) return [always];
-  if (key === 'ctrl-c') return [isTiny(state) ? quitAction(state) : interruptOf(state).action];
+  if (key === 'ctrl-c') return [isTiny(state) ? quitAction(state) : interruptAction(state)];
   if (isTiny(state)) return key === 'q' ? [effect({ type: 'quit' })] : [];
   if (dialog === undefined && prompt !== undefined) return promptActions(state, prompt, key);
   if (key === 'escape') return [{ type: 'dismissed' }];

@@ -1,9 +1,8 @@
 import { Box, Spacer } from 'ink';
 import type { ReactNode } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { interruptOf } from '../input/interrupt.ts';
 import { momentHint, ttlHint } from '../state/moments.ts';
-import { showsValues } from '../state/selectors.ts';
+import { interruptVerb, showsValues } from '../state/selectors.ts';
 import type { DashboardState, Purpose, View } from '../state/state.ts';
 import { InputLine } from './input-line.tsx';
 import { Row } from './row.tsx';
@@ -132,7 +131,7 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
       dialog.type === 'help' ? ['j/k scroll'] : ['arrows choose', 'Enter take'],
       ['Esc/Ctrl-C back'],
     ];
-  const { verb } = interruptOf(state);
+  const verb = interruptVerb(state);
   const interrupt = `Ctrl-C ${verb}`;
   if (prompt !== undefined) {
     const size = console.isLarge ? 'Ctrl-O smaller' : 'Ctrl-O larger';

@@ -79,6 +79,17 @@ export function refusalOfCommands({ ui, setup }: DashboardState): string | undef
     : undefined;
 }
 
+/** What Ctrl-C does: it cancels the innermost thing, and quits only when there is none. */
+export function interruptVerb({
+  ui: { dialog, prompt, console, watch },
+}: DashboardState): 'cancel' | 'stop' | 'clear' | 'unwatch' | 'quit' {
+  if (dialog !== undefined || (prompt !== undefined && prompt.purpose.type !== 'command'))
+    return 'cancel';
+  if (console.activity !== 'idle') return 'stop';
+  if (prompt?.text) return 'clear';
+  return watch?.isPinned ? 'unwatch' : 'quit';
+}
+
 export function showsValues({ ui }: DashboardState): boolean {
   return ui.keys.values === 'shown';
 }
