@@ -65,7 +65,7 @@ export function headerProps(state: DashboardState): HeaderProps {
   return { line, width, mode, modeTone: ui.writes === 'on' ? 'warning' : 'normal' };
 }
 
-/** An import or a transaction is one operation that writes many keys. */
+/** A transaction is one operation for many keys, and an import at the leader counts as none. */
 function loadText({ all, keysWritten }: LoadSummary): string {
   const operations = `${formatRate(all.perSecond)} ops/s`;
   return keysWritten.perSecond > 2 * all.perSecond
