@@ -38,6 +38,14 @@ describe('Import', () => {
     expect(expiring?.expiresAtMs).toBe(server.node.timeMs + 1000);
   });
 
+  it('counts each key as a set, unless it is a dry run', async () => {
+    const items = [item('app/1'), item('app/2')];
+    await importAll([{ items, dryRun: true }]);
+    await importAll([{ items }]);
+    const sets = server.statistics.totals().find(({ kind }) => kind === 'set');
+    expect(sets?.outcomes).toEqual({ ok: 2, refused: 0, failed: 0 });
+  });
+
   it('takes far more than a batch, in batches of at most 256 keys', async () => {
     // The calls of other tests are long past, so the import is alone.
     const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);

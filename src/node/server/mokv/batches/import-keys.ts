@@ -116,10 +116,25 @@ class KeyImport {
   }
 
   async #write(batch: readonly SetWrite[]): Promise<void> {
-    const writes = batch.map((write) => this.#context.store.write(this.#call, write, this));
-    for (const ending of await Promise.allSettled(writes)) {
-      if (ending.status === 'fulfilled') this.#count(ending.value);
-      else this.#failure ??= ending.reason;
+    const { store, statistics } = this.#context;
+    const startedMs = performance.now();
+    const endings = await Promise.allSettled(
+      batch.map((write) => store.write(this.#call, write, this)),
+    );
+    const durationMs = performance.now() - startedMs;
+    for (const ending of endings) {
+      if (ending.status === 'fulfilled') {
+        this.#count(ending.value);
+        statistics.operationEnded('set', durationMs, undefined);
+      } else {
+        const { reason } = ending;
+        this.#failure ??= reason;
+        statistics.operationEnded(
+          'set',
+          durationMs,
+          reason instanceof MokvError ? reason : { code: 'INTERNAL' },
+        );
+      }
     }
   }
 
