@@ -213,6 +213,18 @@ it('dev --repl runs a script, exits with its code and cleans up', async () => {
   expect(await leftovers()).toEqual([]);
 });
 
+it('repl --join in a script reports an absent member at once, and waits for it to start', async () => {
+  const gossip = ports[1]?.replace('--bind-addr=', '') ?? '';
+  const join = new CommandProcess(['repl', '--insecure', '--join', gossip, '-c', 'set a 1'], env);
+  background = join;
+  await until(
+    'the note',
+    () => join.stderr.includes('connection refused; retrying for 1m') || undefined,
+  );
+  background = new CommandProcess(['serve', '--insecure', ...ports], env);
+  expect(await join.end()).toMatchObject({ code: 0, stdout: 'OK rev 1\n' });
+});
+
 it.each(['serve', 'dev'])('%s --top without a terminal starts nothing', async (name) => {
   const result = await mokv([name, '--top'], { env });
   expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('needs a terminal') });
@@ -255,7 +267,7 @@ describe('with mokv dev running', () => {
         env: { ...env, ...variables },
       });
     expect(await attempt(endpoint)).toMatchObject({
-      code: 6,
+      code: 8,
       stderr: expect.stringContaining(`cannot join ${endpoint}: connection refused`),
     });
     await mokv(['cert', 'init', `--dir=${home}/other`], { env });

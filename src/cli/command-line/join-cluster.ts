@@ -20,16 +20,18 @@ import { withClient } from '../arguments/connection-options.ts';
 import type { Run } from '../command-context.ts';
 import type { ChildNode } from '../nodes/child-node.ts';
 import { runEmbeddedNode } from '../nodes/embedded-node.ts';
-import { writeLines } from '../output/output.ts';
+import { printNote, writeLines } from '../output/output.ts';
 import { showsProgress, withStatusLine } from '../output/progress.ts';
 import { runShell, type ShellRun } from '../repl/run-shell.ts';
 import { withDevSettings } from '../repl/shell-environment.ts';
 import { joiningNodeFlags, type Seed } from './joining-node.ts';
 
+/** Unless --timeout is given, how long to wait for a member and then for a leader. Catching up has no limit. */
 const limits = {
+  waitMs: 10_000,
+  /** A script that names an address may have started that member in the background. */
+  scriptWaitMs: 60_000,
   pollMs: 100,
-  /** Unless --timeout is given: how long the node may go without a leader. Catching up has no limit. */
-  leaderMs: 10_000,
 } as const;
 
 const addressHint =
@@ -44,13 +46,17 @@ export async function joinCluster(
   const connection = await resolveConnection(run.environment, run.options);
   const isClientAddress = address === true || connection.endpoints.value.includes(address);
   const members = isClientAddress ? await discoverMembers(run) : [parseAddress(address)];
+  const { timeout, timeoutSource } = run.options;
+  const isScript = address !== true && !run.stderr.isTTY;
+  const defaultMs = isScript ? limits.scriptWaitMs : limits.waitMs;
+  const limitMs = timeoutSource === 'default' ? defaultMs : timeout;
   const directory = await mkdtemp(join(tmpdir(), 'mokv-repl-'));
   try {
-    const seed = await withStatusLine(run, 'contacting the cluster', () => reachSeed(run, members));
+    const seed = await reachSeed(run, members, limitMs);
     const flags = await joiningNodeFlags(directory, seed, connection);
     const environment = withDevSettings(run.environment, connection);
     await runEmbeddedNode({ ...run, environment }, flags, async (context, node, child) => {
-      await waitUntilJoined({ ...run, signal: context.signal }, child);
+      await waitUntilJoined({ ...run, signal: context.signal }, child, limitMs);
       if (showsProgress(run, run.options)) {
         await writeLines(run.stderr, [
           `Joined as the non-voter ${node.name}, which leaves when you quit.`,
@@ -78,22 +84,28 @@ async function discoverMembers(run: Run): Promise<readonly HostPort[]> {
   );
 }
 
-/** Retries until the timeout, because a script may have started the member a moment ago. */
-async function reachSeed({ signal, options }: Run, members: readonly HostPort[]): Promise<Seed> {
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(options.timeout)]);
-  let reason = 'no answer';
+/** Reports the first failure immediately, and retries until the limit. */
+async function reachSeed(run: Run, members: readonly HostPort[], limitMs: number): Promise<Seed> {
+  const deadline = AbortSignal.any([run.signal, AbortSignal.timeout(limitMs)]);
+  const addresses = members.map(formatHostPort).join(', ');
+  let reason: string | undefined;
   while (!deadline.aborted) {
     try {
       return await Promise.any(members.map((member) => dial(member, deadline)));
     } catch (error) {
+      if (deadline.aborted) break;
       const [first] = error instanceof AggregateError ? error.errors : [error];
-      if (!deadline.aborted) reason = dialErrors[errnoCodeOf(first) ?? ''] ?? messageOf(first);
+      const isFirst = reason === undefined;
+      reason = dialErrors[errnoCodeOf(first) ?? ''] ?? messageOf(first);
+      if (isFirst)
+        await printNote(run, `${addresses}: ${reason}; retrying for ${formatAge(limitMs)}`);
       await delay(limits.pollMs);
     }
   }
-  signal.throwIfAborted();
-  const addresses = members.map(formatHostPort).join(', ');
-  throw new MokvError('UNAVAILABLE', `cannot join ${addresses}: ${reason}`, { hint: addressHint });
+  run.signal.throwIfAborted();
+  throw new MokvError('UNHEALTHY', `cannot join ${addresses}: ${reason ?? 'no answer'}`, {
+    hint: addressHint,
+  });
 }
 
 const dialErrors: Readonly<Record<string, string>> = {
@@ -111,9 +123,7 @@ async function dial(member: HostPort, signal: AbortSignal): Promise<Seed> {
   }
 }
 
-function waitUntilJoined(run: Run, child: ChildNode): Promise<void> {
-  const { timeout, timeoutSource } = run.options;
-  const limitMs = timeoutSource === 'default' ? limits.leaderMs : timeout;
+function waitUntilJoined(run: Run, child: ChildNode, limitMs: number): Promise<void> {
   return withStatusLine(run, 'joining', async (update) => {
     let deadline = performance.now() + limitMs;
     while (child.progress.reason !== undefined) {
