@@ -113,7 +113,7 @@ function channelCredentials(
   const checks = endpoints.map((endpoint) => tlsOptions(endpoint, security).checkServerIdentity);
   const tls = credentials.createFromSecureContext(security.secureContext(), {
     rejectUnauthorized: true,
-    // grpc-js does not say which server it has dialed, so the certificate may be that of any endpoint.
+    // grpc-js does not report which server it dialed, so the certificate may match any endpoint.
     checkServerIdentity: (name, certificate) => {
       const errors = checks.map((check) => check?.(name, certificate));
       return errors.includes(undefined) ? undefined : errors[0];

@@ -20,7 +20,7 @@ export async function whileAllRun(
       throw await exitError(name, child);
     }),
   );
-  failure.catch(() => undefined); // After the work is done, the end of a node is no failure.
+  failure.catch(() => undefined); // A node that exits after the work is done is not a failure.
   work.catch(() => undefined);
   await Promise.race([work, failure]);
 }
