@@ -93,8 +93,9 @@ export class OpenCall<RequestShape, Response> {
     });
     stream.on('close', () => {
       if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM) this.#status ??= refusedCall();
-      const hasLostMessages = this.#status === 'OK' && stream.readableLength > 0;
-      this.#end(hasLostMessages ? lostCall() : this.#outcome(this.#status ?? lostCall()));
+      // A reset or a closed connection destroys a paused stream, but the data that it has buffered is still valid.
+      for (let piece = stream.read(); piece !== null; piece = stream.read()) this.#receive(piece);
+      this.#end(this.#outcome(this.#status ?? lostCall()));
     });
   }
 
