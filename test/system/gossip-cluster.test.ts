@@ -85,11 +85,11 @@ describe('three nodes that find each other by gossip', () => {
     const before = await leaderView();
     const changed = untilOneMore(nodes[0], 'n3', 'gossip member changed');
     await nodes[2].start();
-    const after = await until('n3 to be removed and made a voter again', async () => {
+    const after = await until('n3 to be demoted and promoted', async () => {
       const view = await leaderView();
       return view.log.includes('"step":"readd"') ? view : undefined;
     });
-    expect(after.configuration).toBeGreaterThanOrEqual(before.configuration + 3);
+    expect(after.configuration).toBeGreaterThanOrEqual(before.configuration + 2);
     await untilVoters(nodes[0], three);
     await untilReady(nodes);
     await changed(); // it takes its wish to join back

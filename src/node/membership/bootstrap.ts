@@ -189,7 +189,7 @@ export function bootstrapWith(founders: readonly string[], options: BootstrapOpt
 
 /**
  * A founder that is not in the pool yet gets its name as its address. The leader corrects the address when the node has
- * arrived, and adds it again because it has no data.
+ * arrived, and demotes it until it has caught up.
  */
 function configurationOf(
   founders: readonly string[],

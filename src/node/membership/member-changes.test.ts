@@ -88,6 +88,22 @@ describe('the leader of a cluster with an id', () => {
   }
 });
 
+it('a leader rejects an older node while a higher cluster version is being committed', async () => {
+  const harness = new ReplicaHarness(['n1'], { clusterVersion: 2 });
+  const { replica } = harness;
+  harness.lead();
+  replica.propose({ type: 'set', key: bytes('a'), value: Buffer.from('1') }, () => {});
+  harness.turn();
+  const older = { id: 'n2', address: 'host:2', speaksMokv: true, clusterVersion: 1 };
+  const added = new MemberChanges(replica, () => Promise.reject()).addProved(
+    { ...older, clusterId: undefined },
+    { nonVoter: true },
+  );
+  harness.settle();
+  await expect(added).rejects.toThrow('n2 runs an older program');
+  expect(replica.isMember('n2')).toBe(false);
+});
+
 it('a leader keeps a voter whose place in the quorum only a blank one could take', async () => {
   const harness = new ReplicaHarness(['n1', 'n2', 'n3']);
   harness.lead();

@@ -38,7 +38,10 @@ export const gossipTags = {
 /** A difference between gossip and the Raft configuration that the leader corrects. */
 export type Step =
   | ({ readonly type: 'add' } & Joining)
-  /** A voter that has lost its disk. It is removed, and added again as a new member. */
+  /**
+   * A voter that has lost its disk is demoted, and promoted once it has caught up. It stays a member throughout, so no
+   * leader raises the cluster version beyond what it supports.
+   */
   | ({ readonly type: 'readd' } & Joining)
   | { readonly type: 'move'; readonly id: string; readonly address: string }
   | { readonly type: 'remove'; readonly id: string };

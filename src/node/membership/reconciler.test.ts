@@ -42,6 +42,7 @@ class World {
           address: moves.get(one.id) ?? one.address,
         }));
       },
+      demote: async (demoted: string) => this.#change('demote', demoted),
       remove: async (removed: string) => this.#change('remove', removed),
     };
     const raft = () => ({
@@ -72,7 +73,8 @@ class World {
     }
     this.changes.push(`${type} ${id}`);
     const rest = this.servers.filter((one) => one.id !== id);
-    this.servers = type === 'add' ? [...rest, server(id)] : rest;
+    const suffrage = type === 'add' ? 'voter' : 'nonvoter';
+    this.servers = type === 'remove' ? rest : [...rest, { ...server(id), suffrage }];
   }
 }
 
@@ -116,15 +118,24 @@ describe('MembershipReconciler', () => {
     expect(world.changes).toEqual([]);
   });
 
-  it('removes a voter that asks to join before it adds it, when nobody has said that it is done', async () => {
+  it('demotes and promotes a voter that asks to join, and never removes it', async () => {
     world = new World();
     world.servers = [server('n1'), server('n2')];
     world.blank.add('n2');
     world.run('n1');
     world.run('n2', 'token');
     await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
-    expect(world.changes).toEqual(['remove n2', 'add n2']);
+    expect(world.changes).toEqual(['demote n2', 'add n2']);
     expect(world.deeds).toEqual(['ReplaceMember n2']);
+  });
+
+  it('promotes an empty node that an earlier leader has demoted', async () => {
+    world = new World();
+    world.servers = [server('n1'), { ...server('n2'), suffrage: 'nonvoter' }];
+    world.run('n1');
+    world.run('n2', 'token');
+    await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
+    expect(world.changes).toEqual(['add n2']);
   });
 
   it('leaves a voter alone that asked to join and votes again before that', async () => {

@@ -63,7 +63,7 @@ export interface ReconcilerOptions {
   readonly tags: NodeTags;
   readonly pool: GossipPool;
   readonly raft: () => RaftStatus;
-  readonly membership: Pick<MemberChanges, 'prove' | 'addProved' | 'move' | 'remove'>;
+  readonly membership: Pick<MemberChanges, 'prove' | 'addProved' | 'demote' | 'move' | 'remove'>;
   /** A failed server is removed after this time; undefined for never. */
   readonly removeDeadAfterMs: number | undefined;
   readonly log: Logger;
@@ -231,7 +231,8 @@ export class MembershipReconciler {
     const proved = step.type === 'remove' ? undefined : await membership.prove(step);
     await this.#inTurn(async () => {
       if (!this.#isStillDue(step)) return;
-      if (step.type !== 'add') await membership.remove(step.id);
+      if (step.type === 'remove') await membership.remove(step.id);
+      if (step.type === 'readd') await membership.demote(step.id);
       if (step.type !== 'remove' && proved !== undefined) await membership.addProved(proved, step);
       this.#emptySince.delete(step.id);
       const member = members.find(({ name }) => name === step.id);

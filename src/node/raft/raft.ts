@@ -12,6 +12,7 @@ import { askSpares } from './heartbeat.ts';
 import { initialState, type RaftOptions } from './initial-state.ts';
 import { advanceLeader, tickLeader } from './leader.ts';
 import { bootstrap } from './membership/bootstrap.ts';
+import { isRaisingVersion } from './membership/cluster.ts';
 import {
   type Configuration,
   encodeConfiguration,
@@ -209,6 +210,10 @@ export class Raft {
     // Before an entry of this term is committed, the change of an older leader may still be
     // uncommitted.
     if (state.commitIndex < Math.max(configurationIndex, leadership.startIndex)) {
+      return { type: 'changeInProgress' };
+    }
+    // The caller checks a new server against the committed cluster version.
+    if (change.type === 'addNonvoter' && isRaisingVersion(state, leadership)) {
       return { type: 'changeInProgress' };
     }
     const after = configurationAfter(configuration, change);

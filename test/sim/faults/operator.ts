@@ -148,8 +148,8 @@ export class Operator {
   }
 
   /**
-   * Does what the leader of a gossip pool does with a blank voter that joins: removes it, adds it
-   * as a non-voter, and promotes it.
+   * Does what the leader of a gossip pool does with a blank voter that joins: demotes it, or as up
+   * to 0.3.0 removes it and adds it as a non-voter, and then promotes it.
    */
   #readdBlank(): void {
     const { machines, world, dice } = this.#options;
@@ -157,8 +157,9 @@ export class Operator {
       const machine = machines.find((one) => one.id === id);
       if (suffrage !== 'voter' || machine?.isUp !== true || !machine.isBlank) continue;
       if (this.#isBusyWith(id) || !dice.chance(limits.readdChance)) continue;
-      const removal = stepTo({ type: 'removeServer', id }, world.scheduler.now + limits.patienceMs);
-      this.#tasks.push([removal, ...this.#stepsToAdd(id, address)]);
+      const type = dice.chance(0.5) ? 'demoteVoter' : 'removeServer';
+      const first = stepTo({ type, id }, world.scheduler.now + limits.patienceMs);
+      this.#tasks.push([first, ...this.#stepsToAdd(id, address)]);
       world.marks.hit('wipedServerReadded');
     }
   }

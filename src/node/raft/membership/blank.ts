@@ -26,7 +26,7 @@ import { displacedFrom } from './relocation.ts';
  *   every promise and is on a quorum without this node. A candidate that this node may have voted for
  *   lacks the entry, and cannot win a term in which this node could vote again.
  *
- * The last three cases are for clusters that do not remove and add the node again: a leader of
+ * The last three cases are for clusters that do not demote and promote the node: a leader of
  * hashicorp/raft adds a node as a voter at once. Such a leader may mistake a node that has lost its
  * disk for a new one. Clusters with an id have no such leaders, and the third case does not apply
  * to them.

@@ -113,6 +113,12 @@ export function raiseClusterVersion(state: RaftState, leadership: Leadership): v
   ]);
 }
 
+/** Whether the log has a cluster version that is not committed yet. */
+export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leadership): boolean {
+  const committed = persistence.hardState.cluster?.version ?? clusterVersions.first;
+  return cluster !== undefined && cluster.version > committed;
+}
+
 /**
  * Whether the program of a peer is too old for the log. A displaced node may report a lower version
  * than it can follow (`responses.ts`), so only a peer that accepts heartbeats is believed.
