@@ -346,8 +346,8 @@ export function tlsOptions(
     ALPNProtocols: ['h2'],
     // NODE_TLS_REJECT_UNAUTHORIZED=0 would hand the token to any server.
     ...(token && { rejectUnauthorized: true }),
-    // An address is no server name (RFC 6066 §3).
-    servername: isIP(name) === 0 ? name : '',
+    // SNI cannot carry an IP address (RFC 6066 §3). With an empty name, Deno never completes the connection.
+    ...(isIP(name) === 0 && { servername: name }),
     checkServerIdentity: (_host, certificate) => {
       if (takesAnyServer && isOfAnyServer(certificate)) return undefined;
       return checkServerIdentity(name, certificate);

@@ -74,3 +74,21 @@ it('requires the server name that was given', async () => {
   expect(await faultOf(server, '10.1.2.3', 'kv.example.com')).toBeUndefined();
   expect(await faultOf(server, '127.0.0.1', 'other.example.com')).toContain('other.example.com');
 });
+
+it('sends a server name only for a host name, and never an empty one', () => {
+  const credentials = credentialsOf(
+    {
+      ca: Buffer.from(ca.certificatePem),
+      cert: Buffer.from(ca.certificatePem),
+      key: Buffer.from(ca.keyPem),
+    },
+    { cacert: 'ca', cert: 'cert', key: 'key' },
+    undefined,
+  );
+  const nameFor = (host: string) => tlsOptions({ host, port: 1 }, credentials).servername;
+  expect(['kv.example.com', '10.1.2.3', '::1'].map(nameFor)).toEqual([
+    'kv.example.com',
+    undefined,
+    undefined,
+  ]);
+});
