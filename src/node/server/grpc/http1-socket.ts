@@ -81,6 +81,12 @@ export class Http1Socket {
   }
 }
 
+/** The authority of an absolute-form target overrides Host (RFC 9112 §3.2.2). `URL` would resolve the dots in a key. */
+function splitTarget(target: string): { authority: string | undefined; path: string } {
+  const [, authority, path = target] = /^https?:\/\/([^/?@]+)(\/.*)$/is.exec(target) ?? [];
+  return { authority, path };
+}
+
 class Http1Exchange implements HttpExchange {
   readonly head: RequestHead;
   isClosed = false;
@@ -90,14 +96,15 @@ class Http1Exchange implements HttpExchange {
   #sent: (() => void) | undefined;
 
   constructor(request: IncomingMessage, response: ServerResponse) {
-    const { method, url: path, headers } = request;
+    const { method, url = '', headers } = request;
+    const { authority = headers.host, path } = splitTarget(url);
     this.head = {
       method,
       path,
       timeout: headers['grpc-timeout']?.toString(),
       token: (headers.authorization ?? headers['grpc-metadata-token'])?.toString(),
       requiresLeader: headers['grpc-metadata-hasleader'] === 'true',
-      authority: headers.host,
+      authority,
       headers,
       contentLength: headers['content-length'],
       isTooLarge: false, // Node has refused such a request

@@ -121,3 +121,13 @@ it.each([
     ).toEqual([403, 404, 404, 404]);
   },
 );
+
+it('accepts absolute-form targets, whose authority overrides the Host header', async () => {
+  testServer.node.put('/a/../b', 'v');
+  using http = new HttpClient('HTTP/1.1', `http://127.0.0.1:${listener.port}`);
+  const path = '/v1/keys//a/../b?stale';
+  const found = { status: 200, body: 'v' };
+  expect(await http.ask(`http://localhost:8400${path}`)).toEqual(found);
+  expect(await http.ask(`HTTP://[::1]${path}`, undefined, { host: 'site.example' })).toEqual(found);
+  expect((await http.ask(`http://site.example${path}`)).status).toBe(403);
+});
