@@ -31,6 +31,7 @@ export interface HeaderField {
 
 /** The headers that matter only to requests that are not gRPC. */
 const plainHeaders = [
+  'accept',
   'content-encoding',
   'content-range',
   'expect',

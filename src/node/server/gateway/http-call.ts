@@ -14,6 +14,8 @@ const limits = {
   singleChunkBytes: 256 * 1024,
   /** Text becomes bytes at this length. A string of a million pieces would hold up the node when it is read. */
   textChars: 16 * 1024,
+  /** The longest silence of a stream with keep-alives. httpx has a default read timeout of 5 s. */
+  keepAliveMs: 3000,
 } as const;
 
 /** A response, or one of a stream. */
@@ -37,6 +39,8 @@ export interface HttpForm {
   replyOf(response: Buffer): Reply;
   /** Undefined breaks the response off, so that nobody takes its beginning for the whole. */
   replyOfFailure(failure: CallStatus): Reply | undefined;
+  /** What to send after a silence, even before the first response. */
+  keepAlive?(): Reply | undefined;
 }
 
 /** Carries a call in an HTTP request and its response, so that the server treats it like one of gRPC. */
@@ -53,6 +57,8 @@ export class HttpCall implements CallStream {
   #allRead: (() => void) | undefined;
   /** Resolves when everything so far has been sent. */
   #sending = Promise.resolve();
+  #unsentReplies = 0;
+  #keepAlive: NodeJS.Timeout | undefined;
   #hasHead = false;
   isOver = false;
   sentBytes = 0;
@@ -66,6 +72,8 @@ export class HttpCall implements CallStream {
 
   readBy(reader: RequestReader): void {
     this.#reader = reader;
+    if (this.#form.keepAlive)
+      this.#keepAlive = setInterval(() => this.#sendKeepAlive(), limits.keepAliveMs);
     this.#body.limitTo(reader.bytesMax);
     this.#body.callerLeft = () => {
       if (this.isOver) return;
@@ -117,8 +125,15 @@ export class HttpCall implements CallStream {
     queueMicrotask(() => this.#reader?.aborted());
   }
 
+  /** Skipped while replies are unsent, so that nothing piles up for a caller that does not read. */
+  #sendKeepAlive(): void {
+    const reply = this.#unsentReplies === 0 && this.#form.keepAlive?.();
+    if (reply) this.#queue(reply);
+  }
+
   #stop(): void {
     this.isOver = true;
+    clearInterval(this.#keepAlive);
     this.#body.drop();
     this.#allRead?.();
   }
@@ -138,7 +153,12 @@ export class HttpCall implements CallStream {
   }
 
   #queue(reply: Reply): void {
-    this.#sending = this.#sending.then(() => this.#send(reply));
+    this.#unsentReplies += 1;
+    this.#sending = this.#sending.then(async () => {
+      await this.#send(reply);
+      this.#unsentReplies -= 1;
+      if (!this.isOver) this.#keepAlive?.refresh();
+    });
   }
 
   async #send(reply: Reply): Promise<void> {

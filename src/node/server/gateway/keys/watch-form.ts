@@ -18,12 +18,13 @@ export function watchForm(target: Target, head: RequestHead): HttpForm {
   const { key } = target;
   const range = target.flag('prefix') ? { prefix: key } : { start: key, end: `${key}\0` };
   const events = new EventStream(target, head);
-  return formOf(
+  const form = formOf(
     keysService.watch,
     () => ({ range, fromRevision: events.fromRevision, keysOnly: events.keysOnly }),
     (response) => events.replyOf(response),
     (error) => events.replyOfError(error),
   );
+  return { ...form, keepAlive: () => events.keepAlive() };
 }
 
 /**
@@ -34,6 +35,10 @@ class EventStream {
   readonly fromRevision: number = 0;
   readonly keysOnly: boolean;
   readonly #isOnce: boolean;
+  /** An EventSource needs progress events, and never reconnects after a status other than 200. */
+  readonly #isEventSource: boolean;
+  /** The last id that was sent. */
+  #lastId: string | undefined;
   /** The id inside the first revision up to which the caller has the events, until it has come by. */
   #skipsTo: string | undefined;
   #hasBegun = false;
@@ -43,6 +48,7 @@ class EventStream {
     this.keysOnly = target.flag('keys_only');
     this.#isOnce = target.flag('once');
     this.#isOver = head.method === 'HEAD';
+    this.#isEventSource = head.method === 'GET' && acceptsEventStream(head);
     // A client that connects again repeats its URL, so the header wins.
     const id = head.headers['last-event-id'] || target.text('after');
     if (id === undefined) return;
@@ -68,13 +74,31 @@ class EventStream {
   }
 
   replyOfError(error: MokvError): Reply {
-    return this.#hasBegun ? reply(200, headers, [errorEvent(error)]) : errorReply(error);
+    const rejection = errorReply(error);
+    const isRetryable = 'retry-after' in rejection.headers;
+    const isEvent = this.#hasBegun || (this.#isEventSource && isRetryable);
+    return isEvent ? reply(200, headers, [errorEvent(error)]) : rejection;
   }
 
-  /** An id without data is no event. It keeps the place of a quiet watch inside the history. */
+  /** Before the watch opens, a keep-alive commits to status 200. Other callers wait for the real status. */
+  keepAlive(): Reply | undefined {
+    if (!this.#hasBegun && !this.#isEventSource) return undefined;
+    this.#hasBegun = true;
+    const text = this.#lastId === undefined ? ': keep-alive\n\n' : this.#position(this.#lastId);
+    return reply(200, headers, [text]);
+  }
+
+  /** Keeps the resume point of a quiet watch inside the history. */
   #progress(revision: number): string {
     if (this.#skipsTo && revision >= this.fromRevision) return this.#lostPlace();
-    return `: keep-alive\nid: ${this.#skipsTo ?? Math.max(revision, this.fromRevision - 1)}\n\n`;
+    this.#lastId = this.#skipsTo ?? `${Math.max(revision, this.fromRevision - 1)}`;
+    return this.#position(this.#lastId);
+  }
+
+  /** npm's eventsource 3 and 4 ignore an id without data, while scripts take every data line for a change. */
+  #position(id: string): string {
+    const event = this.#isEventSource ? `event: progress\ndata: ${jsonText({ id })}\n` : '';
+    return `: keep-alive\nid: ${id}\n${event}\n`;
   }
 
   #change(event: mokv.v1.IWatchEvent, endsRevision: boolean): string {
@@ -96,7 +120,8 @@ class EventStream {
             ...authorFields(author),
           }
         : { type: 'set', ...itemFields(item, this.keysOnly) };
-    return `id: ${endsRevision ? rev : innerIdOf(item)}\ndata: ${jsonText(fields)}\n\n`;
+    this.#lastId = endsRevision ? `${rev}` : innerIdOf(item);
+    return `id: ${this.#lastId}\ndata: ${jsonText(fields)}\n\n`;
   }
 
   /** With the id, a client that connects again gets the whole revision. */
@@ -107,11 +132,19 @@ class EventStream {
       'NOT_FOUND',
       'the last event is not among those that this watch may read',
       {
-        hint: `go on after ${before}; some events may come again`,
+        hint: `resume after ${before}; some events may be repeated`,
       },
     );
     return `id: ${before}\n${errorEvent(error)}`;
   }
+}
+
+/** Wildcards do not count: curl sends one by default. A weight of 0 means "not acceptable" (RFC 9110 §12.4.2). */
+function acceptsEventStream({ headers: { accept = '' } }: RequestHead): boolean {
+  return accept.split(',').some((range) => {
+    const [type, ...parameters] = range.split(';').map((part) => part.trim().toLowerCase());
+    return type === 'text/event-stream' && !parameters.some((one) => /^q=0(\.0*)?$/.test(one));
+  });
 }
 
 function innerIdOf({ modRevision, rawKey, key }: api.IItem): string {
