@@ -2,7 +2,9 @@ openapi: 3.1.0
 info:
   title: mokv
   version: "1"
-  description: The keys of mokv over HTTP/1.1 and HTTP/2, on the RPC port of any node.
+  description: >-
+    The keys of mokv over HTTP/1.1 and HTTP/2, on the RPC port of any node. Generated clients should use the operations
+    tagged `keys`: each has one response type, and takes the key in the query, where libraries do not normalize it.
 servers:
   - url: https://127.0.0.1:8400
 security:
@@ -18,13 +20,16 @@ paths:
         schema: { type: string }
     get:
       operationId: read
-      summary: Reads a key, lists a prefix, or follows changes
+      summary: Reads a key, lists a prefix, or watches for changes
+      description: The response type depends on the query. In a generated client, use getValue, listKeys and watchKeys.
       parameters: &readParameters
-        - name: rev
+        - &rev
+          name: rev
           in: query
           description: Reads the key or the list as it was at this revision.
-          schema: { type: integer, minimum: 1 }
-        - name: stale
+          schema: { type: integer, format: int64, minimum: 1 }
+        - &stale
+          name: stale
           in: query
           description: Reads what this node has, even without a leader.
           schema: { type: boolean }
@@ -32,15 +37,18 @@ paths:
           in: query
           description: Lists or watches all keys that begin with the key.
           schema: { type: boolean }
-        - name: limit
+        - &limit
+          name: limit
           in: query
           description: The most keys on a page of a list. Without it, 1,000.
           schema: { type: integer, minimum: 1 }
-        - name: page
+        - &page
+          name: page
           in: query
           description: The `next` of the page before.
           schema: { type: string }
-        - name: keys_only
+        - &keysOnly
+          name: keys_only
           in: query
           description: Leaves the values out of a list or a watch.
           schema: { type: boolean }
@@ -48,15 +56,18 @@ paths:
           in: query
           description: Sends changes as server-sent events.
           schema: { type: boolean }
-        - name: after
+        - &after
+          name: after
           in: query
           description: Begins a watch after this revision, or after the event with this id.
           schema: { type: string }
-        - name: once
+        - &once
+          name: once
           in: query
           description: Ends a watch after the first revision that has changes for it.
           schema: { type: boolean }
-        - name: Last-Event-ID
+        - &lastEventId
+          name: Last-Event-ID
           in: header
           description: Takes the place of `after`.
           schema: { type: string }
@@ -79,18 +90,22 @@ paths:
               schema: { type: string }
             Mokv-Revision: &revision
               description: The revision of the store. A watch after it misses nothing.
-              schema: { type: integer }
+              schema: { type: integer, format: int64 }
             Mokv-TTL-Ms:
               description: The milliseconds until the key expires, if it does.
-              schema: { type: integer }
+              schema: { type: integer, format: int64 }
           content:
-            application/octet-stream: {}
-            application/json:
+            application/octet-stream: &value
+              schema: { type: string, format: binary }
+            application/json: &pageJson
               schema: { $ref: "#/components/schemas/Page" }
-            text/event-stream:
+            text/event-stream: &events
               schema:
                 type: string
-                description: The data of an event is a Change. That of an event named `error` is a Failure.
+                description: >-
+                  The data of an unnamed event is a Change, and the data of an `error` event is a Failure. With
+                  `Accept: text/event-stream`, `progress` events carry a Progress, and an `error` event replaces the
+                  statuses 429 and 503.
         "304": &notModified
           description: If-None-Match names the present value.
           headers: *readHeaders
@@ -101,7 +116,7 @@ paths:
           content: &failure
             application/json:
               schema: { $ref: "#/components/schemas/Failure" }
-        "410":
+        "410": &compacted
           description: The node no longer remembers the revision.
           headers: *storeHeaders
           content: *failure
@@ -119,7 +134,7 @@ paths:
       operationId: inspect
       summary: Answers like GET, without the body
       parameters: *readParameters
-      responses:
+      responses: &headResponses
         "200":
           description: The key exists.
           headers: *readHeaders
@@ -133,13 +148,15 @@ paths:
       operationId: write
       summary: Sets a key
       parameters:
-        - name: ttl
+        - &ttl
+          name: ttl
           in: query
-          description: The key ends after this time, such as 30s or 7d.
+          description: The key expires after this time, such as 30s or 7d.
           schema: { type: string, pattern: '^\d+(\.\d+)?(ms|s|m|h|d)$' }
-        - name: keep_ttl
+        - &keepTtl
+          name: keep_ttl
           in: query
-          description: The key ends when it would have ended.
+          description: Keeps the current expiry time of the key.
           schema: { type: boolean }
         - &note
           name: note
@@ -153,11 +170,11 @@ paths:
           schema: { type: string }
         - *ifMatch
         - *ifNoneMatch
-      requestBody:
+      requestBody: &valueBody
         description: The value. Its Content-Type is ignored.
         content:
-          application/octet-stream: {}
-      responses:
+          application/octet-stream: *value
+      responses: &putResponses
         "201":
           description: The key was created.
           headers: &writeHeaders
@@ -187,7 +204,7 @@ paths:
       operationId: delete
       summary: Deletes a key
       parameters: [*note, *idempotencyKey, *ifMatch, *ifNoneMatch]
-      responses:
+      responses: &deleteResponses
         "204":
           description: The key was deleted.
           headers: *storeHeaders
@@ -195,6 +212,97 @@ paths:
         "412": *conditionFailed
         "422": *reused
         "504": *unknown
+        default: *refused
+  /v1/value:
+    get:
+      operationId: getValue
+      tags: [keys]
+      summary: Reads the value of a key
+      parameters: &getParameters
+        - &key
+          name: key
+          in: query
+          required: true
+          schema: { type: string }
+        - *rev
+        - *stale
+        - *ifMatch
+        - *ifNoneMatch
+      responses:
+        "200":
+          description: The value.
+          headers: *readHeaders
+          content:
+            application/octet-stream: *value
+        "304": *notModified
+        "404": *notFound
+        "410": *compacted
+        "412": *conditionFailed
+        default: *refused
+    head:
+      operationId: headValue
+      tags: [keys]
+      summary: Reads the revision and TTL of a key, without its value
+      parameters: *getParameters
+      responses: *headResponses
+    put:
+      operationId: putValue
+      tags: [keys]
+      summary: Sets a key
+      parameters: [*key, *ttl, *keepTtl, *note, *idempotencyKey, *ifMatch, *ifNoneMatch]
+      requestBody: *valueBody
+      responses: *putResponses
+    delete:
+      operationId: deleteValue
+      tags: [keys]
+      summary: Deletes a key
+      parameters: [*key, *note, *idempotencyKey, *ifMatch, *ifNoneMatch]
+      responses: *deleteResponses
+  /v1/list:
+    get:
+      operationId: listKeys
+      tags: [keys]
+      summary: Lists the keys with a prefix
+      parameters:
+        - name: prefix
+          in: query
+          description: Without it, all keys are listed.
+          schema: { type: string }
+        - *limit
+        - *page
+        - *keysOnly
+        - *rev
+        - *stale
+      responses:
+        "200":
+          description: One page.
+          headers: *storeHeaders
+          content:
+            application/json: *pageJson
+        "410": *compacted
+        default: *refused
+  /v1/watch:
+    get:
+      operationId: watchKeys
+      tags: [keys]
+      summary: Streams the changes of a key or a prefix
+      description: Most generated clients wait for the end of a response, so they need `once`.
+      parameters:
+        - *key
+        - name: prefix
+          in: query
+          description: Watches all keys that begin with the key.
+          schema: { type: boolean }
+        - *after
+        - *once
+        - *keysOnly
+        - *lastEventId
+      responses:
+        "200":
+          description: Server-sent events.
+          content:
+            text/event-stream: *events
+        "410": *compacted
         default: *refused
 components:
   securitySchemes:
@@ -235,6 +343,11 @@ components:
           properties:
             type: { type: string, enum: [set, delete] }
             expired: { type: boolean }
+    Progress:
+      type: object
+      required: [id]
+      properties:
+        id: { type: string, description: The watch has sent every change up to this event id. }
     Failure:
       type: object
       required: [error]

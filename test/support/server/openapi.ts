@@ -5,21 +5,26 @@ import { parse } from 'yaml';
 import * as z from 'zod';
 
 interface Operation {
-  readonly parameters: { name: string; in: string }[];
+  readonly parameters: { name: string; in: string; schema: { type: string } }[];
   readonly responses: Record<
     string,
     {
       description: string;
-      headers?: object;
-      content?: Record<string, { schema?: { $ref: string } }>;
+      headers?: Record<string, { schema: object }>;
+      content?: Record<string, { schema?: { $ref?: string } }>;
     }
   >;
 }
 
 const file = readFileSync(new URL('../../../proto/openapi.yaml', import.meta.url), 'utf8');
 const document = parse(file.replaceAll('#/components/schemas/', '#/$defs/'));
-const { parameters: _, ...ofPath } = document.paths['/v1/keys/{key}'];
-export const operations: Record<string, Operation> = ofPath;
+
+/** The operations at the path of this request target, by method. */
+export function operationsAt(target: string): Record<string, Operation> {
+  const path = target.startsWith('/v1/keys/') ? '/v1/keys/{key}' : target.replace(/\?.*/, '');
+  const { parameters: _, ...operations } = document.paths[path];
+  return operations;
+}
 
 // The file leaves room for later fields. Here an answer may have only those that it names.
 const $defs = document.components.schemas;
@@ -33,12 +38,12 @@ export function expectSchema(name: string, json: unknown): void {
 
 /** Fails if the file does not describe this answer. */
 export function expectDescribed(
-  method: string,
+  { method, target }: { method: string; target: string },
   status: number,
   headers: IncomingHttpHeaders,
   body: string,
 ): void {
-  const { responses } = operations[method.toLowerCase()] ?? {};
+  const { responses } = operationsAt(target)[method.toLowerCase()] ?? {};
   expect(status === 405).toBe(responses === undefined);
   if (responses === undefined) return;
   const response = responses[status] ?? responses.default;

@@ -6,7 +6,7 @@ import { HttpClient, httpVersions } from '../../../../../test/support/server/htt
 import {
   expectDescribed,
   expectSchema,
-  operations,
+  operationsAt,
 } from '../../../../../test/support/server/openapi.ts';
 import { TestServer } from '../../../../../test/support/server/test-server.ts';
 import { type ByteString, byteStringOfText } from '../../../../shared/byte-string.ts';
@@ -15,6 +15,7 @@ import { limits } from '../../../../shared/size-limits.ts';
 import { parameters } from './target.ts';
 
 const policy = 'p, bob, *, produce\np, bob, *, consume\n';
+const operations = operationsAt('/v1/keys/');
 
 it('has the query parameters of the OpenAPI file, and no others', () => {
   const { get, list, watch, ...writes } = parameters;
@@ -22,6 +23,29 @@ it('has the query parameters of the OpenAPI file, and no others', () => {
   for (const [method, names] of Object.entries({ get: reads, head: reads, ...writes })) {
     const described = operations[method]?.parameters.filter((one) => one.in === 'query');
     expect(new Set(described?.map(({ name }) => name))).toEqual(new Set(names));
+  }
+});
+
+it('describes the query routes so that generators can use them', () => {
+  const { get, list, put, watch } = parameters;
+  for (const [path, method, names] of [
+    ['/v1/value', 'get', ['key', ...get]],
+    ['/v1/value', 'head', ['key', ...get]],
+    ['/v1/value', 'put', ['key', ...put]],
+    ['/v1/value', 'delete', ['key', ...parameters.delete]],
+    ['/v1/list', 'get', list],
+    ['/v1/watch', 'get', ['key', ...watch.filter((name) => name !== 'watch')]],
+  ] as const) {
+    const { parameters: described = [], responses = {} } = operationsAt(path)[method] ?? {};
+    const query = described.filter((one) => one.in === 'query');
+    expect(new Set(query.map(({ name }) => name))).toEqual(new Set(names));
+    const revisions = query.filter(({ name }) => name === 'rev').map(({ schema }) => schema);
+    for (const { content, headers } of Object.values(responses)) {
+      if (content) expect(Object.values(content)).toEqual([{ schema: expect.anything() }]);
+      const revision = headers?.['Mokv-Revision']?.schema;
+      if (revision) expect(revision).toMatchObject({ format: 'int64' });
+    }
+    for (const schema of revisions) expect(schema).toMatchObject({ format: 'int64' });
   }
 });
 
@@ -46,13 +70,14 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
 
   /** The body goes without a length. Each answer is held against the OpenAPI file. */
   async function ask(line: string, sent: Record<string, string> = {}, value?: string | Buffer) {
-    const [method = '', target] = line.split(' ');
-    const { request, response } = client.open(method, `/v1/keys/${target}`, sent);
+    const [method = '', rest = ''] = line.split(' ');
+    const target = rest.startsWith('/v1/') ? rest : `/v1/keys/${rest}`;
+    const { request, response } = client.open(method, target, sent);
     if (value) request.write(value);
     request.end();
     const { status, headers, body } = await response;
     const bytes = await buffer(body);
-    expectDescribed(method, status, headers, `${bytes}`);
+    expectDescribed({ method, target }, status, headers, `${bytes}`);
     return { status, headers, bytes, text: `${bytes}` };
   }
 
@@ -146,6 +171,42 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     }
   });
 
+  it('reads, writes, lists and watches with the key in the query', async () => {
+    for (const key of ['/a', 'a//b', '..', 'a/../b', 'a%2Fb', 'a+b &c=d?#', 'größe/鍵', 'false']) {
+      const query = new URLSearchParams({ key });
+      const value = `/v1/value?${query}`;
+      const { status, headers } = await ask(`PUT ${value}`, { 'if-none-match': '*' }, key);
+      expect(status).toBe(201);
+      expect(server.node.commands.at(-1)).toMatchObject({ key: byteStringOfText(key) });
+      expect((await ask(`GET ${value}`)).text).toBe(key);
+      expect((await ask(`HEAD ${value}`)).headers.etag).toBe(headers.etag);
+      const page = await ask(`GET /v1/list?${new URLSearchParams({ prefix: key })}`);
+      expect(JSON.parse(page.text).items).toMatchObject([{ key, value: key }]);
+      const changes = await ask(`GET /v1/watch?${query}&after=0&once=true`);
+      expect(eventsIn(changes.text)).toMatchObject([{ key }]);
+      expect((await ask(`DELETE ${value}`, { 'if-match': '"999"' })).status).toBe(412);
+      expect((await ask(`DELETE ${value}`, { 'if-match': `${headers.etag}` })).status).toBe(204);
+    }
+    server.node.put('z', '');
+    expect(JSON.parse((await ask('GET /v1/list')).text).items).toMatchObject([{ key: 'z' }]);
+    const all = await ask('GET /v1/watch?key=&prefix=true&after=0&once=true');
+    expect(eventsIn(all.text)).toMatchObject([{ key: '/a' }]);
+    expect((await ask('PUT /v1/list')).headers.allow).toBe('GET');
+  });
+
+  it('accepts booleans as HTTP libraries spell them, also flags that do not apply', async () => {
+    server.node.put('a', 'v');
+    const flags = ['prefix', 'watch', 'once', 'stale', 'keys_only', 'keep_ttl'];
+    for (const off of ['false', 'False', 'FALSE', '0']) {
+      const query = flags.map((name) => `${name}=${off}`).join('&');
+      expect((await ask(`GET a?${query}`)).text).toBe('v');
+      expect((await ask(`PUT a?${query}`, {}, 'v')).status).toBe(204);
+      expect((await ask(`DELETE b?${query}`)).status).toBe(404);
+    }
+    for (const on of ['true', 'True', 'TRUE', '1'])
+      expect((await ask(`GET a?prefix=${on}&keys_only=${on}`)).text).toContain('"a","rev"');
+  });
+
   it('refuses what it cannot be sure to understand, and writes nothing', async () => {
     for (const line of [
       'PUT ',
@@ -160,6 +221,18 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
       'GET ?prefix=a',
       'GET ?prefix&page=null',
       'GET a?watch&after=',
+      'GET a?limit=0',
+      'DELETE a?prefix=True',
+      'PUT a?key=b',
+      'PUT /v1/value',
+      'PUT /v1/value?key=a&key=b',
+      'PUT /v1/value?key=%FF',
+      'GET /v1/value',
+      'GET /v1/value?key=a&prefix',
+      'GET /v1/value?key=a&watch',
+      'GET /v1/list?key=a',
+      'GET /v1/list?watch',
+      'GET /v1/watch',
     ])
       expect((await ask(line)).text, line).toMatch(/^{"error":{"code":"INVALID_ARGUMENT".*\n$/);
     for (const headers of [

@@ -12,7 +12,7 @@ import type { HttpForm, Reply } from '../http-call.ts';
 import { listForm } from './list-form.ts';
 import { both, conditionOf, holds, ifMatch, ifNoneMatch, transactionOf } from './preconditions.ts';
 import { errorReply, formOf, reply } from './replies.ts';
-import { keysPath, Target } from './target.ts';
+import { keysPath, type Route, routeOf, Target } from './target.ts';
 import { watchForm } from './watch-form.ts';
 
 const verbs = new Map([
@@ -25,19 +25,15 @@ const verbs = new Map([
 /** Translates a request below /v1/ into a call of mokv's own API (proto/openapi.yaml). The reply is a refusal. */
 export function keysForm(head: RequestHead): HttpForm | Reply {
   const { method = '', path = '' } = head;
-  if (!path.startsWith(keysPath)) {
+  const route = routeOf(path);
+  if (route === undefined) {
     const hint = `a key is at ${keysPath}KEY, and a list at ${keysPath}PREFIX?prefix`;
     return errorReply(new MokvError('NOT_FOUND', 'the API has no such path', { hint }));
   }
   const verb = verbs.get(method);
-  if (verb === undefined) {
-    const details = { hint: 'write with PUT, as by curl -X PUT', metadata: { reason: 'method' } };
-    return errorReply(
-      new MokvError('INVALID_ARGUMENT', `a key has no method ${quoted(method)}`, details),
-    );
-  }
+  if (verb === undefined || !route.methods.includes(method)) return wrongMethodReply(method, route);
   try {
-    return verb.translate(new Target(path), head);
+    return verb.translate(new Target(path, route), head);
   } catch (error) {
     // It still becomes a call, so that its caller is authenticated first, and the log has it.
     const refuse = (): never => {
@@ -47,21 +43,33 @@ export function keysForm(head: RequestHead): HttpForm | Reply {
   }
 }
 
+function wrongMethodReply(method: string, { methods }: Route): Reply {
+  const [subject, hint] = methods.includes('PUT')
+    ? ['a key', 'write with PUT, as by curl -X PUT']
+    : ['this path', 'use GET'];
+  const { headers, ...rest } = errorReply(
+    new MokvError('INVALID_ARGUMENT', `${subject} has no method ${quoted(method)}`, { hint }),
+  );
+  return { ...rest, status: 405, headers: { ...headers, allow: methods.join(', ') } };
+}
+
 function readForm(target: Target, head: RequestHead): HttpForm {
-  const isPrefix = target.flag('prefix');
+  const { read } = target.route;
+  const isPrefix = read === 'list' || target.flag('prefix');
   if (target.key === '' && !isPrefix) {
     throw new MokvError('INVALID_ARGUMENT', 'the key is empty', {
       hint: `${keysPath}?prefix stands for all keys`,
     });
   }
-  if (target.flag('watch')) return watchForm(target, head);
+  const kind = read ?? (target.flag('watch') ? 'watch' : isPrefix ? 'list' : 'get');
+  if (kind === 'watch') return watchForm(target, head);
   const state = {
     revision: target.number('rev') ?? 0,
     consistency: target.flag('stale') ? api.Consistency.CONSISTENCY_STALE : null,
     // The kept versions have no leased keys, so the later pages of a present list must not fall back on them.
     kept: target.text('rev') !== undefined,
   };
-  if (isPrefix) return listForm(target, state);
+  if (kind === 'list') return listForm(target, state);
   target.checkFor('get');
   const [match, noneMatch] = [ifMatch(head), ifNoneMatch(head)];
   return formOf(

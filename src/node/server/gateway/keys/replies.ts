@@ -34,7 +34,6 @@ const statusOfCode: Partial<Record<ErrorCode, number>> = {
 };
 
 const statusOfReason: Readonly<Record<string, number>> = {
-  method: 405,
   'too-large': 413,
   encoding: 415,
   'store-full': 507,
@@ -42,7 +41,6 @@ const statusOfReason: Readonly<Record<string, number>> = {
 
 const headersOfStatus: Readonly<Record<number, Reply['headers']>> = {
   401: { 'www-authenticate': 'Bearer realm="mokv"' },
-  405: { allow: 'GET, HEAD, PUT, DELETE' },
   429: { 'retry-after': '1' },
   503: { 'retry-after': '1' },
 };

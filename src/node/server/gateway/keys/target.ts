@@ -14,33 +14,70 @@ export const parameters = {
 type Kind = keyof typeof parameters;
 type Parameter = (typeof parameters)[Kind][number];
 
+const flags: readonly string[] = [
+  'prefix',
+  'watch',
+  'once',
+  'stale',
+  'keys_only',
+  'keep_ttl',
+] satisfies Parameter[];
+
 export const keysPath = '/v1/keys/';
+
+export interface Route {
+  readonly methods: readonly string[];
+  /** The query parameter that holds the key. Without one, the key is the rest of the path. */
+  readonly keyParameter?: string;
+  /** The only kind of GET that it serves. Without one, the flags `prefix` and `watch` decide. */
+  readonly read?: 'get' | 'list' | 'watch';
+}
+
+const keyMethods = ['GET', 'HEAD', 'PUT', 'DELETE'];
+
+/** For generated clients: each has one response type, and no library or proxy normalizes a key in the query. */
+const queryRoutes = new Map<string, Route>([
+  ['/v1/value', { methods: keyMethods, keyParameter: 'key', read: 'get' }],
+  ['/v1/list', { methods: ['GET'], keyParameter: 'prefix', read: 'list' }],
+  ['/v1/watch', { methods: ['GET'], keyParameter: 'key', read: 'watch' }],
+]);
+
+export function routeOf(target: string): Route | undefined {
+  if (target.startsWith(keysPath)) return { methods: keyMethods };
+  return queryRoutes.get(cutAt('?', target)[0]);
+}
 
 /** The key and the query of a request. `URL` would resolve the dots in a key. Everything throws INVALID_ARGUMENT. */
 export class Target {
   readonly key: string;
+  readonly route: Route;
   readonly #query = new Map<string, string>();
 
-  constructor(target: string) {
-    const [key, query] = cutAt('?', target.slice(keysPath.length));
-    this.key = decoded(key);
+  constructor(target: string, route: Route) {
+    this.route = route;
+    const [path, query] = cutAt('?', target);
     for (const pair of query.replaceAll('+', ' ').split('&').filter(Boolean)) {
       const [name = '', value = ''] = cutAt('=', pair).map(decoded);
       if (this.#query.has(name)) throw invalid(`the parameter ${quoted(name)} is given twice`);
       this.#query.set(name, value);
     }
+    if (route.keyParameter === undefined) this.key = decoded(path.slice(keysPath.length));
+    else {
+      this.key = this.#query.get(route.keyParameter) ?? '';
+      this.#query.delete(route.keyParameter);
+    }
   }
 
-  /** A misspelled `ttl` must not make a key that lasts for ever. */
+  /** A misspelled `ttl` must not create a key that never expires. */
   checkFor(kind: Kind): void {
     const known: readonly string[] = parameters[kind];
     const all: readonly string[] = Object.values(parameters).flat();
     for (const [name, value] of this.#query) {
-      // Generated clients spell out the flags that are off.
-      if (known.includes(name) || (value === 'false' && all.includes(name))) continue;
-      const others = kind === 'get' ? '; ?prefix lists keys, and ?watch follows them' : '';
+      // Libraries spell out the flags that are off. Released versions ignore "false" for any known parameter.
+      const isOff = flags.includes(name) ? booleanOf(value) === false : value === 'false';
+      if (known.includes(name) || (isOff && all.includes(name))) continue;
       throw new MokvError('INVALID_ARGUMENT', `a ${kind} has no parameter ${quoted(name)}`, {
-        hint: `it takes ${known.join(', ')}${others}; write a ? in a key as %3F`,
+        hint: this.#parameterHint(kind),
       });
     }
   }
@@ -51,7 +88,8 @@ export class Target {
 
   flag(name: Parameter): boolean {
     const text = this.text(name) ?? 'false';
-    if (/^(|true|false|1|0)$/i.test(text)) return /^(|true|1)$/i.test(text);
+    const value = booleanOf(text);
+    if (value !== undefined) return value;
     throw new MokvError('INVALID_ARGUMENT', `${name} is ${quoted(text)}, neither true nor false`, {
       hint: `it needs no value, as in ${keysPath}app/?${name}`,
     });
@@ -63,6 +101,22 @@ export class Target {
     if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
     throw invalid(`${name} is ${quoted(text)}, and must be a whole number from 1`);
   }
+
+  #parameterHint(kind: Kind): string {
+    const { keyParameter } = this.route;
+    if (keyParameter !== undefined) {
+      const names = [...new Set([keyParameter, ...parameters[kind]])];
+      return `it takes ${names.filter((name) => name !== 'watch').join(', ')}; write a & in a key as %26`;
+    }
+    const others = kind === 'get' ? '; ?prefix lists keys, and ?watch follows them' : '';
+    return `it takes ${parameters[kind].join(', ')}${others}; write a ? in a key as %3F`;
+  }
+}
+
+/** Python and PowerShell send `False`, R sends `FALSE`, and PHP sends `0`. A flag without a value is on. */
+function booleanOf(text: string): boolean | undefined {
+  if (/^(|true|1)$/i.test(text)) return true;
+  return /^(false|0)$/i.test(text) ? false : undefined;
 }
 
 function cutAt(separator: string, text: string): [string, string] {
