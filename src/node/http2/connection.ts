@@ -85,6 +85,16 @@ export class ServerConnection {
     return Math.max(this.#streams.size, this.#streams.limit.max);
   }
 
+  get openRequests(): number {
+    return this.#streams.size;
+  }
+
+  /** Whether the connection is established, no stream is open, and no frame or header block has partly arrived. */
+  get isIdle(): boolean {
+    const isReceiving = this.#reader.hasPartialFrame || this.#headerBlocks.isOpen;
+    return this.#state === 'open' && this.#streams.size === 0 && !isReceiving;
+  }
+
   /** Changes how many streams the peer may have open. Those that are open go on. */
   limitStreams(max: number): void {
     if (!this.isFinished) this.#streams.limit.change(max);

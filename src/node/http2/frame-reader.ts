@@ -43,6 +43,10 @@ export class FrameReader {
     this.#take = take;
   }
 
+  get hasPartialFrame(): boolean {
+    return this.#heldBytes > 0;
+  }
+
   /** Passes on the frames that are complete. @throws ConnectionError when a frame is too long */
   push(chunk: Buffer, start = 0): void {
     let at = this.#heldBytes > 0 ? this.#complete(chunk, start) : start;

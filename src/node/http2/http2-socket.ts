@@ -79,6 +79,16 @@ export class Http2Socket {
   }
 
   /** The same as in ServerConnection. */
+  get openRequests(): number {
+    return this.#connection.openRequests;
+  }
+
+  /** The same as in ServerConnection. */
+  get isIdle(): boolean {
+    return this.#connection.isIdle;
+  }
+
+  /** The same as in ServerConnection. */
   limitStreams(max: number): void {
     this.#connection.limitStreams(max);
   }

@@ -368,7 +368,7 @@ describe('access control by tokens and the rules of the cluster', () => {
   let server: TestServer;
   const users = callers.slice(1, -1);
   const clients: Client[] = [];
-  const strangers: Client[] = [];
+  const unauthenticated: Client[] = [];
   const isOfEtcd = (path: string) => /^\/(etcd|v3)/.test(path);
 
   beforeAll(async () => {
@@ -391,14 +391,14 @@ describe('access control by tokens and the rules of the cluster', () => {
     const [revoked, expired] = [await tokenOf('root'), await tokenOf('root', 1)];
     await call(boss, accessService.revokeToken, { id: revoked?.token?.id ?? '' });
     for (const token of ['wrong', expired?.secret, revoked?.secret, undefined])
-      strangers.push(await server.connectWith(token));
+      unauthenticated.push(await server.connectWith(token));
     server.node.put('app/a', '1');
     await server.untilCaughtUp();
   });
 
   afterAll(() => server.stop());
 
-  /** The methods that are open to strangers. */
+  /** The methods that are open to unauthenticated clients. */
   const forAll = new Map([
     [authMethods.status.path, ok],
     [authMethods.authenticate.path, 'INVALID_ARGUMENT'],
@@ -410,11 +410,18 @@ describe('access control by tokens and the rules of the cluster', () => {
     const ofUsers = ofCallers
       .slice(1, -1)
       .map((code) => (refused.has(path) ? 'UNIMPLEMENTED' : code));
-    const ofStrangers = [unknown, unknown, unknown, isOfEtcd(path) ? 'INVALID_ARGUMENT' : unknown];
+    const ofUnauthenticated = [
+      unknown,
+      unknown,
+      unknown,
+      isOfEtcd(path) ? 'INVALID_ARGUMENT' : unknown,
+    ];
     const codes = await Promise.all(
-      [...clients, ...strangers].map((client) => codeOf(client, method, request)),
+      [...clients, ...unauthenticated].map((client) => codeOf(client, method, request)),
     );
-    expect(codes).toEqual([...ofUsers, ...ofStrangers].map((code) => forAll.get(path) ?? code));
+    expect(codes).toEqual(
+      [...ofUsers, ...ofUnauthenticated].map((code) => forAll.get(path) ?? code),
+    );
   });
 });
 

@@ -13,8 +13,8 @@ export interface AuthContext {
   readonly sslPeerCertificate?: PeerCertificate;
   /** The valid token or log-in of the call. It names the user in place of the certificate. */
   readonly token?: { readonly user: string; readonly id: string; readonly hash: string };
-  /** The refusal is for want of a valid token, and does not hold for the methods that anybody may call. */
-  readonly isStranger?: true;
+  /** The refusal is for a missing or invalid token, and does not apply to the methods that anybody may call. */
+  readonly isUnauthenticated?: true;
   /** The error for the call, whatever its certificate contains. */
   readonly refusal?: MokvError | undefined;
   /** The caller whom another node of the cluster has authenticated. No connection of a client has it. */

@@ -59,9 +59,11 @@ export function authRpcs({ member, users }: EtcdContext): Rpc[] {
       handle: async (request, call) => {
         // On this error a client that has a password goes on without a token.
         if (!enabled) throw etcdError('CONDITION_FAILED', 'authentication is not enabled');
-        const token = await users.logIn(request, call);
+        const login = users.logIn(request, call);
+        call.trackLogin(login);
+        const token = await login;
         if (token !== undefined) return { header: member.header(), token };
-        throw new MokvError('UNAUTHENTICATED', 'a log-in has a wrong name or password', {
+        throw new MokvError('UNAUTHENTICATED', 'a login has a wrong name or password', {
           metadata: { reason: credentialReasons.password },
         });
       },

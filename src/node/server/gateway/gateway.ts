@@ -101,9 +101,9 @@ function refusalOfPage(head: RequestHead): MokvError | undefined {
  */
 function refusalOfHost(
   { authority = '' }: RequestHead,
-  { users, peer }: Connection,
+  { access, peer }: Connection,
 ): MokvError | undefined {
-  if (users !== undefined || !/^((::ffff:)?127\.0\.0\.1|::1):\d+$/.test(peer)) return undefined;
+  if (access !== undefined || !/^((::ffff:)?127\.0\.0\.1|::1):\d+$/.test(peer)) return undefined;
   const host = authority.replace(/:\d*$/, '');
   if (!host.includes('.') || isIPv4(host) || host.endsWith('.localhost')) return undefined;
   return new MokvError(

@@ -92,7 +92,7 @@ export class HttpCall implements CallStream {
   }
 
   onClosed(listener: () => void): void {
-    this.#exchange.onClosed?.(listener);
+    this.#exchange.onClosed(listener);
   }
 
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void {

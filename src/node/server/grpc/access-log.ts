@@ -13,7 +13,7 @@ const limits = {
    */
   perSecondMax: 5,
   /** Anybody can call without a user. After so many, the log takes one a second, and the journal one a minute. */
-  strangerLinesMax: 20,
+  unauthenticatedLinesMax: 20,
 } as const;
 
 const message = 'call';
@@ -24,11 +24,11 @@ const message = 'call';
  * level. An error that is no MokvError is a bug in mokv, so its stack is logged.
  */
 export function accessLog(log: Logger): (call: CallRecord) => void {
-  const ofStrangers = new RateLimit(limits.strangerLinesMax, 1);
+  const unauthenticated = new RateLimit(limits.unauthenticatedLinesMax, 1);
   let suppressed = 0;
   return ({ method, user, peer, code, durationMs, error, key }) => {
     if (error === undefined && !log.isLevelEnabled('debug')) return;
-    if (user === undefined && !ofStrangers.take(performance.now())) {
+    if (user === undefined && !unauthenticated.take(performance.now())) {
       suppressed += 1;
       return;
     }
@@ -54,13 +54,13 @@ export function accessLog(log: Logger): (call: CallRecord) => void {
  * to see it.
  */
 export function denialJournal(journal: Journal): (call: CallRecord) => void {
-  const ofStrangers = new RateLimit(limits.strangerLinesMax, 1 / 60);
+  const unauthenticated = new RateLimit(limits.unauthenticatedLinesMax, 1 / 60);
   let second = 0;
   let recorded = 0;
   return ({ method, user, peer, error }) => {
     if (!(error instanceof MokvError)) return;
     if (error.code !== 'PERMISSION_DENIED' && error.code !== 'UNAUTHENTICATED') return;
-    if (user === undefined && !ofStrangers.take(performance.now())) return;
+    if (user === undefined && !unauthenticated.take(performance.now())) return;
     const now = Math.floor(performance.now() / 1000);
     if (now !== second) recorded = 0;
     second = now;

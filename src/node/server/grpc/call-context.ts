@@ -46,7 +46,7 @@ export type UserRequirement =
   | { readonly type: 'anyGrant' }
   /** Every user with a valid certificate or token may call, even one that the policy does not name. */
   | { readonly type: 'authenticated' }
-  /** On a node that takes tokens, so may a stranger, who has shown neither. */
+  /** On a node that takes tokens, so may an unauthenticated client. */
   | { readonly type: 'anybody' };
 
 /** A call that has ended, for the access log and the metrics. */
@@ -96,6 +96,7 @@ interface Call {
   keepRequest?(): Disposable | undefined;
   /** Undefined for such a call, too. */
   countAsLasting?(user: string, kind: LastingKind): void;
+  trackLogin?(login: Promise<string | undefined>): void;
   sendClusterId(id: string): void;
   getDeadline(): number;
   getPeer(): string;
@@ -188,6 +189,11 @@ export class CallContext {
     this.#call.countAsLasting?.(this.user, kind);
   }
 
+  /** See AccessChecks.trackLogin. */
+  trackLogin(login: Promise<string | undefined>): void {
+    this.#call.trackLogin?.(login);
+  }
+
   get memory(): ConnectionMemory {
     return this.#call.memory;
   }
@@ -250,7 +256,7 @@ export class CallContext {
   }
 
   #authenticate(subject: Requirement<never>['type']): string {
-    if (subject === 'anybody' && this.#call.getAuthContext().isStranger) return '';
+    if (subject === 'anybody' && this.#call.getAuthContext().isUnauthenticated) return '';
     this.#user = this.#gate.authentication.userOf(this.#call);
     checkCluster(this.#gate.node, this.#call, subject);
     if (subject !== 'anybody' && subject !== 'authenticated') this.#gate.users?.check(this.#user);

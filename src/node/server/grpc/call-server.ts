@@ -3,25 +3,25 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../../shared/errors.ts';
 import { Interval } from '../../../shared/interval.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { onRetired, retireConnection } from '../../../shared/retired-connection.ts';
+import { onRetired } from '../../../shared/retired-connection.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
 import { fleetCosts } from '../../memory/budget.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
-import type { AuthContext } from '../access/authentication.ts';
 import { ConnectionUsers } from '../access/users/connection-users.ts';
 import { type CallMemory, sizes } from '../memory/call-memory.ts';
 import type { Gate, UnaryCall } from './call-context.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
+import { ConnectionAccess, closeIn, noUser } from './connection-access.ts';
 import { type HttpExchange, http2Exchange } from './http-exchange.ts';
 import { Http1Socket } from './http1-socket.ts';
 import { LastingCalls, StreamPool, type WatchLimits } from './lasting-calls.ts';
 import { errorOf } from './request-reader.ts';
-import { Stranger, Strangers } from './strangers.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
 import { type Connection, type Dialect, TransportCall } from './transport-call.ts';
+import { UnauthenticatedConnections } from './unauthenticated-connections.ts';
 
 const limits = {
   /**
@@ -32,11 +32,9 @@ const limits = {
   abandonedCallsMax: 1000,
   /** How long a refused caller stays connected, so that it can read the reason. */
   refusedMs: 5000,
-  /** How often the connections are searched for tokens and users that hold no longer. */
-  lapseLookMs: 500,
-  /** How long the calls under way on such a connection have to finish. */
-  lapsedMs: 2000,
-  /** python-etcd3 opens a refused stream again at once and for ever, so the refusal of its log-in waits this long. */
+  /** How often connections are checked for credentials that have become invalid. */
+  accessPollMs: 500,
+  /** python-etcd3 opens a refused stream again at once and for ever, so the refusal of its token waits this long. */
   refusedStreamMs: 200,
 } as const;
 
@@ -102,9 +100,6 @@ interface Method {
 /** The name of all methods that do not exist. Otherwise callers could add any number of labels to the metrics. */
 const unknownMethod = 'unknown';
 
-/** Whom the memory of connections without a user counts for. No user has this name. */
-const strangers = '';
-
 /**
  * Serves gRPC with the HTTP/2 of http2/. A general library makes stream, metadata and filter objects for each call,
  * which cost more than everything else that mokv does for a small one. Other requests go to the gateway.
@@ -116,17 +111,16 @@ export class CallServer {
   readonly #streamPool: StreamPool;
   readonly #methods = new Map<string, Method>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
-  readonly #strangers: Strangers;
+  readonly #unauthenticated: UnauthenticatedConnections;
   readonly #memory: CallMemory;
   readonly #users: Gate['users'];
-  /** Until they lapse. */
-  readonly #usersOf = new Map<Socket, ConnectionUsers>();
-  readonly #lapseTimer = new Interval(() => this.#endLapsed(), limits.lapseLookMs).unref();
+  readonly #accessTimer = new Interval(() => this.#pollAccess(), limits.accessPollMs).unref();
   #isClosed = false;
 
   constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits, gate: Gate) {
     this.pacer = gate.node.pacer;
-    this.#strangers = new Strangers(this.pacer.crowd);
+    this.#unauthenticated = new UnauthenticatedConnections(this.pacer.crowd);
+    gate.memory.fleet.evictable = this.#unauthenticated;
     this.#memory = gate.memory;
     this.#users = gate.users;
     this.#streamPool = new StreamPool(watchLimits);
@@ -163,29 +157,31 @@ export class CallServer {
       return;
     }
     if (auth.refusal !== undefined) closeIn(socket, limits.refusedMs);
-    const users = this.#users && new ConnectionUsers(this.#users, auth);
-    if (users !== undefined) this.#usersOf.set(socket, users);
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     const connection: Connection = {
       peer,
       auth,
-      users,
-      memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN ?? strangers}`),
-      stranger: undefined,
+      access: undefined,
+      memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN ?? noUser}`),
+      unauthenticated: undefined,
+      tokenCalls: undefined,
       lastingCalls: undefined,
       abandonedCalls: 0,
-      endless: new Set(),
+      endless: new Map(),
     };
     const served =
       protocol === 'h2'
         ? this.#serveHttp2(socket, connection, settled)
         : new Http1Socket(socket, connection, (exchange) => {
             settled?.();
-            this.#meet(exchange.head.token, connection);
+            countIfUnauthenticated(connection, exchange.head.token, 'HTTP');
             this.#serveHttp(exchange, connection, this);
           });
-    if (users?.isStranger)
-      connection.stranger = new Stranger(this.#strangers, socket, () => served.dismiss());
+    if (this.#users !== undefined) {
+      const users = new ConnectionUsers(this.#users, auth);
+      const transport = { socket, protocol: served };
+      connection.access = new ConnectionAccess(connection, users, transport, this.#unauthenticated);
+    }
     onRetired(socket, (reason) => {
       served.close();
       endCalls(connection, `${reason}: call again on a new connection`);
@@ -193,7 +189,6 @@ export class CallServer {
     this.#connections.set(served, connection);
     socket.on('close', () => {
       this.#connections.delete(served);
-      this.#usersOf.delete(socket);
       this.#memory.disconnect(connection.memory);
     });
   }
@@ -201,7 +196,7 @@ export class CallServer {
   /** Accepts no new calls. Calls under way may finish, and those without an end of their own are ended. */
   close(): void {
     this.#isClosed = true;
-    this.#lapseTimer.close();
+    this.#accessTimer.close();
     for (const [socket, connection] of this.#connections) {
       socket.close(); // first, so that a caller whose call ends makes the next one elsewhere
       endCalls(connection, stopping);
@@ -220,50 +215,28 @@ export class CallServer {
   }
 
   #openHttp2(stream: ServerStream, fields: RequestFields, connection: Connection): void {
-    this.#meet(fields.token, connection);
     const refusal = httpRefusalOf(fields);
+    countIfUnauthenticated(connection, fields.token, refusal === undefined ? 'gRPC' : 'HTTP');
     if (refusal === undefined) this.open(new GrpcStream(stream), fields, connection);
     else if (this.#methods.has(fields.path ?? ''))
       stream.sendEnd(encodeHeaderBlock([[':status', refusal]]));
     else this.#serveHttp(http2Exchange(stream, fields), connection, this);
   }
 
-  /** Comes before each request, so that its body counts for its user. */
-  #meet(token: string | undefined, connection: Connection): void {
-    if (connection.stranger === undefined) return;
-    this.#authOf(token, connection);
-    connection.stranger?.countCall();
-  }
-
-  #authOf(token: string | undefined, connection: Connection): AuthContext {
-    const auth = connection.users?.authOf(token) ?? connection.auth;
-    if (connection.stranger !== undefined && auth.token !== undefined) {
-      connection.stranger.release();
-      connection.stranger = undefined;
-      this.#memory.disconnect(connection.memory);
-      connection.memory = this.#memory.connect(auth.token.user);
-    }
-    return auth;
-  }
-
-  /** They end like those whose certificate expires, so whoever has another token goes on with it and loses nothing. */
-  #endLapsed(): void {
-    for (const [socket, users] of this.#usersOf) {
-      const lapse = users.lapse();
-      if (lapse === undefined) continue;
-      this.#usersOf.delete(socket);
-      retireConnection(socket, lapse);
-      closeIn(socket, limits.lapsedMs);
-    }
+  #pollAccess(): void {
+    const nowMs = performance.now();
+    for (const { access } of this.#connections.values()) access?.poll(nowMs);
   }
 
   /** Begins a call of the method at `fields.path`. */
   open(stream: CallStream, fields: CallHead, connection: Connection): void {
-    const auth = this.#authOf(fields.token, connection);
-    const isStranger = auth.isStranger || connection.stranger !== undefined;
+    const auth = connection.access?.authOf(fields.token) ?? connection.auth;
+    const { unauthenticated } = connection;
+    const isUnauthenticated = auth.isUnauthenticated || unauthenticated !== undefined;
     const call = new TransportCall(stream, fields, connection, auth);
     const path = fields.path ?? '';
     const method = this.#methods.get(path);
+    if (unauthenticated !== undefined && !method?.isForAnybody) unauthenticated.noteRejectedCall();
     if (method === undefined) {
       const error = new MokvError('UNIMPLEMENTED', `the server has no method ${quoted(path)}`);
       this.#refuse(call, unknownMethod, error);
@@ -274,14 +247,14 @@ export class CallServer {
       if (connection.abandonedCalls >= limits.abandonedCallsMax) throw tooManyAbandoned();
       if (fields.timeout !== undefined) call.expireIn(timeoutMsOf(fields.timeout));
       call.dialect = method.dialect;
-      // The request of a stranger is not read.
-      if (isStranger && !method.isForAnybody && !method.isRefusedLate) throw auth.refusal;
+      // The request of an unauthenticated client is not read.
+      if (isUnauthenticated && !method.isForAnybody && !method.isRefusedLate) throw auth.refusal;
       call.count(method.callBytes);
     } catch (error) {
       this.#refuse(call, path, errorOf(error));
       return;
     }
-    if (isStranger && method.isRefusedLate) {
+    if (isUnauthenticated && method.isRefusedLate) {
       const refuse = (): void => this.#refuse(call, path, errorOf(auth.refusal));
       call.servedUntil(delay(limits.refusedStreamMs).then(refuse));
     } else method.accept(call, connection);
@@ -304,7 +277,7 @@ export class CallServer {
             const served = handler.handle(call, request);
             transport.servedUntil(served);
             if (!handler.isEndless) return;
-            this.#untilClosed(connection, served, (reason) => call.breakOff(reason));
+            this.#untilClosed(connection, transport, served, (reason) => call.breakOff(reason));
           });
         };
       case 'clientStream':
@@ -318,7 +291,7 @@ export class CallServer {
           const served = handler.handle(call);
           transport.servedUntil(served);
           // A call that ends by itself still answers the requests that were read so far.
-          this.#untilClosed(connection, served, (reason) =>
+          this.#untilClosed(connection, transport, served, (reason) =>
             handler.isEndless ? call.breakOff(reason) : transport.endRequests(),
           );
         };
@@ -327,24 +300,31 @@ export class CallServer {
 
   #untilClosed(
     { endless }: Connection,
+    call: TransportCall,
     served: Promise<void>,
     end: (reason: string) => void,
   ): void {
-    endless.add(end);
-    void served.then(() => endless.delete(end));
+    endless.set(call, end);
+    void served.then(() => endless.delete(call));
     if (this.#isClosed) end(stopping);
   }
 }
 
-function closeIn(socket: Socket, ms: number): void {
-  const timer = setTimeout(() => socket.destroy(), ms).unref();
-  socket.on('close', () => clearTimeout(timer));
+/** Comes before each request, so that the body of the first one with a valid token counts for its user. */
+function countIfUnauthenticated(
+  connection: Connection,
+  token: string | undefined,
+  protocol: 'gRPC' | 'HTTP',
+): void {
+  if (connection.unauthenticated === undefined) return;
+  connection.access?.authOf(token);
+  connection.unauthenticated?.countCall(protocol);
 }
 
 const stopping = 'the node is stopping';
 
 function endCalls({ endless }: Connection, reason: string): void {
-  for (const end of endless) end(reason);
+  for (const end of endless.values()) end(reason);
 }
 
 function tooLargeHeaders(): MokvError {

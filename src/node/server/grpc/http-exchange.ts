@@ -25,8 +25,8 @@ export interface HttpExchange {
   readBy(reader: StreamReader): void;
   /** As in CallStream. */
   read(bytes: number): void;
-  /** As in CallStream. Only the streams of HTTP/2 are counted, so only they have it. */
-  onClosed?(listener: () => void): void;
+  /** As in CallStream. */
+  onClosed(listener: () => void): void;
   /** Asks for the body of a request with `Expect: 100-continue`. */
   sendContinue(): void;
   sendHead(status: number, headers: Readonly<Record<string, string>>): void;

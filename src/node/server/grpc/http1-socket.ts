@@ -4,28 +4,30 @@ import { silentMs } from '../../http2/http2-socket.ts';
 import { listBytesMax } from '../../http2/request-fields.ts';
 import type { StreamReader } from '../../http2/server-stream.ts';
 import type { HttpExchange, RequestHead } from './http-exchange.ts';
-import { strangerLimits } from './strangers.ts';
 import type { Connection } from './transport-call.ts';
 
 const limits = {
   /** Requests that a client has sent without waiting for their responses. */
   pipelinedMax: 128,
+  unauthenticatedPipelinedMax: 16,
 } as const;
 
 /** Serves HTTP/1.1 on a socket from which nothing has been read, one request at a time. */
 export class Http1Socket {
   readonly #socket: Socket;
-  readonly #connection: Pick<Connection, 'stranger'>;
+  readonly #connection: Pick<Connection, 'unauthenticated'>;
   readonly #opened: (exchange: HttpExchange) => void;
   /** Runs from the end of a response to the end of the next request's head. */
   readonly #idle: NodeJS.Timeout;
   /** The first one is being served. */
   readonly #responses: ServerResponse[] = [];
+  /** What the socket had read when the last response was complete. */
+  #servedBytes = 0;
   #isClosing = false;
 
   constructor(
     socket: Socket,
-    connection: Pick<Connection, 'stranger'>,
+    connection: Pick<Connection, 'unauthenticated'>,
     opened: (exchange: HttpExchange) => void,
   ) {
     this.#connection = connection;
@@ -42,6 +44,19 @@ export class Http1Socket {
       .on('checkExpectation', take)
       .emit('connection', socket);
     socket.resume();
+  }
+
+  get openRequests(): number {
+    return this.#responses.length;
+  }
+
+  get unreadBytes(): number {
+    return this.#responses.reduce((sum, { req }) => sum + req.readableLength, 0);
+  }
+
+  /** Whether no request is open, and nothing has arrived since the last response. */
+  get isIdle(): boolean {
+    return this.#responses.length === 0 && this.#socket.bytesRead === this.#servedBytes;
   }
 
   /** Ends the connection after the response that is under way. */
@@ -63,7 +78,8 @@ export class Http1Socket {
 
   #take(response: ServerResponse): void {
     const waiting = this.#responses.push(response);
-    if (waiting > (this.#connection.stranger ? strangerLimits.callsMax : limits.pipelinedMax))
+    const { unauthenticated } = this.#connection;
+    if (waiting > (unauthenticated ? limits.unauthenticatedPipelinedMax : limits.pipelinedMax))
       this.#socket.destroy();
     else if (waiting === 1) this.#serveFirst();
   }
@@ -73,6 +89,7 @@ export class Http1Socket {
     if (response === undefined || !this.#socket.writable) return;
     response.once('close', () => {
       this.#responses.shift();
+      this.#servedBytes = this.#socket.bytesRead;
       this.#idle.refresh();
       if (this.#isClosing) this.#socket.destroySoon();
       else this.#serveFirst();
@@ -130,6 +147,11 @@ class Http1Exchange implements HttpExchange {
   read(bytes: number): void {
     this.#unreadBytes -= bytes;
     if (this.#unreadBytes <= 0) this.#request.resume();
+  }
+
+  onClosed(listener: () => void): void {
+    if (this.isClosed) listener();
+    else this.#response.once('close', listener);
   }
 
   sendContinue(): void {

@@ -158,10 +158,13 @@ class Arrival {
     const { warn, places } = this.#entrance;
     const socket = this.#socket;
     const whose = met.limit === 'connections-max' ? '' : ' from one address';
-    warn(
-      { peer: socket.remoteAddress, limit: met.limit },
-      `connection refused: too many connections${whose}`,
-    );
+    const facts = { peer: socket.remoteAddress, limit: met.limit };
+    if (places.takeByEviction(socket, socket.remoteAddress ?? '')) {
+      warn(facts, `unauthenticated connection evicted: too many connections${whose}`);
+      serve();
+      return;
+    }
+    warn(facts, `connection refused: too many connections${whose}`);
     if (places.keepForRefusal(socket, performance.now())) serve(tooManyConnections(met));
     else socket.destroy();
   }

@@ -4,11 +4,10 @@ import { MokvError } from '../../../shared/errors.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
 import { fleetCosts } from '../../memory/budget.ts';
 import type { AuthContext } from '../access/authentication.ts';
-import type { ConnectionUsers } from '../access/users/connection-users.ts';
 import type { Transfer } from '../memory/account.ts';
 import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
 import type { LastingKind } from '../memory/fleet-memory.ts';
-import type { CallStream } from './call-stream.ts';
+import { type CallStream, GrpcStream } from './call-stream.ts';
 import type { LastingCalls } from './lasting-calls.ts';
 import {
   checkAnswerSize,
@@ -18,25 +17,40 @@ import {
   sizeOfParts,
 } from './message-frames.ts';
 import { RequestReader } from './request-reader.ts';
-import { type Stranger, strangerLimits } from './strangers.ts';
+import {
+  type UnauthenticatedConnection,
+  unauthenticatedLimits,
+} from './unauthenticated-connection.ts';
+
+/** The credentials of a TLS connection (connection-access.ts). */
+export interface AccessChecks {
+  /** Who makes a call with this header. A valid token authenticates the connection. */
+  authOf(token: string | undefined): AuthContext;
+  /** A successful login, which resolves with a token, authenticates the connection. A failed one counts against it. */
+  trackLogin(login: Promise<string | undefined>): void;
+  /** Looks for credentials that have become invalid, and enforces deadlines. */
+  poll(nowMs: number): void;
+}
 
 /** The properties of a connection that its calls share. */
 export interface Connection {
   readonly peer: string;
-  /** Without a certificate it counts for all strangers together, and then for the user of its first token. */
+  /** Without a certificate it counts for all unauthenticated clients together, and then for the user of its first token. */
   memory: ConnectionMemory;
   /** What the handshake has shown. */
   readonly auth: AuthContext;
   /** Undefined on a node without TLS. */
-  readonly users: ConnectionUsers | undefined;
-  /** Until it has shown a credential. */
-  stranger: Stranger | undefined;
+  access: AccessChecks | undefined;
+  /** Set while it has no valid credential. */
+  unauthenticated: UnauthenticatedConnection | undefined;
+  /** The calls that have presented a token, until their stream is closed. Undefined before the first one. */
+  tokenCalls: Set<TransportCall> | undefined;
   /** Undefined for HTTP/1.1, which has one call at a time. */
   lastingCalls: LastingCalls | undefined;
   /** Brief calls that are still served although their caller has left or their deadline has passed. */
   abandonedCalls: number;
   /** Ends each call that has no end of its own, for the given reason. */
-  readonly endless: Set<(reason: string) => void>;
+  readonly endless: Map<TransportCall, (reason: string) => void>;
 }
 
 /** How the methods of another program's API answer, where its clients expect something else than those of mokv. */
@@ -103,8 +117,8 @@ export class TransportCall implements Transfer {
     this.#stream = stream;
     this.#connection = connection;
     const bytesMax =
-      auth.isStranger || connection.stranger
-        ? strangerLimits.requestBytesMax
+      auth.isUnauthenticated || connection.unauthenticated
+        ? unauthenticatedLimits.requestBytesMax
         : frameLimits.messageBytesMax;
     this.#request = new RequestReader(stream, { encoding, bytesMax }, connection.memory, () =>
       this.#cancel(),
@@ -169,13 +183,25 @@ export class TransportCall implements Transfer {
 
   /** Counts the call until its stream is closed and its handler has ended. @throws RESOURCE_EXHAUSTED */
   count(bytes: number): void {
-    if (this.#connection.lastingCalls === undefined) return;
-    this.memory.addCall(bytes);
-    this.#briefBytes = bytes;
+    const connection = this.#connection;
+    const isCounted = connection.lastingCalls !== undefined;
+    if (isCounted) {
+      this.memory.addCall(bytes);
+      this.#briefBytes = bytes;
+    }
+    if (this.#auth.token !== undefined) {
+      connection.tokenCalls = (connection.tokenCalls ?? new Set()).add(this);
+    } else if (!isCounted) return;
     this.#stream.onClosed(() => {
+      connection.tokenCalls?.delete(this);
       if (this.#isAnswered) this.#uncount();
       else void Promise.resolve(this.#served).then(() => this.#uncount());
     });
+  }
+
+  /** See AccessChecks.trackLogin. */
+  trackLogin(login: Promise<string | undefined>): void {
+    this.#connection.access?.trackLogin(login);
   }
 
   /** Counts the call as a lasting one from now on. @throws RESOURCE_EXHAUSTED */
@@ -261,6 +287,13 @@ export class TransportCall implements Transfer {
   /** Ends the call although there may be more to send. The caller can continue with another call. */
   breakOff(reason: string): void {
     this.cutOff(statusOf(new MokvError('UNAVAILABLE', reason)));
+  }
+
+  /** Cancels the call as a lost connection would. Unlike an error of mokv, that leaves the outcome of a write open. */
+  abort(reason: string): void {
+    const stream = this.#stream;
+    if (stream.isOver || !(stream instanceof GrpcStream)) stream.giveUp();
+    else this.cutOff({ code: statusCodes.UNAVAILABLE, details: reason });
   }
 
   /** Drops the responses that the caller has not read, also after the call has ended. */

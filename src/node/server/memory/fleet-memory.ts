@@ -11,8 +11,19 @@ export const fleetLevels = { watch: 1, keepAlive: 33 / 32, connection: 17 / 16 }
 /** A call that lasts as long as its caller likes. Whatever waits for changes, such as a lock, counts as a watch. */
 export type LastingKind = 'watch' | 'keepAlive';
 
+/** Connections that yield their slot and their memory to other clients. */
+export interface Evictable {
+  readonly size: number;
+  /** Those that were evicted, and still hold their memory for a moment. */
+  readonly closing: number;
+  /** Closes one of them, of this address if it is given. Returns false if none can be closed. */
+  evictOne(address?: string): boolean;
+}
+
 /** Connections, lasting calls and watches. The limit of each alone would fill the share that they have together. */
 export class FleetMemory {
+  /** The unauthenticated connections. Undefined until the node serves clients. */
+  evictable: Evictable | undefined;
   readonly #bytesMax: number;
   readonly #held: Claim;
 
@@ -27,9 +38,12 @@ export class FleetMemory {
     return Math.floor(freeBytes / fleetCosts.connectionBytes);
   }
 
-  /** @throws RESOURCE_EXHAUSTED */
+  /** Evictable connections do not count, and one is closed if the memory is full. @throws RESOURCE_EXHAUSTED */
   checkRoom(kind: LastingKind): void {
-    if (this.#held.bytes < fleetLevels[kind] * this.#bytesMax) return;
+    const { size = 0, closing = 0 } = this.evictable ?? {};
+    const evictableBytes = (size + closing) * fleetCosts.connectionBytes;
+    const fits = this.#held.bytes - evictableBytes < fleetLevels[kind] * this.#bytesMax;
+    if (fits && (this.freeConnections + closing >= 0 || this.evictable?.evictOne())) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
       'connections, watches and keep-alives take all memory that this node has for them',

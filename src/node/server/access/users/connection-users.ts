@@ -2,11 +2,6 @@ import { MokvError } from '../../../../shared/errors.ts';
 import type { AuthContext } from '../authentication.ts';
 import { type ClusterUsers, type Credential, credentialReasons } from './cluster-users.ts';
 
-const limits = {
-  /** A connection without a certificate has this long to show a token. */
-  strangerMs: 10_000,
-} as const;
-
 const noCredential = new MokvError(
   'UNAUTHENTICATED',
   'the call has no client certificate and no token',
@@ -23,10 +18,9 @@ export class ConnectionUsers {
   readonly #handshake: AuthContext;
   /** The name in the certificate. */
   readonly #name: string | undefined;
-  readonly #openedMs = performance.now();
   #nameRestsOnCluster = false;
-  /** By their hashes. Most connections have none. */
-  #shown: Map<string, Credential> | undefined;
+  /** The valid tokens that it has presented, by their hashes. Most connections have none. */
+  #tokens: Map<string, Credential> | undefined;
   /** A token that comes again is not hashed again. */
   #last: { header: string; credential: Credential; auth: AuthContext } | undefined;
 
@@ -36,57 +30,61 @@ export class ConnectionUsers {
     this.#name = handshake.sslPeerCertificate && `${handshake.sslPeerCertificate.subject.CN}`;
   }
 
-  /** Whether it has shown neither a certificate nor a valid token so far. */
-  get isStranger(): boolean {
-    return this.#name === undefined && this.#shown === undefined;
+  /** Whether it has presented a certificate, or a token that was still valid at the last `takeInvalidTokens`. */
+  get isAuthenticated(): boolean {
+    return this.#name !== undefined || this.#tokens !== undefined;
   }
 
   /** Who makes a call with this header. */
   authOf(header: string | undefined): AuthContext {
     if (this.#handshake.refusal !== undefined) return this.#handshake;
     if (header && this.#users.takesTokens) return this.#authOfToken(header);
-    if (this.#name === undefined) return stranger(noCredential);
+    if (this.#name === undefined) return unauthenticated(noCredential);
     this.#nameRestsOnCluster ||= this.#users.has(this.#name);
     return this.#handshake;
   }
 
-  /** Why the connection must end; undefined while all that it has shown holds. */
-  lapse(): string | undefined {
-    if (this.isStranger) {
-      const isLate = performance.now() - this.#openedMs > limits.strangerMs;
-      return isLate ? 'no token has come in time' : undefined;
-    }
-    if (this.#shown === undefined && !this.#nameRestsOnCluster) return undefined;
+  /** A reason that concerns all users of the connection: the node is out of touch, or the certificate's user is gone. */
+  reasonToClose(): string | undefined {
+    if (this.#tokens === undefined && !this.#nameRestsOnCluster) return undefined;
     const doubt = this.#users.doubt();
     if (doubt !== undefined) return doubt.message;
-    const shown = [...(this.#shown?.values() ?? [])];
-    for (const credential of shown) {
-      const lapse = this.#users.lapseOf(credential);
-      if (lapse === undefined) continue;
-      const isShared = shown.some(({ user }) => user !== credential.user);
-      return isShared ? 'one of the tokens on this connection has ended' : lapse;
-    }
     const isRemoved = this.#nameRestsOnCluster && !this.#users.has(`${this.#name}`);
     return isRemoved ? `user "${this.#name}" was removed` : undefined;
   }
 
+  /** Forgets the tokens that have expired or were revoked. Returns the reason for each hash, or undefined for none. */
+  takeInvalidTokens(): ReadonlyMap<string, string> | undefined {
+    if (this.#tokens === undefined) return undefined;
+    let reasons: Map<string, string> | undefined;
+    for (const [hash, credential] of this.#tokens) {
+      const reason = this.#users.lapseOf(credential);
+      if (reason === undefined) continue;
+      reasons = (reasons ?? new Map()).set(hash, reason);
+      this.#tokens.delete(hash);
+      this.#last = undefined;
+    }
+    if (this.#tokens.size === 0) this.#tokens = undefined;
+    return reasons;
+  }
+
   #authOfToken(header: string): AuthContext {
     const doubt = this.#users.doubt();
-    if (doubt !== undefined) return stranger(doubt);
+    if (doubt !== undefined) return unauthenticated(doubt);
     const known = this.#last?.header === header ? this.#last : undefined;
     const credential = known?.credential ?? this.#users.credentialOf(header);
-    if (credential === undefined) return stranger(unknownToken);
+    if (credential === undefined) return unauthenticated(unknownToken);
     const lapse = this.#users.lapseOf(credential);
-    if (lapse !== undefined) return stranger(invalidToken(lapse));
+    if (lapse !== undefined) return unauthenticated(invalidToken(lapse));
     if (known !== undefined) return known.auth;
-    this.#shown = (this.#shown ?? new Map()).set(credential.hash, credential);
+    this.#tokens = (this.#tokens ?? new Map()).set(credential.hash, credential);
     this.#last = { header, credential, auth: { ...this.#handshake, token: credential } };
     return this.#last.auth;
   }
 }
 
-function stranger(refusal: MokvError): AuthContext {
-  return { refusal, isStranger: true };
+function unauthenticated(refusal: MokvError): AuthContext {
+  return { refusal, isUnauthenticated: true };
 }
 
 function invalidToken(reason: string): MokvError {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Passwords } from './passwords.ts';
+import { Passwords, waitingLoginsMax } from './passwords.ts';
 import { hashOfPassword } from './secrets.ts';
 
 let hashed: string[];
@@ -41,10 +41,16 @@ it('hashes one password at a time, and answers each further wrong one later', as
 });
 
 it('hashes once for a fleet, and not for a caller that has left', async () => {
-  const fleet = Array.from({ length: 100 }, () => attempt('right'));
+  const fleet = Array.from({ length: 5000 }, () => attempt('right'));
   void attempt('gone', { cancelled: true });
-  expect(await answers(fleet)).toEqual(Array(100).fill([true, 40]));
+  expect((await answers(fleet)).map(([answer]) => answer)).toEqual(Array(5000).fill(true));
   expect(hashed).toEqual(['right']);
+});
+
+it('hashes a repeated wrong password once for each name', async () => {
+  const attempts = ['bob', 'bob', 'carol', 'bob'].map((name) => attempt('wrong', { name }));
+  expect((await answers(attempts)).map(([answer]) => answer)).toEqual(Array(4).fill(false));
+  expect(hashed).toEqual(['wrong', 'wrong']);
 });
 
 it('does not answer a known password ahead of the guesses before it', async () => {
@@ -58,10 +64,19 @@ it.each([
   ['connection', { peer: '10.0.0.1:2' }],
 ])('lets a caller with another %s pass a full queue of guesses', async (_, owner) => {
   await answers([attempt('wrong')]);
-  const guesses = Array.from({ length: 300 }, (_, at) => attempt(`guess ${at}`));
-  expect(await answers([attempt('right', owner)])).toEqual([[true, 80]]);
-  const refused = (await answers(guesses)).filter(([answer]) => answer === 'UNAVAILABLE');
-  expect(refused).toHaveLength(300 - 256);
+  const flooder = { peer: '10.0.0.1:1', cancelled: false };
+  let rejected = 0;
+  for (let at = 0; at < waitingLoginsMax + 10; at += 1) {
+    passwords.isRight({ name: 'bob', password: `guess ${at}` }, 'right', flooder).catch(() => {
+      rejected += 1;
+    });
+  }
+  const login = attempt('right', owner);
+  await vi.advanceTimersByTimeAsync(40);
+  expect(rejected).toBe(10);
+  flooder.cancelled = true;
+  expect(await answers([login])).toEqual([[true, 80]]);
+  expect(hashed).toEqual(['wrong', 'guess 0', 'right']);
 });
 
 it('stores passwords as scrypt does in RFC 7914, each with a salt of its own', async () => {

@@ -326,25 +326,16 @@ describe('a connection', () => {
     const login = await logIn();
     const open = new ConnectionUsers(server.users, {});
     passTime(400 * 24 * 3600_000);
-    expect([open.authOf(login).token?.user, open.lapse()]).toEqual(['bob', undefined]);
+    expect([open.authOf(login).token?.user, open.takeInvalidTokens()]).toEqual(['bob', undefined]);
     server.node.lagMs = 5000;
-    expect(open.lapse()).toContain('cannot tell who may come in');
-  });
-
-  it('ends if it shows nothing valid for 10 s', () => {
-    const open = new ConnectionUsers(server.users, {});
-    open.authOf('wrong');
-    expect(open.lapse()).toBeUndefined();
-    const laterMs = performance.now() + 10_001;
-    vi.spyOn(performance, 'now').mockReturnValueOnce(laterMs);
-    expect(open.lapse()).toBe('no token has come in time');
+    expect(open.reasonToClose()).toContain('cannot tell who may come in');
   });
 });
 
 it('paces a client of etcd that opens its watch again and again with a bad log-in', async () => {
-  const stranger = await server.connectWith('wrong');
-  await get(stranger);
+  const client = await server.connectWith('wrong');
+  await get(client);
   const beginMs = performance.now();
-  expect((await readAll(stranger, watchMethod, {})).code).toBe('UNAUTHENTICATED');
+  expect((await readAll(client, watchMethod, {})).code).toBe('UNAUTHENTICATED');
   expect(performance.now() - beginMs).toBeGreaterThan(150);
 });

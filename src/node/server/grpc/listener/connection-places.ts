@@ -60,10 +60,9 @@ export class ConnectionPlaces {
 
   /** Gives a new connection a place. If that is a spare one, returns the limit that it has met. */
   take(socket: Socket, address: string): ConnectionUse | undefined {
-    const met = this.#use(this.#openOf.get(address) ?? 0).find(({ open, max }) => open >= max);
+    const [met] = this.#limitsMet(address);
     if (met === undefined) {
-      this.#count(address, 1);
-      socket.on('close', () => this.#count(address, -1));
+      this.#occupy(socket, address);
       return undefined;
     }
     const [oldest] = this.#silent;
@@ -73,6 +72,18 @@ export class ConnectionPlaces {
     this.#silent.add(socket);
     socket.on('close', () => this.leaveSpare(socket));
     return met;
+  }
+
+  /** Moves a client from its spare slot to that of an unauthenticated connection. Returns false if there is none. */
+  takeByEviction(socket: Socket, address: string): boolean {
+    const isAddressFull = this.#limitsMet(address).some(
+      ({ limit }) => limit === 'connections-per-addr-max',
+    );
+    if (!this.#limits.memory?.evictable?.evictOne(isAddressFull ? address : undefined))
+      return false;
+    this.leaveSpare(socket);
+    this.#occupy(socket, address);
+    return true;
   }
 
   /** Keeps a client in a spare place for its refusal. Returns false if too many others have just come for theirs. */
@@ -95,6 +106,15 @@ export class ConnectionPlaces {
 
   use(): ConnectionUse[] {
     return this.#use([...this.#openOf.values()].reduce((most, open) => Math.max(most, open), 0));
+  }
+
+  #limitsMet(address: string): ConnectionUse[] {
+    return this.#use(this.#openOf.get(address) ?? 0).filter(({ open, max }) => open >= max);
+  }
+
+  #occupy(socket: Socket, address: string): void {
+    this.#count(address, 1);
+    socket.on('close', () => this.#count(address, -1));
   }
 
   #use(openOfAddress: number): ConnectionUse[] {

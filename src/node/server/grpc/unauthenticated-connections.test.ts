@@ -1,26 +1,29 @@
 import { once } from 'node:events';
-import { buffer, text } from 'node:stream/consumers';
+import type { Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { badHttp1, badHttp2 } from '../../../../test/support/server/bad-requests.ts';
 import { HttpClient, httpVersions } from '../../../../test/support/server/http-client.ts';
-import { call, TestServer } from '../../../../test/support/server/test-server.ts';
+import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import {
   data,
   frame,
-  framesIn,
   greeting,
   requestHeaders,
 } from '../../../../test/support/transport/http2-frames.ts';
 import { frameOf } from '../../../api/message-frame.ts';
-import { accessService, kvService } from '../../../api/services.ts';
+import { accessService, keysService, kvService } from '../../../api/services.ts';
 import { policyText } from '../../../pki/default-acl.ts';
 import { flag, frameType } from '../../http2/protocol.ts';
+import { fleetCosts } from '../../memory/budget.ts';
 import { authMethods } from '../etcd/auth-service.ts';
-import { strangerLimits as limits } from './strangers.ts';
+import { unauthenticatedLimits as limits } from './unauthenticated-connection.ts';
+import { busyBytesMax } from './unauthenticated-connections.ts';
 
+const realNow = performance.now.bind(performance);
 let server: TestServer;
 let ca: string;
 let secureContext: SecureContext;
@@ -39,6 +42,7 @@ beforeAll(async () => {
 });
 
 afterEach(async () => {
+  vi.restoreAllMocks();
   const held = () =>
     Object.values(server.memory.accounts).filter(({ heldBytes }) => heldBytes !== 0).length;
   await expect.poll(() => [server.connections, held()], { timeout: 5000 }).toEqual([0, 0]);
@@ -65,6 +69,12 @@ async function open(protocol: 'h2' | 'http/1.1') {
   return socket;
 }
 
+/** Moves the clock of the deadlines forward. Timers keep their pace. */
+function passTime(ms: number): void {
+  const aheadMs = performance.now() + ms - realNow();
+  vi.spyOn(performance, 'now').mockImplementation(() => realNow() + aheadMs);
+}
+
 describe.each(httpVersions)('over %s', (version) => {
   const newClient = () => new HttpClient(version, `https://127.0.0.1:${server.port}`, { ca });
   const put = async (client: HttpClient, key: string, secret: string) => {
@@ -79,10 +89,10 @@ describe.each(httpVersions)('over %s', (version) => {
 
   it('takes a burst of large first requests with a token, and says when that is wrong', async () => {
     using bob = newClient();
-    const puts = Array.from({ length: limits.callsMax + 4 }, (_, at) => put(bob, `${at}`, token));
+    const puts = Array.from({ length: 20 }, (_, at) => put(bob, `${at}`, token));
     expect(await Promise.all(puts)).toEqual(puts.map(() => [201, undefined]));
-    using stranger = newClient();
-    expect(await put(stranger, 'a', 'wrong')).toEqual([401, 'Bearer realm="mokv"']);
+    using other = newClient();
+    expect(await put(other, 'a', 'wrong')).toEqual([401, 'Bearer realm="mokv"']);
   });
 
   it('takes only a small request without a token, also on the connection of a proxy', async () => {
@@ -116,43 +126,109 @@ it('inflates only a small message', async () => {
   socket.destroy();
 });
 
-it('serves only the first calls of a connection, and logs only some', async () => {
+it('answers every rejected call of a burst, and logs only some', async () => {
   server.log.lines.length = 0;
-  const [one, two] = [await open('http/1.1'), await open('h2')];
-  one.write('GET /v1/keys/a HTTP/1.1\r\nExpect: x\r\n\r\n'.repeat(limits.callsMax));
-  expect((await text(one)).match(/HTTP\/1.1 401/g)).toHaveLength(limits.callsMax);
-  const calls = Array.from({ length: 100 }, (_, at) =>
-    requestHeaders(2 * at + 1, { ':path': kvService.get.path }),
+  const client = await server.connectWith('expired');
+  const calls = Array.from({ length: 600 }, () =>
+    call(client, kvService.set, { key: 'a', value: Buffer.alloc(2000) }),
   );
-  two.write(Buffer.concat([greeting, ...calls]));
-  const goAway = framesIn(await buffer(two)).find(({ type }) => type === frameType.goAway);
-  expect(goAway?.payload.readUInt32BE()).toBe(2 * limits.callsMax - 1);
-  expect(server.calls).toHaveLength(2 * limits.callsMax);
-  expect(server.log.lines.length).toBeLessThan(server.calls.length);
+  expect(new Set((await Promise.all(calls)).map(({ code }) => code))).toEqual(
+    new Set(['UNAUTHENTICATED']),
+  );
+  expect(new Set(server.calls.map(({ peer }) => peer)).size).toBe(1);
+  expect(server.log.lines.length).toBeLessThan(100);
+  client.close();
 });
 
-it('reads only the first bytes of a connection', async () => {
-  const socket = await open('h2');
-  const ping = frame(frameType.ping, 0, 0, Buffer.alloc(8));
-  socket.write(Buffer.concat([greeting, Buffer.alloc(50_000 * ping.length, ping)]));
-  expect((await buffer(socket)).length).toBeLessThan(3 * limits.readBytesMax);
+it('closes a connection with an unfinished request or a rejected call at its deadline, and no idle one', async () => {
+  const status = requestHeaders(1, { ':path': authMethods.status.path });
+  const inputs = [
+    ['idle HTTP/2', 'h2', greeting],
+    ['idle HTTP/1.1', 'http/1.1', ''],
+    ['idle after a probe', 'http/1.1', 'GET /version HTTP/1.1\r\nHost: a\r\n\r\n'],
+    ['no preface', 'h2', ''],
+    ['half a frame', 'h2', Buffer.concat([greeting, status.subarray(0, 12)])],
+    ['no message', 'h2', Buffer.concat([greeting, status])],
+    ['half a head', 'http/1.1', 'GET /version HTTP/1.1\r\n'],
+    ['no body', 'http/1.1', 'POST /v3/auth/status HTTP/1.1\r\nContent-Length: 9\r\n\r\n'],
+    ['rejected', 'http/1.1', 'GET /v1/keys/a HTTP/1.1\r\nHost: a\r\n\r\n'],
+  ] as const;
+  const sockets = await Promise.all(
+    inputs.map(async ([name, protocol, input]) => {
+      const socket = (await open(protocol)).resume();
+      socket.write(input);
+      return { name, socket };
+    }),
+  );
+  await expect.poll(() => server.calls.length).toBe(2);
+  const stillOpen = () => {
+    passTime(limits.deadlineMs);
+    return sockets.filter(({ socket }) => !socket.closed).map(({ name }) => name);
+  };
+  await expect.poll(stillOpen).toEqual(['idle HTTP/2', 'idle HTTP/1.1', 'idle after a probe']);
+  for (const { socket } of sockets) socket.destroy();
 });
 
-it('makes room for a user by closing the oldest strangers, and never a user', async () => {
-  const early = await open('http/1.1');
-  early.write(`GET /version HTTP/1.1\r\nHost: a\r\nAuthorization: ${token}\r\n\r\n`);
-  await once(early, 'data');
+it('closes a connection that only causes work', async () => {
+  const socket = (await open('h2')).resume();
+  const calls = Array.from({ length: limits.workMax / limits.callWork }, (_, at) =>
+    Buffer.concat([
+      requestHeaders(2 * at + 1, { ':path': authMethods.status.path }),
+      frame(frameType.rstStream, 0, 2 * at + 1, Buffer.alloc(4)),
+    ]),
+  );
+  vi.spyOn(performance, 'now').mockReturnValue(performance.now()); // no deadline passes
+  socket.write(Buffer.concat([greeting, ...calls]));
+  await expect.poll(() => socket.closed).toBe(true);
+});
+
+it('evicts the oldest connections with unfinished requests, and no idle or authenticated one', async () => {
+  const [user, idle] = [await open('http/1.1'), (await open('h2')).resume()];
+  idle.write(greeting);
+  user.write(`GET /version HTTP/1.1\r\nHost: a\r\nAuthorization: ${token}\r\n\r\n`);
+  await once(user, 'data');
+  const calls = Array.from({ length: 256 }, (_, at) =>
+    requestHeaders(2 * at + 1, { ':path': authMethods.status.path }),
+  );
   const oldest = (await open('h2')).resume();
-  const calls = Array.from({ length: limits.callsMax - 1 }, (_, at) => requestHeaders(2 * at + 1));
-  const length = Math.ceil(limits.heldBytesMax / limits.callBytes / calls.length);
+  oldest.write(Buffer.concat([greeting, ...calls.slice(0, 1)]));
+  const length = busyBytesMax / limits.grpcCallBytes / calls.length;
   const others = await Promise.all(Array.from({ length }, () => open('h2')));
   for (const socket of others) socket.write(Buffer.concat([greeting, ...calls]));
   await expect.poll(() => oldest.closed, { timeout: 8000 }).toBe(true);
   const bob = await server.connectWith(token);
   expect((await call(bob, kvService.get, { key: 'none' })).code).toBe('NOT_FOUND');
-  expect(early.closed).toBe(false);
-  for (const socket of [early, ...others]) socket.destroy();
+  expect([user.closed, idle.closed]).toEqual([false, false]);
+  for (const socket of [user, idle, ...others]) socket.destroy();
   bob.close();
+});
+
+it('evicts the oldest idle connection for a watch or a user only when the memory is full', async () => {
+  // 16 connections take the memory for watches, and 17 all of it. One address may have 16.
+  const shares = { fleetBytes: 16 * fleetCosts.connectionBytes };
+  await using small = await TestServer.start({ policy: policyText, takesTokens: true, shares });
+  await small.untilCaughtUp();
+  const { ca } = await small.authority.client('root');
+  const idle: Socket[] = [];
+  const addIdle = async () => {
+    const options = { host: '127.0.0.1', port: small.port };
+    const socket = connect({ ...options, ca, ALPNProtocols: ['h2'] }).on('error', () => {});
+    socket.write(greeting);
+    await once(socket, 'data');
+    idle.push(socket);
+  };
+  const closed = () => idle.flatMap(({ closed }, at) => (closed ? [at] : []));
+  while (idle.length < 16) await addIdle();
+  passTime(1000);
+  const root = await small.connectAs('root');
+  expect((await call(root, kvService.get, { key: 'none' })).code).toBe('NOT_FOUND');
+  await expect.poll(closed).toEqual([0]);
+  for (let watches = 1; watches <= 20; watches += 1) {
+    void readAll(root, keysService.watch, { range: { prefix: 'a' } });
+  }
+  await expect.poll(closed).toEqual([0, 1, 2]);
+  expect(small.calls.map(({ method }) => method)).toEqual([kvService.get.path]);
+  for (const socket of idle) socket.destroy();
 });
 
 describe.each([

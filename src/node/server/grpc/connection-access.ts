@@ -1,0 +1,128 @@
+import type { Socket } from 'node:net';
+import { retireConnection } from '../../../shared/retired-connection.ts';
+import type { AuthContext } from '../access/authentication.ts';
+import type { ConnectionUsers } from '../access/users/connection-users.ts';
+import type { AccessChecks, Connection, TransportCall } from './transport-call.ts';
+import { type ProtocolSocket, UnauthenticatedConnection } from './unauthenticated-connection.ts';
+import type { UnauthenticatedConnections } from './unauthenticated-connections.ts';
+
+const limits = {
+  /** How long the calls in flight have to finish after their credential has become invalid. */
+  graceMs: 2000,
+} as const;
+
+/** The user whom the memory of unauthenticated connections counts for. No user has this name. */
+export const noUser = '';
+
+/**
+ * Applies the credentials of one TLS connection to it and to its calls. A proxy may send the calls of many users over
+ * one connection, so a token that expires or is revoked cancels only the calls that have presented it.
+ */
+export class ConnectionAccess implements AccessChecks {
+  readonly #connection: Connection;
+  readonly #users: ConnectionUsers;
+  readonly #socket: Socket;
+  readonly #protocol: ProtocolSocket;
+  readonly #all: UnauthenticatedConnections;
+  #isRetired = false;
+
+  constructor(
+    connection: Connection,
+    users: ConnectionUsers,
+    { socket, protocol }: { readonly socket: Socket; readonly protocol: ProtocolSocket },
+    all: UnauthenticatedConnections,
+  ) {
+    this.#connection = connection;
+    this.#users = users;
+    this.#socket = socket;
+    this.#protocol = protocol;
+    this.#all = all;
+    if (!users.isAuthenticated) this.#restrict();
+  }
+
+  authOf(token: string | undefined): AuthContext {
+    const connection = this.#connection;
+    const auth = this.#users.authOf(token);
+    if (connection.unauthenticated !== undefined && auth.token !== undefined) {
+      connection.unauthenticated.release();
+      connection.unauthenticated = undefined;
+      this.#moveMemoryTo(auth.token.user);
+    }
+    return auth;
+  }
+
+  trackLogin(login: Promise<string | undefined>): void {
+    const { unauthenticated } = this.#connection;
+    if (unauthenticated === undefined) return;
+    unauthenticated.loginStarted();
+    login.then(
+      (token) => {
+        if (token === undefined) unauthenticated.loginFailed('wrong password');
+        // The password may have changed during the login.
+        else if (this.#socket.destroyed || this.authOf(token).token === undefined)
+          unauthenticated.loginFailed('unavailable');
+      },
+      () => unauthenticated.loginFailed('unavailable'),
+    );
+  }
+
+  poll(nowMs: number): void {
+    const { unauthenticated, tokenCalls } = this.#connection;
+    if (unauthenticated !== undefined) unauthenticated.poll(nowMs);
+    else if (this.#isRetired || this.#socket.destroyed) return;
+    else if (this.#users.isAuthenticated) this.#checkCredentials();
+    else if (!tokenCalls?.size) {
+      this.#moveMemoryTo(noUser);
+      this.#restrict();
+    }
+  }
+
+  #checkCredentials(): void {
+    const reason = this.#users.reasonToClose();
+    if (reason !== undefined) {
+      this.#isRetired = true;
+      retireConnection(this.#socket, reason);
+      closeIn(this.#socket, limits.graceMs);
+      return;
+    }
+    const reasons = this.#users.takeInvalidTokens();
+    if (reasons === undefined) return;
+    for (const call of [...(this.#connection.tokenCalls ?? [])]) {
+      const why = reasons.get(call.getAuthContext().token?.hash ?? '');
+      if (why !== undefined) this.#cancel(call, `${why}: retry with a valid credential`);
+    }
+  }
+
+  /** The error is UNAVAILABLE, so a client that has another token resumes with it and loses nothing. */
+  #cancel(call: TransportCall, reason: string): void {
+    const connection = this.#connection;
+    connection.endless.get(call)?.(reason);
+    setTimeout(() => {
+      if (connection.tokenCalls?.has(call)) call.abort(reason);
+    }, limits.graceMs).unref();
+  }
+
+  #restrict(): void {
+    const connection = this.#connection;
+    const limited = new UnauthenticatedConnection(
+      this.#all,
+      this.#socket,
+      this.#protocol,
+      connection,
+    );
+    connection.unauthenticated = limited;
+    if (connection.auth.refusal === undefined) this.#all.addEvictable(limited);
+  }
+
+  #moveMemoryTo(user: string): void {
+    const connection = this.#connection;
+    const { node } = connection.memory;
+    node.disconnect(connection.memory);
+    connection.memory = node.connect(user);
+  }
+}
+
+export function closeIn(socket: Socket, ms: number): void {
+  const timer = setTimeout(() => socket.destroy(), ms).unref();
+  socket.on('close', () => clearTimeout(timer));
+}

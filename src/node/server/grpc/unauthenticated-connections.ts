@@ -1,0 +1,145 @@
+import type { Socket } from 'node:net';
+import type { Crowd } from '../../pacer/crowd.ts';
+import type { Evictable } from '../memory/fleet-memory.ts';
+
+const limits = {
+  /** The calls in flight and the buffers of all these connections. That is room for about 7,000 concurrent logins. */
+  busyBytesMax: 64 * 1024 * 1024,
+  /** A new connection is not evicted for this long, so that it can present its credential. */
+  evictionAgeMsMin: 1000,
+  /** The reads of throttled connections that may wait in the scheduler, where they delay authenticated calls. */
+  throttledReadsMax: 4,
+} as const;
+
+export const { busyBytesMax } = limits;
+
+export interface TrackedConnection {
+  readonly address: string;
+  readonly sinceMs: number;
+  /** The memory of its calls in flight and its buffers, about. */
+  readonly busyBytes: number;
+  /** Closes the connection, and removes it from this list. */
+  evict(): void;
+}
+
+/**
+ * The connections that have presented neither a certificate nor a valid token. An idle one stays open until the node
+ * needs its slot or its memory. The oldest connection of the address with the most is evicted first.
+ */
+export class UnauthenticatedConnections implements Evictable {
+  closing = 0;
+  readonly #crowd: Pick<Crowd, 'later'>;
+  readonly #evictable = new ByAddress();
+  readonly #busy = new ByAddress();
+  readonly #busyBytesOf = new Map<TrackedConnection, number>();
+  #busyBytes = 0;
+  readonly #throttledReads: (() => void)[] = [];
+  #scheduledReads = 0;
+
+  constructor(crowd: Pick<Crowd, 'later'>) {
+    this.#crowd = crowd;
+  }
+
+  get size(): number {
+    return this.#evictable.size;
+  }
+
+  /** Only for a connection that has a regular slot: evicting another one would make no room. */
+  addEvictable(connection: TrackedConnection): void {
+    this.#evictable.add(connection);
+  }
+
+  remove(connection: TrackedConnection): void {
+    this.#evictable.delete(connection);
+    this.#count(connection, 0);
+  }
+
+  countClosing(evicted: Socket): void {
+    this.closing += 1;
+    evicted.once('close', () => {
+      this.closing -= 1;
+    });
+  }
+
+  evictOne(address?: string): boolean {
+    const oldest = this.#evictable.oldest(address);
+    if (oldest === undefined || performance.now() - oldest.sinceMs < limits.evictionAgeMsMin)
+      return false;
+    oldest.evict();
+    return true;
+  }
+
+  /** Beyond the limit, the longest busy connections are evicted. Otherwise unfinished requests could block all logins. */
+  updateMemory(connection: TrackedConnection): void {
+    this.#count(connection, connection.busyBytes);
+    while (this.#busyBytes > limits.busyBytesMax) {
+      const oldest = this.#busy.oldest();
+      if (oldest === undefined) return;
+      const { busyBytes } = oldest;
+      // Its calls may have finished since it was counted.
+      if (busyBytes < (this.#busyBytesOf.get(oldest) ?? 0)) this.#count(oldest, busyBytes);
+      else oldest.evict();
+    }
+  }
+
+  scheduleRead(read: () => void, isThrottled: boolean): void {
+    if (!isThrottled) this.#crowd.later(read);
+    else if (this.#scheduledReads >= limits.throttledReadsMax) this.#throttledReads.push(read);
+    else {
+      this.#scheduledReads += 1;
+      this.#crowd.later(() => {
+        this.#scheduledReads -= 1;
+        const next = this.#throttledReads.shift();
+        if (next !== undefined) this.scheduleRead(next, true);
+        read();
+      });
+    }
+  }
+
+  #count(connection: TrackedConnection, bytes: number): void {
+    const countedBytes = this.#busyBytesOf.get(connection) ?? 0;
+    if (bytes === countedBytes) return;
+    this.#busyBytes += bytes - countedBytes;
+    if (bytes > 0) {
+      this.#busyBytesOf.set(connection, bytes);
+      this.#busy.add(connection);
+    } else {
+      this.#busyBytesOf.delete(connection);
+      this.#busy.delete(connection);
+    }
+  }
+}
+
+/** A set of connections, grouped by their address in insertion order. */
+class ByAddress {
+  size = 0;
+  readonly #groups = new Map<string, Set<TrackedConnection>>();
+
+  add(connection: TrackedConnection): void {
+    const group = this.#groups.get(connection.address) ?? new Set();
+    if (group.has(connection)) return;
+    this.#groups.set(connection.address, group.add(connection));
+    this.size += 1;
+  }
+
+  delete(connection: TrackedConnection): void {
+    const group = this.#groups.get(connection.address);
+    if (!group?.delete(connection)) return;
+    if (group.size === 0) this.#groups.delete(connection.address);
+    this.size -= 1;
+  }
+
+  /** The oldest connection of this address, or of the address with the most. */
+  oldest(address?: string): TrackedConnection | undefined {
+    const [oldest] = (address === undefined ? this.#largest() : this.#groups.get(address)) ?? [];
+    return oldest;
+  }
+
+  #largest(): Set<TrackedConnection> | undefined {
+    let largest: Set<TrackedConnection> | undefined;
+    for (const group of this.#groups.values()) {
+      if (group.size > (largest?.size ?? 0)) largest = group;
+    }
+    return largest;
+  }
+}
