@@ -1,3 +1,4 @@
+# Java-based generators reject a file with more than 50 YAML aliases, so share parts with $ref.
 openapi: 3.1.0
 info:
   title: mokv
@@ -23,64 +24,24 @@ paths:
       summary: Reads a key, lists a prefix, or watches for changes
       description: The response type depends on the query. In a generated client, use getValue, listKeys and watchKeys.
       parameters: &readParameters
-        - &rev
-          name: rev
-          in: query
-          description: Reads the key or the list as it was at this revision.
-          schema: { type: integer, format: int64, minimum: 1 }
-        - &stale
-          name: stale
-          in: query
-          description: Reads what this node has, even without a leader.
-          schema: { type: boolean }
+        - $ref: "#/components/parameters/RevParameter"
+        - $ref: "#/components/parameters/StaleParameter"
         - name: prefix
           in: query
           description: Lists or watches all keys that begin with the key.
           schema: { type: boolean }
-        - &limit
-          name: limit
-          in: query
-          description: The most keys on a page of a list. Without it, 1,000.
-          schema: { type: integer, minimum: 1 }
-        - &page
-          name: page
-          in: query
-          description: The `next` of the page before.
-          schema: { type: string }
-        - &keysOnly
-          name: keys_only
-          in: query
-          description: Leaves the values out of a list or a watch.
-          schema: { type: boolean }
+        - $ref: "#/components/parameters/LimitParameter"
+        - $ref: "#/components/parameters/PageParameter"
+        - $ref: "#/components/parameters/KeysOnlyParameter"
         - name: watch
           in: query
           description: Sends changes as server-sent events.
           schema: { type: boolean }
-        - &after
-          name: after
-          in: query
-          description: Begins a watch after this revision, or after the event with this id.
-          schema: { type: string }
-        - &once
-          name: once
-          in: query
-          description: Ends a watch after the first revision that has changes for it.
-          schema: { type: boolean }
-        - &lastEventId
-          name: Last-Event-ID
-          in: header
-          description: Takes the place of `after`.
-          schema: { type: string }
-        - &ifMatch
-          name: If-Match
-          in: header
-          description: The key must have one of these ETags. With `*` it must exist.
-          schema: { type: string }
-        - &ifNoneMatch
-          name: If-None-Match
-          in: header
-          description: The key must have none of these ETags. With `*` it must not exist.
-          schema: { type: string }
+        - $ref: "#/components/parameters/AfterParameter"
+        - $ref: "#/components/parameters/OnceParameter"
+        - $ref: "#/components/parameters/LastEventIdParameter"
+        - $ref: "#/components/parameters/IfMatchParameter"
+        - $ref: "#/components/parameters/IfNoneMatchParameter"
       responses:
         "200":
           description: The value. With `prefix` a page, and with `watch` a stream.
@@ -106,30 +67,11 @@ paths:
                   The data of an unnamed event is a Change, and the data of an `error` event is a Failure. With
                   `Accept: text/event-stream`, `progress` events carry a Progress, and an `error` event replaces the
                   statuses 429 and 503.
-        "304": &notModified
-          description: If-None-Match names the present value.
-          headers: *readHeaders
-        "404": &notFound
-          description: The key does not exist.
-          headers: &storeHeaders
-            Mokv-Revision: *revision
-          content: &failure
-            application/json:
-              schema: { $ref: "#/components/schemas/Failure" }
-        "410": &compacted
-          description: The node no longer remembers the revision.
-          headers: *storeHeaders
-          content: *failure
-        "412": &conditionFailed
-          description: A condition does not hold. Nothing was written.
-          headers: *storeHeaders
-          content: *failure
-        default: &refused
-          description: >-
-            400: the request is wrong. 401: it has no valid credential. 403: the user may not do this.
-            429: a limit is reached. 503: the node cannot serve it now. Nothing was written in these cases.
-            500: mokv has a bug.
-          content: *failure
+        "304": { $ref: "#/components/responses/NotModifiedResponse" }
+        "404": { $ref: "#/components/responses/NotFoundResponse" }
+        "410": { $ref: "#/components/responses/CompactedResponse" }
+        "412": { $ref: "#/components/responses/ConditionFailedResponse" }
+        default: { $ref: "#/components/responses/FailureResponse" }
     head:
       operationId: inspect
       summary: Answers like GET, without the body
@@ -138,38 +80,23 @@ paths:
         "200":
           description: The key exists.
           headers: *readHeaders
-        "304": *notModified
+        "304": { $ref: "#/components/responses/NotModifiedResponse" }
         "404":
           description: The key does not exist.
-          headers: *storeHeaders
+          headers: &storeHeaders
+            Mokv-Revision: *revision
         default:
           description: As for GET.
     put:
       operationId: write
       summary: Sets a key
       parameters:
-        - &ttl
-          name: ttl
-          in: query
-          description: The key expires after this time, such as 30s or 7d.
-          schema: { type: string, pattern: '^\d+(\.\d+)?(ms|s|m|h|d)$' }
-        - &keepTtl
-          name: keep_ttl
-          in: query
-          description: Keeps the current expiry time of the key.
-          schema: { type: boolean }
-        - &note
-          name: note
-          in: query
-          description: Why the change is made, for its history. At most 256 bytes.
-          schema: { type: string }
-        - &idempotencyKey
-          name: Idempotency-Key
-          in: header
-          description: A name of up to 64 bytes, or CLIENT/NUMBER. However often the write is sent, it is done once.
-          schema: { type: string }
-        - *ifMatch
-        - *ifNoneMatch
+        - $ref: "#/components/parameters/TtlParameter"
+        - $ref: "#/components/parameters/KeepTtlParameter"
+        - $ref: "#/components/parameters/NoteParameter"
+        - $ref: "#/components/parameters/IdempotencyKeyParameter"
+        - $ref: "#/components/parameters/IfMatchParameter"
+        - $ref: "#/components/parameters/IfNoneMatchParameter"
       requestBody: &valueBody
         description: The value. Its Content-Type is ignored.
         content:
@@ -183,62 +110,60 @@ paths:
         "204":
           description: The value was replaced.
           headers: *writeHeaders
-        "412": *conditionFailed
+        "412": { $ref: "#/components/responses/ConditionFailedResponse" }
         "413":
           description: The value is larger than 1.5 MiB.
-          content: *failure
+          content: &failure
+            application/json:
+              schema: { $ref: "#/components/schemas/Failure" }
         "415":
           description: The request has a Content-Encoding.
           content: *failure
-        "422": &reused
-          description: The Idempotency-Key was used for another write.
-          content: *failure
-        "504": &unknown
-          description: The write may have been applied. Repeat it only with the same Idempotency-Key.
-          content: *failure
+        "422": { $ref: "#/components/responses/ReusedIdResponse" }
+        "504": { $ref: "#/components/responses/OutcomeUnknownResponse" }
         "507":
           description: The store is full.
           content: *failure
-        default: *refused
+        default: { $ref: "#/components/responses/FailureResponse" }
     delete:
       operationId: delete
       summary: Deletes a key
-      parameters: [*note, *idempotencyKey, *ifMatch, *ifNoneMatch]
+      parameters:
+        - $ref: "#/components/parameters/NoteParameter"
+        - $ref: "#/components/parameters/IdempotencyKeyParameter"
+        - $ref: "#/components/parameters/IfMatchParameter"
+        - $ref: "#/components/parameters/IfNoneMatchParameter"
       responses: &deleteResponses
         "204":
           description: The key was deleted.
           headers: *storeHeaders
-        "404": *notFound
-        "412": *conditionFailed
-        "422": *reused
-        "504": *unknown
-        default: *refused
+        "404": { $ref: "#/components/responses/NotFoundResponse" }
+        "412": { $ref: "#/components/responses/ConditionFailedResponse" }
+        "422": { $ref: "#/components/responses/ReusedIdResponse" }
+        "504": { $ref: "#/components/responses/OutcomeUnknownResponse" }
+        default: { $ref: "#/components/responses/FailureResponse" }
   /v1/value:
     get:
       operationId: getValue
       tags: [keys]
       summary: Reads the value of a key
       parameters: &getParameters
-        - &key
-          name: key
-          in: query
-          required: true
-          schema: { type: string }
-        - *rev
-        - *stale
-        - *ifMatch
-        - *ifNoneMatch
+        - $ref: "#/components/parameters/KeyParameter"
+        - $ref: "#/components/parameters/RevParameter"
+        - $ref: "#/components/parameters/StaleParameter"
+        - $ref: "#/components/parameters/IfMatchParameter"
+        - $ref: "#/components/parameters/IfNoneMatchParameter"
       responses:
         "200":
           description: The value.
           headers: *readHeaders
           content:
             application/octet-stream: *value
-        "304": *notModified
-        "404": *notFound
-        "410": *compacted
-        "412": *conditionFailed
-        default: *refused
+        "304": { $ref: "#/components/responses/NotModifiedResponse" }
+        "404": { $ref: "#/components/responses/NotFoundResponse" }
+        "410": { $ref: "#/components/responses/CompactedResponse" }
+        "412": { $ref: "#/components/responses/ConditionFailedResponse" }
+        default: { $ref: "#/components/responses/FailureResponse" }
     head:
       operationId: headValue
       tags: [keys]
@@ -249,14 +174,26 @@ paths:
       operationId: putValue
       tags: [keys]
       summary: Sets a key
-      parameters: [*key, *ttl, *keepTtl, *note, *idempotencyKey, *ifMatch, *ifNoneMatch]
+      parameters:
+        - $ref: "#/components/parameters/KeyParameter"
+        - $ref: "#/components/parameters/TtlParameter"
+        - $ref: "#/components/parameters/KeepTtlParameter"
+        - $ref: "#/components/parameters/NoteParameter"
+        - $ref: "#/components/parameters/IdempotencyKeyParameter"
+        - $ref: "#/components/parameters/IfMatchParameter"
+        - $ref: "#/components/parameters/IfNoneMatchParameter"
       requestBody: *valueBody
       responses: *putResponses
     delete:
       operationId: deleteValue
       tags: [keys]
       summary: Deletes a key
-      parameters: [*key, *note, *idempotencyKey, *ifMatch, *ifNoneMatch]
+      parameters:
+        - $ref: "#/components/parameters/KeyParameter"
+        - $ref: "#/components/parameters/NoteParameter"
+        - $ref: "#/components/parameters/IdempotencyKeyParameter"
+        - $ref: "#/components/parameters/IfMatchParameter"
+        - $ref: "#/components/parameters/IfNoneMatchParameter"
       responses: *deleteResponses
   /v1/list:
     get:
@@ -268,19 +205,19 @@ paths:
           in: query
           description: Without it, all keys are listed.
           schema: { type: string }
-        - *limit
-        - *page
-        - *keysOnly
-        - *rev
-        - *stale
+        - $ref: "#/components/parameters/LimitParameter"
+        - $ref: "#/components/parameters/PageParameter"
+        - $ref: "#/components/parameters/KeysOnlyParameter"
+        - $ref: "#/components/parameters/RevParameter"
+        - $ref: "#/components/parameters/StaleParameter"
       responses:
         "200":
           description: One page.
           headers: *storeHeaders
           content:
             application/json: *pageJson
-        "410": *compacted
-        default: *refused
+        "410": { $ref: "#/components/responses/CompactedResponse" }
+        default: { $ref: "#/components/responses/FailureResponse" }
   /v1/watch:
     get:
       operationId: watchKeys
@@ -288,26 +225,130 @@ paths:
       summary: Streams the changes of a key or a prefix
       description: Most generated clients wait for the end of a response, so they need `once`.
       parameters:
-        - *key
+        - $ref: "#/components/parameters/KeyParameter"
         - name: prefix
           in: query
           description: Watches all keys that begin with the key.
           schema: { type: boolean }
-        - *after
-        - *once
-        - *keysOnly
-        - *lastEventId
+        - $ref: "#/components/parameters/AfterParameter"
+        - $ref: "#/components/parameters/OnceParameter"
+        - $ref: "#/components/parameters/KeysOnlyParameter"
+        - $ref: "#/components/parameters/LastEventIdParameter"
       responses:
         "200":
           description: Server-sent events.
           content:
             text/event-stream: *events
-        "410": *compacted
-        default: *refused
+        "410": { $ref: "#/components/responses/CompactedResponse" }
+        default: { $ref: "#/components/responses/FailureResponse" }
 components:
   securitySchemes:
     token: { type: http, scheme: bearer }
     certificate: { type: mutualTLS }
+  parameters:
+    RevParameter:
+      name: rev
+      in: query
+      description: Reads the key or the list as it was at this revision.
+      schema: { type: integer, format: int64, minimum: 1 }
+    StaleParameter:
+      name: stale
+      in: query
+      description: Reads what this node has, even without a leader.
+      schema: { type: boolean }
+    LimitParameter:
+      name: limit
+      in: query
+      description: The most keys on a page of a list. Without it, 1,000.
+      schema: { type: integer, minimum: 1 }
+    PageParameter:
+      name: page
+      in: query
+      description: The `next` of the page before.
+      schema: { type: string }
+    KeysOnlyParameter:
+      name: keys_only
+      in: query
+      description: Leaves the values out of a list or a watch.
+      schema: { type: boolean }
+    AfterParameter:
+      name: after
+      in: query
+      description: Begins a watch after this revision, or after the event with this id.
+      schema: { type: string }
+    OnceParameter:
+      name: once
+      in: query
+      description: Ends a watch after the first revision that has changes for it.
+      schema: { type: boolean }
+    LastEventIdParameter:
+      name: Last-Event-ID
+      in: header
+      description: Takes the place of `after`.
+      schema: { type: string }
+    IfMatchParameter:
+      name: If-Match
+      in: header
+      description: The key must have one of these ETags. With `*` it must exist.
+      schema: { type: string }
+    IfNoneMatchParameter:
+      name: If-None-Match
+      in: header
+      description: The key must have none of these ETags. With `*` it must not exist.
+      schema: { type: string }
+    TtlParameter:
+      name: ttl
+      in: query
+      description: The key expires after this time, such as 30s or 7d.
+      schema: { type: string, pattern: '^\d+(\.\d+)?(ms|s|m|h|d)$' }
+    KeepTtlParameter:
+      name: keep_ttl
+      in: query
+      description: Keeps the current expiry time of the key.
+      schema: { type: boolean }
+    NoteParameter:
+      name: note
+      in: query
+      description: Why the change is made, for its history. At most 256 bytes.
+      schema: { type: string }
+    IdempotencyKeyParameter:
+      name: Idempotency-Key
+      in: header
+      description: A name of up to 64 bytes, or CLIENT/NUMBER. However often the write is sent, it is done once.
+      schema: { type: string }
+    KeyParameter:
+      name: key
+      in: query
+      required: true
+      schema: { type: string }
+  responses:
+    NotModifiedResponse:
+      description: If-None-Match names the present value.
+      headers: *readHeaders
+    NotFoundResponse:
+      description: The key does not exist.
+      headers: *storeHeaders
+      content: *failure
+    CompactedResponse:
+      description: The node no longer remembers the revision.
+      headers: *storeHeaders
+      content: *failure
+    ConditionFailedResponse:
+      description: A condition does not hold. Nothing was written.
+      headers: *storeHeaders
+      content: *failure
+    FailureResponse:
+      description: >-
+        400: the request is wrong. 401: it has no valid credential. 403: the user may not do this.
+        429: a limit is reached. 503: the node cannot serve it now. Nothing was written in these cases.
+        500: mokv has a bug.
+      content: *failure
+    ReusedIdResponse:
+      description: The Idempotency-Key was used for another write.
+      content: *failure
+    OutcomeUnknownResponse:
+      description: The write may have been applied. Repeat it only with the same Idempotency-Key.
+      content: *failure
   schemas:
     Item:
       type: object

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import type { Command, Option } from 'commander';
 import protobuf from 'protobufjs';
-import { parse } from 'yaml';
+import { parseOpenApi } from '../parse-openapi.ts';
 import type { Fact } from './list.ts';
 
 /** The tables of a checkout. The program does not print all that they hold, such as hidden flags. */
@@ -197,7 +197,7 @@ interface OpenApiDocument {
 /** Empty before 0.3.0, which added the HTTP API. */
 function readOpenApi(checkout: string): OpenApiDocument {
   const file = join(checkout, 'proto/openapi.yaml');
-  return existsSync(file) ? parse(readFileSync(file, 'utf8')) : {};
+  return existsSync(file) ? parseOpenApi(readFileSync(file, 'utf8')) : {};
 }
 
 export function httpOperations(

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { IncomingHttpHeaders } from 'node:http';
 import { expect } from 'vitest';
-import { parse } from 'yaml';
 import * as z from 'zod';
+import { parseOpenApi } from '../parse-openapi.ts';
 
 interface Operation {
   readonly parameters: { name: string; in: string; schema: { type: string } }[];
@@ -16,8 +16,11 @@ interface Operation {
   >;
 }
 
-const file = readFileSync(new URL('../../../proto/openapi.yaml', import.meta.url), 'utf8');
-const document = parse(file.replaceAll('#/components/schemas/', '#/$defs/'));
+export const openApiText = readFileSync(
+  new URL('../../../proto/openapi.yaml', import.meta.url),
+  'utf8',
+);
+const document = parseOpenApi(openApiText.replaceAll('#/components/schemas/', '#/$defs/'));
 
 /** The operations at the path of this request target, by method. */
 export function operationsAt(target: string): Record<string, Operation> {

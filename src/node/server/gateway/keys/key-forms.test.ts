@@ -6,6 +6,7 @@ import { HttpClient, httpVersions } from '../../../../../test/support/server/htt
 import {
   expectDescribed,
   expectSchema,
+  openApiText,
   operationsAt,
 } from '../../../../../test/support/server/openapi.ts';
 import { TestServer } from '../../../../../test/support/server/test-server.ts';
@@ -47,6 +48,10 @@ it('describes the query routes so that generators can use them', () => {
     }
     for (const schema of revisions) expect(schema).toMatchObject({ format: 'int64' });
   }
+});
+
+it('has no more YAML aliases in the OpenAPI file than OpenAPI Generator accepts', () => {
+  expect(openApiText.match(/[ []\*\w+/g)?.length).toBeLessThanOrEqual(50);
 });
 
 describe.each(httpVersions)('/v1/keys over %s', (version) => {
