@@ -14,6 +14,7 @@ Ends with 1 if mokv loses a lease, leaves a gap in a watch, or holds an election
   --clients N      each with a TLS connection, a watch and a lease (10000)
   --round-robin    each connects to every node
   --at-once        all start in the same moment
+  --passwords      clients log in with a password, and are idle for a while before they join
   --nodes N        of the cluster (3)
   --systems NAMES  with commas between them: mokv, etcd
   --program FILE   another build of mokv than dist/mokv.js
@@ -29,6 +30,7 @@ const settings = orUsageError(() => {
       program: text,
       'round-robin': { type: 'boolean' },
       'at-once': { type: 'boolean' },
+      passwords: { type: 'boolean' },
       help: { type: 'boolean' },
     },
   });
@@ -36,6 +38,8 @@ const settings = orUsageError(() => {
     ...values,
     roundRobin: values['round-robin'] === true,
     atOnce: values['at-once'] === true,
+    passwords: values.passwords === true,
+    configuration: values.passwords ? 'client-auth: [certificate, token]\n' : '',
     restMs: 20_000, // each client renews once in that time
     clients: countOf('--clients', values.clients ?? '10000'),
     nodes: countOf('--nodes', values.nodes ?? '3'),
@@ -67,12 +71,15 @@ async function measure(): Promise<string> {
     if (!hasHeld && name === 'mokv') process.exitCode = 1;
     await stopSystem(system);
   }
-  const rows = (Object.keys(figureTitles) as Figure[]).map((figure) => [
+  const measured = (Object.keys(figureTitles) as Figure[]).filter((figure) =>
+    settings.systems.some((name) => figures.has(`${name} ${figure}`)),
+  );
+  const rows = measured.map((figure) => [
     figureTitles[figure],
     ...cellsOf(figures.get(`mokv ${figure}`), figures.get(`etcd ${figure}`)),
   ]);
   const sections = [
-    `${describeMachine()}. Clients: ${countText(clients)}${settings.roundRobin ? ', at every node' : ''}. Nodes: ${nodes}.`,
+    `${describeMachine()}. Clients: ${countText(clients)}${settings.roundRobin ? ', at every node' : ''}${settings.passwords ? ', with passwords' : ''}. Nodes: ${nodes}.`,
     table(['figure', 'mokv', 'etcd', 'mokv / etcd'], rows),
     remarks.map((remark) => `- ${remark}`).join('\n'),
   ];

@@ -18,7 +18,7 @@ describe.runIf(hasEtcdPrograms('tests with a fleet'))('a fleet of clientv3', () 
     expect(
       await measureFleet(
         system,
-        { clients: 300, roundRobin: false, atOnce: true, restMs: 0 },
+        { clients: 300, roundRobin: false, atOnce: true, passwords: false, restMs: 0 },
         () => {},
       ),
     ).toEqual({

@@ -6,23 +6,38 @@ const clientsPerProcessMax = 5000;
 
 /** What all clients do at once. test/interop/etcd/go/clientv3/fleet.go carries it out. */
 type Order =
-  | { readonly type: 'join'; readonly roundRobin: boolean; readonly atOnce: boolean }
-  | { readonly type: 'list' | 'renew' }
+  | { readonly type: 'connect' | 'join'; readonly roundRobin: boolean; readonly atOnce: boolean }
+  | { readonly type: 'list' | 'renew' | 'count' }
   | { readonly type: 'awaitConnections'; readonly connections: number }
   | { readonly type: 'awaitRevision'; readonly revision: number };
 
-/** How often each promise was broken so far, and each error made a program repeat its call. */
-type Counts = Readonly<Record<'broken' | 'repeated', Readonly<Record<string, number>>>>;
+interface Counts {
+  /** How often each promise was broken so far, and each error made a program repeat its call. */
+  readonly broken: Readonly<Record<string, number>>;
+  readonly repeated: Readonly<Record<string, number>>;
+  /** Connections since the start. */
+  readonly opened: number;
+}
+
+/** `user` is NAME:PASSWORD. */
+export type FleetCredentials = Pick<TlsFiles, 'ca'> &
+  Partial<TlsFiles> & { readonly user?: string };
 
 /** Clients of clientv3, each with TLS, a watch and a lease. */
 export class Fleet implements AsyncDisposable {
   readonly #parts: Part[] = [];
   #counts: readonly Counts[] = [];
 
-  constructor(command: string, clients: number, ports: readonly number[], tls: TlsFiles) {
+  constructor(
+    command: string,
+    clients: number,
+    ports: readonly number[],
+    credentials: FleetCredentials,
+  ) {
+    const { ca, cert = '', key = '', user = '' } = credentials;
     const args = [
       `--endpoints=${ports.map((port) => `https://127.0.0.1:${port}`)}`,
-      ...[`--cacert=${tls.ca}`, `--cert=${tls.cert}`, `--key=${tls.key}`, '--timeout=10m'],
+      ...[`--cacert=${ca}`, `--cert=${cert}`, `--key=${key}`, `--user=${user}`, '--timeout=30m'],
     ];
     for (let left = clients; left > 0; left -= clientsPerProcessMax) {
       this.#parts.push(new Part(command, args, Math.min(left, clientsPerProcessMax)));
@@ -34,8 +49,14 @@ export class Fleet implements AsyncDisposable {
     this.#counts = await Promise.all(this.#parts.map((part) => part.obey(order)));
   }
 
+  /** How many connections the clients have opened since their start. */
+  async openedConnections(): Promise<number> {
+    await this.all({ type: 'count' });
+    return this.#counts.reduce((sum, { opened }) => sum + opened, 0);
+  }
+
   /** A line for each thing of this kind that has happened. */
-  counted(kind: keyof Counts): string[] {
+  counted(kind: 'broken' | 'repeated'): string[] {
     const sums = new Map<string, number>();
     for (const [what, count] of this.#counts.flatMap((counts) => Object.entries(counts[kind]))) {
       sums.set(what, (sums.get(what) ?? 0) + count);

@@ -13,6 +13,7 @@ import { type Ask, withEtcdApi } from '../systems/etcd-api.ts';
 import type { NodeProgram } from '../systems/node-program.ts';
 import { onLoopback, pidsOf, type System, untilFound } from '../systems/system.ts';
 import { Fleet } from './fleet.ts';
+import { createFleetUser } from './fleet-user.ts';
 
 const limits = {
   /** The time of a change is the median of so many. */
@@ -23,6 +24,10 @@ const limits = {
 } as const;
 
 export const figureTitles = {
+  login: 'all are connected and logged in, ms',
+  loginCpu: '... CPU of all nodes for that, ms',
+  idleCpu: 'CPU of all nodes while the clients are idle, % of a core',
+  idleReconnects: '... reconnects in that time',
   join: 'all are connected, with lease and watch, ms',
   joinCpu: '... CPU of all nodes for that, ms',
   restCpu: 'CPU of all nodes while leases are only renewed, % of a core',
@@ -45,7 +50,9 @@ export interface FleetShape {
   readonly roundRobin: boolean;
   /** Whether all start in the same moment. Otherwise a few hundred connect at a time. */
   readonly atOnce: boolean;
-  /** How long the fleet is left alone after it has joined. */
+  /** Whether clients log in with a password. The nodes of mokv must accept tokens. */
+  readonly passwords: boolean;
+  /** How long the fleet is left alone after it has logged in, and after it has joined. */
   readonly restMs: number;
 }
 
@@ -84,8 +91,11 @@ export async function measureFleet(
     target: onLoopback(system.ports[at] ?? 0, tls),
     idleBytes: residentBytesOf([program.pid]),
   }));
-  await using fleet = new Fleet(await etcdProgram('clientv3'), shape.clients, system.ports, tls);
+  const credentials = shape.passwords ? await createFleetUser(system, tls) : tls;
+  const command = await etcdProgram('clientv3');
+  await using fleet = new Fleet(command, shape.clients, system.ports, credentials);
   const run: Run = { ...shape, system, nodes, fleet, elections: [], report };
+  if (shape.passwords) await logIn(run);
   await join(run);
   if (nodes.length > 1) await killLeader(run);
   report('restarts', await msOf(() => restartInTurn(run)));
@@ -97,23 +107,33 @@ export async function measureFleet(
   };
 }
 
+/** A client that has only logged in has used one of its connections. */
+async function logIn(run: Run): Promise<void> {
+  const { fleet, report } = run;
+  await startClients(run, 'login');
+  const opened = await fleet.openedConnections();
+  report('idleCpu', await percentAtRest(run));
+  report('idleReconnects', (await fleet.openedConnections()) - opened);
+}
+
 async function join(run: Run): Promise<void> {
-  const { system, nodes, fleet, roundRobin, atOnce, report } = run;
+  const { system, nodes, report } = run;
   await withEtcdApi(await system.leader(), changeSoon);
-  await withoutElection(run, nodes, async () => {
-    const cpuSeconds = cpuSecondsOf(pidsOf(system));
-    report(
-      'join',
-      await msOf(() =>
-        fleet.all({ type: 'join', roundRobin, atOnce }).then(() => untilConnected(run)),
-      ),
-    );
-    report('joinCpu', 1000 * (cpuSecondsOf(pidsOf(system)) - cpuSeconds));
-  });
+  await startClients(run, 'join');
   report('restCpu', await percentAtRest(run));
   report('change', await msOfChange(run, nodes));
   report('clientMemory', bytesPerClient(run, nodes));
   report('nodeMemory', residentBytesOf(pidsOf(system)) / nodes.length / 1e6);
+}
+
+function startClients(run: Run, figure: 'login' | 'join'): Promise<void> {
+  const { system, nodes, fleet, roundRobin, atOnce, report } = run;
+  const order = { type: figure === 'join' ? 'join' : 'connect', roundRobin, atOnce } as const;
+  return withoutElection(run, nodes, async () => {
+    const cpuSeconds = cpuSecondsOf(pidsOf(system));
+    report(figure, await msOf(() => fleet.all(order).then(() => untilConnected(run))));
+    report(`${figure}Cpu`, 1000 * (cpuSecondsOf(pidsOf(system)) - cpuSeconds));
+  });
 }
 
 async function percentAtRest({ system, restMs }: Run): Promise<number> {

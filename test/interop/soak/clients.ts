@@ -68,6 +68,12 @@ export async function pythonPackages(what: string): Promise<string | undefined> 
 }
 
 async function installJetcd(what: string) {
+  const program = await jetcdProgram(what, 'SoakClient.java');
+  return program && positional(program.command, program.args);
+}
+
+/** Runs a file of the folder `java` with jetcd. */
+export async function jetcdProgram(what: string, file: string): Promise<Program | undefined> {
   if (!hasProgram('javac', what, '-version') || !hasProgram('mvn', what, '-v')) return undefined;
   const pom = source('java/pom.xml');
   const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
@@ -77,7 +83,8 @@ async function installJetcd(what: string) {
   );
   if (!jars) return undefined;
   // Java compiles a program of one file as it starts.
-  return positional('java', [...lightJava, '-cp', `${jars}/*`, source('java/SoakClient.java')]);
+  const args = [...lightJava, '-Dfile.encoding=UTF-8', '-cp', `${jars}/*`, source(`java/${file}`)];
+  return { command: 'java', args };
 }
 
 /** The directory in the user's cache that has what these pins name. It is filled once. */

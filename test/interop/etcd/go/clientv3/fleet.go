@@ -53,19 +53,24 @@ func fleet() {
 			RoundRobin, AtOnce                 bool
 		}
 		check(orders.Decode(&order))
+		starting := make(chan bool, fleetJoiningMax)
+		if order.AtOnce {
+			starting = make(chan bool, order.Clients)
+		}
 		switch order.Type {
-		case "join":
-			for range order.Clients {
+		case "connect", "join":
+			for len(members) < int(order.Clients) {
 				members = append(members, &fleetMember{counts: counts})
 			}
-			joining := make(chan bool, fleetJoiningMax)
-			if order.AtOnce {
-				joining = make(chan bool, order.Clients)
-			}
 			each(func(member *fleetMember) {
-				joining <- true
-				member.join(config, order.RoundRobin)
-				<-joining
+				starting <- true
+				if member.client == nil {
+					member.connect(config, order.RoundRobin)
+				}
+				if order.Type == "join" {
+					member.join()
+				}
+				<-starting
 			})
 		case "list":
 			each(func(member *fleetMember) { member.list() })
@@ -81,6 +86,10 @@ func fleet() {
 			}
 		}
 		counts.Lock()
+		counts.Opened = 0
+		for _, member := range members {
+			counts.Opened += member.opened.Load()
+		}
 		check(json.NewEncoder(os.Stdout).Encode(map[string]any{"id": order.ID, "result": counts}))
 		counts.Unlock()
 	}
@@ -90,6 +99,7 @@ type fleetCounts struct {
 	sync.Mutex
 	Broken   map[string]int `json:"broken"`
 	Repeated map[string]int `json:"repeated"`
+	Opened   int64          `json:"opened"`
 }
 
 func (c *fleetCounts) add(to map[string]int, what string) {
@@ -107,13 +117,17 @@ type fleetMember struct {
 	revision atomic.Int64
 }
 
-func (m *fleetMember) join(config clientv3.Config, roundRobin bool) {
+// connect also logs in, if the fleet has a password.
+func (m *fleetMember) connect(config clientv3.Config, roundRobin bool) {
 	config.DialOptions = []grpc.DialOption{grpc.WithStatsHandler(m)}
 	if !roundRobin {
 		config.Endpoints = config.Endpoints[:1]
 		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(dialAny))
 	}
-	m.client = must(clientv3.New(config))
+	m.client = insist(m, func() (*clientv3.Client, error) { return clientv3.New(config) })
+}
+
+func (m *fleetMember) join() {
 	renewals := m.announce()
 	listed := m.list()
 	watch := m.client.Watch(ctx, settingsPrefix,
@@ -198,12 +212,14 @@ func insist[T any](m *fleetMember, call func() (T, error)) T {
 	}
 }
 
-// A connectionCounter is a stats.Handler that knows how many connections are past their handshake.
-type connectionCounter struct{ connections atomic.Int64 }
+// A connectionCounter is a stats.Handler that knows how many connections are past their handshake, and how many
+// have been so far.
+type connectionCounter struct{ connections, opened atomic.Int64 }
 
 func (c *connectionCounter) HandleConn(_ context.Context, event stats.ConnStats) {
 	if _, begins := event.(*stats.ConnBegin); begins {
 		c.connections.Add(1)
+		c.opened.Add(1)
 	} else {
 		c.connections.Add(-1)
 	}

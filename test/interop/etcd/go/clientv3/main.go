@@ -23,6 +23,7 @@ var (
 	caFile       = flag.String("cacert", "", "the CA of the nodes")
 	certFile     = flag.String("cert", "", "the certificate of the client")
 	keyFile      = flag.String("key", "", "its key")
+	user         = flag.String("user", "", "NAME:PASSWORD, to log in with")
 	reference    = flag.String("reference", "", "the URL of a single etcd with the same history")
 	seed         = flag.Uint64("seed", 1, "the seed of the random requests")
 	rounds       = flag.Int("rounds", 40, "how many rounds of random requests are made")
@@ -48,6 +49,7 @@ var scenarios = map[string]func(){
 	"require-leader": requireLeader,
 	"soak":           soak,
 	"fleet":          fleet,
+	"passwords":      passwords,
 }
 
 // ctx ends when the scenario has taken too long, so that whatever waits fails with its stack.
@@ -72,6 +74,7 @@ func connect(urls ...string) *clientv3.Client { return must(clientv3.New(configF
 
 func configFor(urls []string) clientv3.Config {
 	config := clientv3.Config{Endpoints: urls, Context: ctx, Logger: zap.NewNop()}
+	config.Username, config.Password, _ = strings.Cut(*user, ":")
 	if strings.HasPrefix(urls[0], "https:") {
 		files := transport.TLSInfo{TrustedCAFile: *caFile, CertFile: *certFile, KeyFile: *keyFile}
 		config.TLS = must(files.ClientConfig())
