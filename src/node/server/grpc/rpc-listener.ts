@@ -19,6 +19,11 @@ const limits = {
   handshakeMs: 20_000,
   /** So much is read of a client that waits for its turn. */
   helloBytesMax: 16 * 1024,
+  /**
+   * A client that has evicted another one waits this long. The evicted one reconnects immediately and evicts the next,
+   * so a single client too many would otherwise keep the node busy with handshakes.
+   */
+  afterEvictionMs: 250,
   /** The queue is long, so that a flood does not push honest connections out of it. */
   backlog: 4096,
   tcpKeepAliveMs: 30_000,
@@ -161,7 +166,7 @@ class Arrival {
     const facts = { peer: socket.remoteAddress, limit: met.limit };
     if (places.takeByEviction(socket, socket.remoteAddress ?? '')) {
       warn(facts, `unauthenticated connection evicted: too many connections${whose}`);
-      serve();
+      setTimeout(() => socket.destroyed || serve(), limits.afterEvictionMs).unref();
       return;
     }
     warn(facts, `connection refused: too many connections${whose}`);
