@@ -26,6 +26,8 @@ export interface ClusterIdentity {
  *  9  A restore stages keys as records.
  * 10  Author timestamps follow the wall clock of the leader, also when it is set back. Changesets.
  *     The condition `empty`.
+ * 11  A write first expires the overdue keys that it uses. A restore invalidates remembered answers. An unused
+ *     request ID applies whatever its number.
  */
 export const clusterVersions = {
   first: 1,
@@ -38,7 +40,8 @@ export const clusterVersions = {
   users: 8,
   records: 9,
   wallClock: 10,
-  current: 10,
+  exactWrites: 11,
+  current: 11,
 } as const;
 
 const idLength = 16;

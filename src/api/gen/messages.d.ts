@@ -11666,6 +11666,9 @@ export namespace mokv {
 
             /** SnapshotHeader leased */
             leased?: (mokv.v1.ILeasedSpans|null);
+
+            /** SnapshotHeader restores */
+            restores?: (number|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -11748,6 +11751,9 @@ export namespace mokv {
 
             /** SnapshotHeader leased. */
             public leased?: (mokv.v1.ILeasedSpans|null);
+
+            /** SnapshotHeader restores. */
+            public restores: number;
 
             /**
              * Creates a new SnapshotHeader instance using the specified properties.
@@ -11981,6 +11987,9 @@ export namespace mokv {
 
             /** SnapshotRequest outcome */
             outcome?: (mokv.v1.IRememberedOutcome|null);
+
+            /** SnapshotRequest restores */
+            restores?: (number|null);
         }
 
         /** Represents a SnapshotRequest. */
@@ -12000,6 +12009,9 @@ export namespace mokv {
 
             /** SnapshotRequest outcome. */
             public outcome?: (mokv.v1.IRememberedOutcome|null);
+
+            /** SnapshotRequest restores. */
+            public restores: number;
 
             /**
              * Creates a new SnapshotRequest instance using the specified properties.

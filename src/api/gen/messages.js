@@ -30895,6 +30895,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.IClockEpoch>|null} [epochs] SnapshotHeader epochs
              * @property {boolean|null} [isContinuous] SnapshotHeader isContinuous
              * @property {mokv.v1.ILeasedSpans|null} [leased] SnapshotHeader leased
+             * @property {number|null} [restores] SnapshotHeader restores
              */
 
             /**
@@ -31106,6 +31107,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.leased = null;
 
             /**
+             * SnapshotHeader restores.
+             * @member {number} restores
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.restores = 0;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -31182,6 +31191,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 26, wireType 0 =*/208).bool(message.isContinuous);
                 if (message.leased != null && Object.hasOwnProperty.call(message, "leased"))
                     $root.mokv.v1.LeasedSpans.encode(message.leased, writer.uint32(/* id 27, wireType 2 =*/218).fork(), q + 1).ldelim();
+                if (message.restores != null && Object.hasOwnProperty.call(message, "restores"))
+                    writer.uint32(/* id 28, wireType 0 =*/224).uint32(message.restores);
                 return writer;
             };
 
@@ -31315,6 +31326,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 27: {
                             message.leased = $root.mokv.v1.LeasedSpans.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 28: {
+                            message.restores = reader.uint32();
                             break;
                         }
                     default:
@@ -31853,6 +31868,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [sequence] SnapshotRequest sequence
              * @property {number|null} [commandHash] SnapshotRequest commandHash
              * @property {mokv.v1.IRememberedOutcome|null} [outcome] SnapshotRequest outcome
+             * @property {number|null} [restores] SnapshotRequest restores
              */
 
             /**
@@ -31895,6 +31911,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotRequest.prototype.outcome = null;
 
             /**
+             * SnapshotRequest restores.
+             * @member {number} restores
+             * @memberof mokv.v1.SnapshotRequest
+             * @instance
+             */
+            SnapshotRequest.prototype.restores = 0;
+
+            /**
              * Creates a new SnapshotRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotRequest
@@ -31928,6 +31952,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 1 =*/17).fixed64(message.commandHash);
                 if (message.outcome != null && Object.hasOwnProperty.call(message, "outcome"))
                     $root.mokv.v1.RememberedOutcome.encode(message.outcome, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.restores != null && Object.hasOwnProperty.call(message, "restores"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.restores);
                 return writer;
             };
 
@@ -31975,6 +32001,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.outcome = $root.mokv.v1.RememberedOutcome.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 4: {
+                            message.restores = reader.uint32();
                             break;
                         }
                     default:

@@ -2,6 +2,7 @@ import type { CommandOutcome, LoggedCommand, LoggedOf, Refused } from './command
 import type { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
 import { type Past, transact } from './transaction.ts';
+import { usedRanges } from './used-ranges.ts';
 
 /** A command that works on keys and leases. */
 type KeyspaceCommand = Exclude<
@@ -41,6 +42,18 @@ export function applyCommand(keys: Keyspace, past: Past, command: KeyspaceComman
       if (keys.revision === 0) keys.takeRevision();
       return { type: 'done', revision: keys.revision };
   }
+}
+
+/**
+ * Deletes the overdue keys that a command uses, and returns whether there were any; the caller commits that first. The
+ * leader bounds this step by holding back commands whose ranges have many such keys (replica/expiry.ts).
+ */
+export function expireUsedKeys(keys: Keyspace, command: LoggedCommand): boolean {
+  if (keys.firstExpiryMs > keys.timeMs) return false;
+  const { size } = keys;
+  for (const range of usedRanges(command, { lease: (id) => keys.leases.get(id) }))
+    keys.expireIn(range);
+  return keys.size < size;
 }
 
 function grantLease(keys: Keyspace, command: LoggedOf<'grantLease'>): CommandOutcome {

@@ -23,7 +23,7 @@ describe('remembered requests', () => {
 
   it('go when their client has the answers, in whatever order they came', () => {
     const requests = new ClientSessions();
-    for (const sequence of [5, 3, 4]) ask(requests, request(sequence));
+    for (const sequence of [5, 3, 4]) ask(requests, { ...request(sequence), firstOpen: 1 });
     requests.answerTo({ ...request(6), firstOpen: 5 }, start);
     expect([3, 4, 5].map((sequence) => requests.outcomeOf({ client, sequence }))).toEqual([
       undefined,

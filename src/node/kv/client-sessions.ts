@@ -9,6 +9,7 @@ import type {
   TransactionResult,
 } from './commands/command.ts';
 import { byteOrder, type OrderedMap, orderedMap, type TimeOrder } from './ordered-map.ts';
+import { SeparateSessions, separateSessionName } from './separate-sessions.ts';
 import { SessionsByUser, type UserSessions } from './sessions-by-user.ts';
 import { readStamp, stampField } from './stamp.ts';
 import { defaultStateLimits } from './state-limits.ts';
@@ -48,11 +49,14 @@ export interface AnsweredRequest {
   readonly sequence: number;
   readonly commandHash: number;
   readonly outcome: CommandOutcome;
+  /** `ClientSessions.restores` when it was applied. */
+  readonly restores: number;
 }
 
 /** The sessions at one moment. */
 export interface SessionsView {
   readonly size: number;
+  readonly restores: number;
   /** In the order of their names. */
   clients(): Iterable<ClientSession>;
 }
@@ -77,8 +81,11 @@ export interface RequestMoment {
 export class ClientSessions {
   /** The limit for the answers to all clients. `resize` changes it, and forgets what no longer fits. */
   bytesMax = defaultStateLimits.sessionsBytes;
+  /** The restores since cluster version 11. Each one invalidates all earlier answers, without visiting them. */
+  restores = 0;
   readonly #clients: OrderedMap<ByteString, HeldSession> = orderedMap(byteOrder);
   readonly #users = new SessionsByUser();
+  readonly #separate = new SeparateSessions();
   /** How many clients have answers. */
   #answered = 0;
   #bytes = 0;
@@ -100,35 +107,34 @@ export class ClientSessions {
     this.#queue(this.#hold(client));
   }
 
-  outcomeOf({
-    client,
-    sequence,
-  }: Pick<RequestKey, 'client' | 'sequence'>): CommandOutcome | undefined {
-    const held = this.#clients.get(client);
-    return held && found(held, sequence)?.outcome;
+  outcomeOf(request: RequestName): CommandOutcome | undefined {
+    const held = this.#separateSessionOf(request) ?? this.#clients.get(request.client);
+    const known = held && found(held, request.sequence);
+    return known && this.#repeat(known);
   }
 
   /** The answer to a request that must not be applied again; undefined when it has to be applied. */
   answerTo(request: LoggedRequest, moment: RequestMoment): CommandOutcome | undefined {
-    const { client, sequence, firstOpen, commandHash } = request;
-    const held = this.#see(client, moment);
+    const { sequence, firstOpen, commandHash } = request;
+    const held = this.#see(this.#sessionNameFor(request, moment), moment);
     if (firstOpen > held.firstOpen) this.#forgetBelow(held, firstOpen);
     const known = found(held, sequence);
     if (known === undefined && sequence >= held.firstOpen) return undefined;
     this.#queue(held);
     if (known === undefined) return { type: 'requestForgotten' };
-    return known.commandHash === commandHash ? known.outcome : { type: 'requestReused' };
+    return known.commandHash === commandHash ? this.#repeat(known) : { type: 'requestReused' };
   }
 
   /** Adds the outcome of a request for which `answerTo` has just returned undefined. */
   remember(
-    { client, sequence, commandHash }: LoggedRequest,
+    { sequence, commandHash }: LoggedRequest,
     outcome: CommandOutcome,
     { clusterVersion }: RequestMoment,
   ): void {
-    const held = this.#changeable(client);
+    const held = this.#latest && this.#changeable(this.#latest.client);
     invariant(held !== undefined, 'a client is held when its request is done');
-    const request = { sequence, commandHash, outcome: withOwnValues(outcome) };
+    const { restores } = this;
+    const request = { sequence, commandHash, outcome: withOwnValues(outcome), restores };
     const position = positionOf(held, sequence);
     // Requests nearly always come in their order, and `splice` would allocate an empty array.
     if (position === held.requests.length) held.requests.push(request);
@@ -141,7 +147,7 @@ export class ClientSessions {
     }
     this.#queue(held);
     if (clusterVersion >= clusterVersions.guarded) this.#shareMemory(held.user);
-    else while (this.#bytes > this.bytesMax && this.size > 1) this.#forgetOldestBut(client);
+    else while (this.#bytes > this.bytesMax && this.size > 1) this.#forgetOldestBut(held.client);
   }
 
   resize(bytesMax: number): void {
@@ -154,7 +160,7 @@ export class ClientSessions {
   view(): SessionsView {
     this.#generation += 1;
     const clients = this.#clients.clone();
-    return { size: clients.size, clients: () => clients.values() };
+    return { size: clients.size, restores: this.restores, clients: () => clients.values() };
   }
 
   get #clientsMax(): number {
@@ -163,6 +169,28 @@ export class ClientSessions {
 
   get #namesMax(): number {
     return limits.namesPerClient * this.#clientsMax;
+  }
+
+  #repeat({ outcome, restores }: AnsweredRequest): CommandOutcome {
+    return restores === this.restores ? outcome : { type: 'requestBeforeRestore' };
+  }
+
+  /**
+   * Forgetting an answer marks all lower sequences of its session as used. A client without `firstOpen` may still use
+   * those, so its request gets a separate session unless it continues a series without gaps.
+   */
+  #sessionNameFor(request: LoggedRequest, { clusterVersion }: RequestMoment): ByteString {
+    const { client, sequence, firstOpen } = request;
+    if (clusterVersion < clusterVersions.exactWrites) return client;
+    const separate = this.#separateSessionOf(request);
+    if (separate !== undefined) return separate.client;
+    const isShared = firstOpen > 0 || belongsTo(this.#clients.get(client), sequence);
+    return isShared ? client : separateSessionName(client, sequence);
+  }
+
+  #separateSessionOf({ client, sequence }: RequestName): HeldSession | undefined {
+    if (!this.#separate.existFor(client)) return undefined;
+    return this.#clients.get(separateSessionName(client, sequence));
   }
 
   /** The session of a client, to be changed. A new one is in no queue yet. */
@@ -205,6 +233,7 @@ export class ClientSessions {
     for (const request of requests) bytes += requestBytes(request);
     this.#count(held, bytes);
     this.#clients.set(client, held);
+    this.#separate.count(client, 1);
     return held;
   }
 
@@ -280,6 +309,7 @@ export class ClientSessions {
     this.#unqueue(held);
     this.#count(held, -held.bytes);
     this.#clients.delete(client);
+    this.#separate.count(client, -1);
     if (this.#latest?.client === client) this.#latest = undefined;
     this.#users.release(held.user);
   }
@@ -294,6 +324,16 @@ interface HeldSession extends ClientSession {
   readonly user: UserSessions;
   /** One of the two queues of the user; undefined while the first request is being applied. */
   queue: TimeOrder<ByteString> | undefined;
+}
+
+type RequestName = Pick<RequestKey, 'client' | 'sequence'>;
+
+/** Whether the session may have answered this sequence, or has answered every one before it. */
+function belongsTo(held: HeldSession | undefined, sequence: number): boolean {
+  if (held === undefined) return sequence === 1;
+  if (sequence < held.firstOpen || found(held, sequence)) return true;
+  const { length } = held.requests;
+  return positionOf(held, sequence) === length && Math.max(held.firstOpen, 1) + length === sequence;
 }
 
 function found(held: HeldSession, sequence: number): AnsweredRequest | undefined {

@@ -83,6 +83,14 @@ export class Keyspace {
     return this.#items.hasOverdue(start, end, timeMs);
   }
 
+  /** Stops counting at `countMax`. */
+  countOverdue(range: KeyRange, timeMs: number, countMax: number): number {
+    const keys = this.#items.overdue(range, timeMs);
+    let count = 0;
+    while (count < countMax && !keys.next().done) count += 1;
+    return count;
+  }
+
   /** The items as they are, unaffected by later changes. O(1). */
   items(): Items {
     return this.#items.clone();
@@ -164,8 +172,17 @@ export class Keyspace {
   /** Deletes the key that expires first by a time of its own. */
   expireFirst(): void {
     const key = this.#items.firstExpiring;
-    const stored = key && this.#items.lookUp(key);
-    if (key && stored) this.#remove(key, stored, true);
+    if (key) this.#expire(key);
+  }
+
+  /** Deletes the keys of a range whose own TTL has expired. */
+  expireIn(range: KeyRange): void {
+    for (const key of [...this.#items.overdue(range, this.#timeMs)]) this.#expire(key);
+  }
+
+  #expire(key: ByteString): void {
+    const stored = this.#items.lookUp(key);
+    if (stored) this.#remove(key, stored, true);
   }
 
   /** Deletes a lease with its keys, in byte order, so that the events have one order on all nodes. */

@@ -6,7 +6,7 @@ import {
   identityAfter,
 } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { applyCommand } from './apply-command.ts';
+import { applyCommand, expireUsedKeys } from './apply-command.ts';
 import type { ClientSession, ClientSessions } from './client-sessions.ts';
 import type {
   CommandOutcome,
@@ -21,6 +21,7 @@ import { unknownIn } from './commands/command-versions.ts';
 import { type Footprint, together } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
+import type { KeyRange } from './key-range.ts';
 import { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
 import type { Since } from './retention/kept-record.ts';
@@ -60,7 +61,7 @@ export interface AppliedEntry {
 /**
  * The replicated state machine: the same log makes the same store on every node. Each command that changes something
  * takes one revision. The clock is the highest time of a batch so far. Expired keys exist until the command `expire`
- * deletes them.
+ * deletes them, or a command that uses them does so first, at a revision of its own.
  */
 export class Store {
   #keys: Keyspace;
@@ -207,6 +208,11 @@ export class Store {
     return this.#keys.hasOverdue(start, end, timeMs);
   }
 
+  /** Stops counting at `countMax`. */
+  countOverdue(range: KeyRange, timeMs: number, countMax: number): number {
+    return this.#keys.countOverdue(range, timeMs, countMax);
+  }
+
   /** The name is an id or an alias. */
   lease(name: number | string): Lease | undefined {
     return this.#keys.leases.get(name);
@@ -340,6 +346,10 @@ export class Store {
     return this.clusterVersion >= clusterVersions.wallClock;
   }
 
+  get #hasExactWrites(): boolean {
+    return this.clusterVersion >= clusterVersions.exactWrites;
+  }
+
   #advanceClocks(batch: BatchTimes): void {
     const { timeMs, elapsedMs = 0 } = batch;
     this.#timeline = this.#followsWallClock
@@ -381,6 +391,10 @@ export class Store {
   }
 
   #execute(command: Exclude<LoggedCommand, { type: 'rejected' }>): CommandOutcome {
+    if (this.#hasExactWrites && expireUsedKeys(this.#keys, command)) {
+      this.#keys.stamp = this.#stamper.stampOf(this.wallMs, {});
+      this.#record(this.#keys.commit());
+    }
     switch (command.type) {
       case 'stageRestore':
         return this.#stageRestore(command);
@@ -470,6 +484,7 @@ export class Store {
       this.#retention = this.#staged.retention.restoredAt(this.#now, this.#retention.rules);
     }
     if (this.#followsWallClock) this.#timeline = restoredTimeline(revision, this.wallMs);
+    if (this.#hasExactWrites) this.#sessions.restores += 1;
     if (command.subjects) this.#subjects = subjectsAt(this.#subjects.version + 1, command.subjects);
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);

@@ -5,7 +5,7 @@ import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { Store } from '../kv/store.ts';
 import { noBytes } from '../raft/entry.ts';
-import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
+import { BatchClock, ElapsedTime, Expiry, waitsForExpiry } from './expiry.ts';
 
 describe('the time of batches', () => {
   it('is that of the wall clock while the state machine is not ahead of it', () => {
@@ -122,6 +122,52 @@ it('goes on with expiry soon after a slow write, without a tick', () => {
   harness.pass(10);
   harness.settle();
   expect(replica.store.keys).toBe(0);
+});
+
+describe('a write of a range', () => {
+  const key = byteStringOfText;
+  const set = (name: string, ttlMs?: number) =>
+    ({ type: 'set', key: key(name), value: Buffer.from('1'), ...(ttlMs && { ttlMs }) }) as const;
+  const deleteAll = { type: 'deleteRange', start: key('s/'), end: key('s0') } as const;
+
+  it.each([
+    [1000, ['deleteRange', 'same key', 'same sequence', 'other']],
+    [5000, ['other', 'deleteRange', 'same key', 'same sequence']],
+  ])('with %d overdue keys is answered in the order %j', (count, expected) => {
+    const harness = new ReplicaHarness(['n1'], { clusterVersion: clusterVersions.current });
+    const { replica } = harness;
+    harness.lead();
+    for (let at = 0; at < count; at += 1) replica.propose(set(`s/${at}`, 60_000), () => {});
+    replica.propose(set('s/alive'), () => {});
+    for (let ticks = 0; ticks < 20; ticks += 1) {
+      harness.tick();
+      harness.settle();
+    }
+    harness.wallOriginMs += 60_000;
+    harness.changes.length = 0;
+    const [answers, sequence] = [new Map<string, unknown>(), {}];
+    const answer = (name: string) => (_: unknown, outcome: unknown) => answers.set(name, outcome);
+    replica.propose(deleteAll, answer('deleteRange'), sequence);
+    replica.propose(set('s/1'), answer('same key'));
+    replica.propose(set('next'), answer('same sequence'), sequence);
+    replica.propose(set('other'), answer('other'));
+    harness.settle();
+    for (let ticks = 0; ticks < 1000 && answers.size < 4; ticks += 1) {
+      harness.tick();
+      harness.settle();
+    }
+    expect([...answers.keys()]).toEqual(expected);
+    expect(answers.get('deleteRange')).toMatchObject({ deleted: 1 });
+    expect(Math.max(...harness.changes.map(({ events }) => events.length))).toBeLessThanOrEqual(
+      1000,
+    );
+    expect(replica.store.keys).toBe(3);
+  });
+
+  it('waits until a new leader has applied the entries of earlier ones', () => {
+    const mustWait = waitsForExpiry(new Store(), 0, false);
+    expect([deleteAll, set('a')].map((command) => mustWait?.(command))).toEqual([true, false]);
+  });
 });
 
 describe('a lease', () => {

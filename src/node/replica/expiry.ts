@@ -1,5 +1,8 @@
+import { clusterVersions } from '../../shared/cluster-identity.ts';
 import type { Command } from '../kv/commands/command.ts';
+import { isOneKey } from '../kv/key-range.ts';
 import type { Store } from '../kv/store.ts';
+import { usedRanges } from '../kv/used-ranges.ts';
 import { pacing } from '../pacer/pacer.ts';
 
 const limits = {
@@ -8,6 +11,8 @@ const limits = {
    * twice as many as the last, up to this.
    */
   keysMax: 1000,
+  /** The overdue keys that the ranges of one disk write may have, all of which are deleted in one step. */
+  inRangesMax: 1000,
   /** While there are leases, the log learns of elapsed time this often. A change of leader adds the rest to them. */
   checkpointMs: 2000,
 } as const;
@@ -56,6 +61,32 @@ export class Expiry {
       ? Math.max(Math.floor(last.keysMax / 2), pacing.bulkKeysMax)
       : Math.min(2 * last.keysMax, limits.keysMax);
   }
+}
+
+/**
+ * Returns a test for the commands of one disk write, in their order: whether a command must wait until `Expiry` has
+ * deleted the overdue keys of its ranges. Undefined if none must. A store that is not `isCurrent` lacks entries of
+ * earlier leaders, so it may have any number of such keys.
+ */
+export function waitsForExpiry(
+  store: Store,
+  timeMs: number,
+  isCurrent: boolean,
+): ((command: Command) => boolean) | undefined {
+  const isNoneDue = (store.nextExpiryMs ?? Number.POSITIVE_INFINITY) > timeMs;
+  if (isCurrent && (isNoneDue || store.clusterVersion < clusterVersions.exactWrites))
+    return undefined;
+  let keysLeft: number = limits.inRangesMax;
+  return (command) =>
+    command.type !== 'set' &&
+    usedRanges(command, store).some((range) => {
+      if (isOneKey(range)) return false;
+      if (!isCurrent) return true;
+      const count = store.countOverdue(range, timeMs, keysLeft + 1);
+      const isOver = count > keysLeft;
+      keysLeft = Math.max(keysLeft - count, 0);
+      return isOver;
+    });
 }
 
 /**

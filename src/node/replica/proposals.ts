@@ -102,13 +102,18 @@ export class Proposals {
 
   /**
    * Takes the commands of one write, in batches of one entry each. With the format `single`, commands that nodes of mökv
-   * cannot read are refused.
+   * cannot read are refused. Commands that `mustWait` stay queued, with those that may not overtake them.
    */
-  takeBatches(format: CommandFormat, allowance: Allowance): readonly (readonly Waiting[])[] {
+  takeBatches(
+    format: CommandFormat,
+    allowance: Allowance,
+    mustWait?: (command: Command) => boolean,
+  ): readonly (readonly Waiting[])[] {
     const entries: Waiting[][] = [];
     let current: Waiting[] = [];
     let bytes = 0;
-    for (const waiting of this.#takeWrite(allowance)) {
+    const taken = mustWait ? this.#takeReady(allowance, mustWait) : this.#takeWrite(allowance);
+    for (const waiting of taken) {
       if (format === 'single' && !fitsSingle(waiting.command)) {
         waiting.done(notForEverybody(), undefined);
         continue;
@@ -180,6 +185,25 @@ export class Proposals {
   #takeAll(): Waiting[] {
     this.#waitingBytes = 0;
     return this.#waiting.splice(0);
+  }
+
+  #takeReady(allowance: Allowance, mustWait: (command: Command) => boolean): Waiting[] {
+    const all = this.#waiting;
+    let heldBack: HeldBack | undefined;
+    let heldBytes = 0;
+    this.#waiting = all.filter((waiting) => {
+      if (heldBack?.letsPass(waiting) !== false && !mustWait(waiting.command)) return true;
+      heldBack ??= new HeldBack();
+      heldBack.add(waiting);
+      heldBytes += waiting.bytes;
+      return false;
+    });
+    if (heldBack === undefined) return this.#takeWrite(allowance);
+    this.#waitingBytes -= heldBytes;
+    const taken = new Set(this.#takeWrite(allowance));
+    this.#waiting = all.filter((waiting) => !taken.has(waiting));
+    this.#waitingBytes += heldBytes;
+    return [...taken];
   }
 
   /** The oldest commands, and small ones of other callers: these would wait for all megabytes before them. */

@@ -13,7 +13,7 @@ import type { Raft } from '../raft/raft.ts';
 import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
 import { Applier } from './applier.ts';
 import { CommandFormats, hasBatch } from './command-formats.ts';
-import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
+import { BatchClock, ElapsedTime, Expiry, waitsForExpiry } from './expiry.ts';
 import { LargeWrites } from './large-writes.ts';
 import { LeaderClock } from './leader-clock.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
@@ -63,6 +63,8 @@ export class Replica {
   readonly #formats: CommandFormats;
   readonly #applier: Applier;
   #inbox: RaftMessage[] = [];
+  /** The term of the last applied entry. */
+  #appliedTerm = 0;
   #isWriting = false;
   #turnDue = false;
   #commitSendDue = false;
@@ -341,12 +343,12 @@ export class Replica {
     }
     if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
     const format = this.#formats.choose();
-    const batches = this.#nextBatches(format, now);
+    const wallMs = this.#ports.wallClock();
+    const timeMs = this.#timeAt(wallMs);
+    const batches = this.#nextBatches(format, timeMs, now);
     for (const [place, waiting] of batches.entries()) {
       const commands = waiting.map(({ command }) => command);
       const { elapsedMs } = this;
-      const wallMs = this.#ports.wallClock();
-      const timeMs = this.#timeAt(wallMs);
       const data = encodeCommands(format, commands, timeMs, {
         elapsedMs,
         aheadMs: timeMs - wallMs,
@@ -362,7 +364,11 @@ export class Replica {
     }
   }
 
-  #nextBatches(format: CommandFormat, now: number): ReturnType<Proposals['takeBatches']> {
+  #nextBatches(
+    format: CommandFormat,
+    timeMs: number,
+    now: number,
+  ): ReturnType<Proposals['takeBatches']> {
     const { isLeader, clusterVersion, raisesVersionAlone, logRoom } = this.#raft;
     if (isLeader && this.#proposals.needMoreThan(clusterVersion)) {
       // An empty batch counts as the first command.
@@ -370,7 +376,9 @@ export class Replica {
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
     const allowance = this.#largeWrites.allowance(isLeader ? logRoom : 'ample', now);
-    return this.#proposals.takeBatches(format, allowance);
+    const isCurrent = this.#appliedTerm === this.term;
+    const mustWait = isLeader ? waitsForExpiry(this.store, timeMs, isCurrent) : undefined;
+    return this.#proposals.takeBatches(format, allowance, mustWait);
   }
 
   /**
@@ -475,6 +483,7 @@ export class Replica {
   }
 
   #applied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void {
+    this.#appliedTerm = entry.term;
     this.#formats.applied(entry);
     this.#proposals.applied(entry.index, entry.term, outcomes);
     if (entry.type === entryTypes.noop) this.#dropLeftStaged();

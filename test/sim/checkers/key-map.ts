@@ -2,6 +2,8 @@ import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/command
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import type { AppliedEntry, Store } from '../../../src/node/kv/store.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
+import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { changesByCommand } from '../../support/kv/command-changes.ts';
 import { check } from './violation.ts';
 
 /**
@@ -14,14 +16,18 @@ export class KeyMap {
   applied(
     commands: readonly LoggedCommand[],
     { outcomes, changes }: Pick<AppliedEntry, 'outcomes' | 'changes'>,
-    store: Pick<Store, 'keys' | 'lease'>,
+    store: Pick<Store, 'keys' | 'lease' | 'clusterVersion' | 'timeMs'>,
   ): void {
-    const changeAt = new Map(changes.map((change) => [change.revision, change]));
-    outcomes.forEach((outcome, position) => {
-      const change = 'revision' in outcome ? changeAt.get(outcome.revision) : undefined;
-      if (change !== undefined && changeAt.delete(change.revision)) this.#change(change);
-      this.#checkRange(commands[position], outcome);
-    });
+    for (const { command, outcome, expiries, change } of changesByCommand(commands, {
+      outcomes,
+      changes,
+    })) {
+      for (const expiry of expiries) this.#change(expiry);
+      if (change !== undefined) this.#change(change);
+      if (change !== undefined && store.clusterVersion >= clusterVersions.exactWrites)
+        checkNoneOverdue(change, store.timeMs);
+      this.#checkRange(command, outcome);
+    }
     const { size } = this.#items;
     check(store.keys === size, 'I25', () => `the store counts ${store.keys} keys of ${size}`);
     if (!outcomes.some(({ type }) => type === 'revoked' || type === 'expired')) return;
@@ -43,13 +49,20 @@ export class KeyMap {
     }
   }
 
-  #checkRange(command: LoggedCommand | undefined, { type }: CommandOutcome): void {
+  #checkRange(command: LoggedCommand, { type }: CommandOutcome): void {
     // A repeated request gets its first answer, and deletes nothing.
-    if (command?.type !== 'deleteRange' || type !== 'deleteRange' || command.request) return;
+    if (command.type !== 'deleteRange' || type !== 'deleteRange' || command.request) return;
     const { start, end } = command;
     for (const key of this.#items.keys()) {
       const isOutside = key < start || (end !== undefined && key >= end);
       check(isOutside, 'I25', () => `${key} outlives the delete of its range`);
     }
+  }
+}
+
+function checkNoneOverdue({ revision, events }: RevisionChange, timeMs: number): void {
+  for (const { key, previous, expired } of events) {
+    const isAlive = !previous?.expiresAtMs || previous.expiresAtMs > timeMs;
+    check(expired || isAlive, 'I25', () => `revision ${revision} finds ${key} after its TTL`);
   }
 }

@@ -6,6 +6,7 @@ import type {
 } from '../../../src/node/kv/commands/command.ts';
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import type { Entry } from '../../../src/node/raft/entry.ts';
+import { changesByCommand } from '../../support/kv/command-changes.ts';
 import { check } from './violation.ts';
 
 /** An entry as the state machine applied it. */
@@ -51,17 +52,16 @@ export class RequestsOnce {
 
   applied(entry: Entry, { commands, outcomes, changes }: AppliedCommands): void {
     let next = 0;
-    commands.forEach((command, position) => {
-      const outcome = outcomes[position];
-      if (command.type === 'rejected' || outcome === undefined) return;
-      // A command that changes nothing, or is answered again, has the revision of an earlier
-      // change.
-      const hasChanged = 'revision' in outcome && outcome.revision === changes[next]?.revision;
-      if (hasChanged) next += 1;
-      if (command.request !== undefined) {
+    for (const { command, outcome, expiries, change } of changesByCommand(commands, {
+      outcomes,
+      changes,
+    })) {
+      const hasChanged = change !== undefined;
+      next += expiries.length + Number(hasChanged);
+      if (command.type !== 'rejected' && command.request !== undefined) {
         this.#applied(command.request, outcome, { entry, hasChanged });
       }
-    });
+    }
     check(next === changes.length, 'I22', () => {
       return `entry ${entry.index} made ${changes.length} changes, ${next} of them by its commands`;
     });

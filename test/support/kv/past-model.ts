@@ -15,6 +15,7 @@ import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { BackupReader } from '../../../src/node/server/administration/backup-reader.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { changesByCommand } from './command-changes.ts';
 
 type Asked = Exclude<LoggedCommand, { type: 'rejected' }>;
 type Moment = Pick<Store, 'timeMs' | 'wallMs' | 'clusterVersion'>;
@@ -29,15 +30,12 @@ export class PastModel {
   readonly #owed = new Map<ByteString, { revisions: number[]; untilMs: number }>();
 
   /** Checks the authors and the counters of an entry. Its users and notes must be ASCII. */
-  applied(commands: readonly LoggedCommand[], { outcomes, changes }: AppliedEntry, at: Moment) {
-    let next = 0;
-    for (const [position, command] of commands.entries()) {
-      const [outcome, change] = [outcomes[position], changes[next]];
-      if (command.type === 'rejected' || !outcome || !('revision' in outcome)) continue;
+  applied(commands: readonly LoggedCommand[], entry: AppliedEntry, at: Moment) {
+    for (const { command, outcome, expiries, change } of changesByCommand(commands, entry)) {
+      for (const expiry of expiries) this.#changed({ type: 'expire', keysMax: 0 }, expiry, at);
+      if (command.type === 'rejected' || !('revision' in outcome)) continue;
       this.#forget(command, at.timeMs);
-      if (outcome.revision !== change?.revision) continue;
-      this.#changed(command, change, at);
-      next += 1;
+      if (change) this.#changed(command, change, at);
     }
   }
 
@@ -143,6 +141,11 @@ export function resultOf<Result>(steps: Iterator<void, Result>): Result {
 
 export function newStore(version: number = clusterVersions.current): Store {
   return new Store({ ...emptyState(), cluster: { id: '0'.repeat(16), version } });
+}
+
+/** Applies one batch at this time. */
+export function applyAt(store: Store, timeMs: number, ...commands: Command[]): AppliedEntry {
+  return store.apply({ index: store.appliedIndex + 1, data: encodeBatch(timeMs, commands) });
 }
 
 /** The commands that restore a backup of this view. */

@@ -256,5 +256,7 @@ export type Refused =
   | { readonly type: 'noRevision'; readonly why: 'compacted' | 'future' }
   /** The request key was used for another command. */
   | { readonly type: 'requestReused' }
+  /** The request was answered before a restore, which may have undone its effect. */
+  | { readonly type: 'requestBeforeRestore' }
   /** The request was answered so long ago that the answer is forgotten. */
   | { readonly type: 'requestForgotten' };

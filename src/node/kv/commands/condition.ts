@@ -1,6 +1,7 @@
 import { mokv } from '../../../api/gen/messages.js';
-import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import type { StoredBytes } from '../../../shared/stored-bytes.ts';
+import { type KeyRange, rangeOfKey } from '../key-range.ts';
 import { isAlias, wideLeaseId } from '../leases.ts';
 import type { Item } from '../tree/items.ts';
 
@@ -33,6 +34,10 @@ export function hasEmptyCondition(part: {
   readonly condition?: Condition;
 }): boolean {
   return part.condition?.empty === true;
+}
+
+export function rangeOfCompare({ key, end }: Compare): KeyRange {
+  return end ? { start: key, end: byteStringOf(end) || undefined } : rangeOfKey(key);
 }
 
 /** Undefined when this version does not know the relation, or what is compared. */

@@ -57,6 +57,7 @@ export function messageOfOutcome(outcome: CommandOutcome): Message {
     case 'leaseExists':
     case 'noRevision':
     case 'requestReused':
+    case 'requestBeforeRestore':
     case 'requestForgotten':
       // Sessions remember neither the outcomes of etcd's API and of upkeep, nor that a request could not be answered.
       return {};

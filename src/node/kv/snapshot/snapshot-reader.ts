@@ -128,6 +128,7 @@ export class SnapshotReader {
         throw corrupt(`record ${this.#records} is a header, only the first may be one`);
       this.#header = decodedHeader(record.header);
       this.#retention = emptyRetentionOf(record.header);
+      this.#sessions.restores = record.header.restores ?? 0;
       this.#staged = new StagedRestore(byteStringOf(record.header.restoreId ?? noBytes));
     } else if (this.#header) {
       this.#acceptOwn(record, this.#header);
@@ -339,14 +340,14 @@ function readTimeline({ timeMs, wallMs, isContinuous, epochs }: mokv.v1.Snapshot
 }
 
 function requestOfRecord(
-  { sequence, commandHash, outcome }: mokv.v1.ISnapshotRequest,
+  { sequence, commandHash, outcome, restores }: mokv.v1.ISnapshotRequest,
   position: number,
 ): AnsweredRequest {
   const remembered = outcome ? outcomeOfMessage(outcome) : undefined;
   if (!sequence || remembered === undefined) {
     throw corrupt(`record ${position} remembers an answer of no known kind`);
   }
-  return { sequence, commandHash: commandHash ?? 0, outcome: remembered };
+  return { sequence, commandHash: commandHash ?? 0, outcome: remembered, restores: restores ?? 0 };
 }
 
 function itemRecordOf(record: mokv.v1.SnapshotRecord): ItemRecord {

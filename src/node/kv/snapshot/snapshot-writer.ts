@@ -259,6 +259,7 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
     lastLeaseId,
     leases: leases.size,
     clients: sessions.size,
+    restores: sessions.restores || null,
     staged: staged.size,
     restoreId: bytesOf(staged.restoreId),
     ...(cluster === undefined ? {} : { clusterId: cluster.id, clusterVersion: cluster.version }),
@@ -315,6 +316,6 @@ function* clientRecords({
   } while (at < requests.length);
 }
 
-function requestMessage({ sequence, commandHash, outcome }: AnsweredRequest) {
-  return { sequence, commandHash, outcome: messageOfOutcome(outcome) };
+function requestMessage({ sequence, commandHash, outcome, restores }: AnsweredRequest) {
+  return { sequence, commandHash, outcome: messageOfOutcome(outcome), restores: restores || null };
 }

@@ -1,6 +1,6 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
 import type { Footprint } from '../footprint.ts';
-import { contains } from '../key-range.ts';
+import { contains, isOneKey, type KeyRange } from '../key-range.ts';
 import { ItemRange, itemOf } from './item-range.ts';
 import {
   append,
@@ -199,16 +199,23 @@ export class Items implements ItemsView {
     }
   }
 
-  /** Whether a key from `start` to before `end` has a time of its own that is over at `timeMs`. */
-  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {
-    if (this.firstExpiryMs > timeMs) return false;
+  /** The keys of a range whose own TTL has expired at `timeMs`, in byte order. */
+  *overdue(range: KeyRange, timeMs: number): Generator<ByteString, void, undefined> {
+    const { start, end } = range;
     const skips: Walk['skips'] = ({ firstExpiryMs }) => firstExpiryMs > timeMs;
-    for (const packed of this.#packedIn({ start, end, skips })) {
-      const expiresAtMs = expiryOf(packed);
-      if (expiresAtMs === 0 || expiresAtMs > timeMs) continue;
-      if (contains({ start, end }, keyOf(packed))) return true;
+    const candidates = isOneKey(range)
+      ? [this.#find(start)]
+      : this.#packedIn({ start, end, skips });
+    for (const packed of candidates) {
+      const expiresAtMs = packed === undefined ? 0 : expiryOf(packed);
+      if (packed === undefined || expiresAtMs === 0 || expiresAtMs > timeMs) continue;
+      const key = keyOf(packed);
+      if (contains(range, key)) yield key;
     }
-    return false;
+  }
+
+  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {
+    return this.firstExpiryMs <= timeMs && !this.overdue({ start, end }, timeMs).next().done;
   }
 
   /** Sets the item of a key, or removes the key. */

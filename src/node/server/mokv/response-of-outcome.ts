@@ -142,6 +142,7 @@ export function outcomeResultOf(
     case 'notFound':
     case 'noCounter':
     case 'requestReused':
+    case 'requestBeforeRestore':
     case 'requestForgotten':
     case 'leaseExists':
     case 'noRevision': {

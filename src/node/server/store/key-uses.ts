@@ -1,4 +1,4 @@
-import { type ByteString, byteStringOf, isText, textOf } from '../../../shared/byte-string.ts';
+import { type ByteString, isText, textOf } from '../../../shared/byte-string.ts';
 import type {
   CommandOutcome,
   Transaction,
@@ -7,13 +7,12 @@ import type {
   TransactionResult,
   Write,
 } from '../../kv/commands/command.ts';
-import type { Compare } from '../../kv/commands/condition.ts';
+import { rangeOfCompare } from '../../kv/commands/condition.ts';
 import { isIncrement } from '../../kv/commands/increment.ts';
 import {
   isOneKey,
   type KeyRange,
   type RangeName,
-  rangeOfKey,
   rangeOfName,
   rangeOfPrefix,
 } from '../../kv/key-range.ts';
@@ -84,10 +83,6 @@ function usesOfTransaction(
 function revealsValue(write: Write): boolean {
   if ('increment' in write || ('returnPrevious' in write && write.returnPrevious)) return true;
   return 'condition' in write && Boolean(write.condition.value);
-}
-
-export function rangeOfCompare({ key, end }: Compare): KeyRange {
-  return end ? { start: key, end: byteStringOf(end) || undefined } : rangeOfKey(key);
 }
 
 export function namedRange(given: RangeName | null | undefined): NamedRange {

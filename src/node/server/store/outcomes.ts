@@ -53,6 +53,16 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
       return new MokvError('ALREADY_EXISTS', 'the request id was used for another write', {
         hint: 'nothing was written; give each write an id of its own',
       });
+    case 'requestBeforeRestore':
+      // Clients of all releases treat this code as final, and do not mistake it for a failed condition.
+      return new MokvError(
+        'ALREADY_EXISTS',
+        'the request ID was used before a restore, which may have undone that write',
+        {
+          hint: 'nothing was written now; read the key, and use a new request ID to write again',
+          metadata: { reason: 'restored' },
+        },
+      );
     case 'requestForgotten':
       return new MokvError('OUTCOME_UNKNOWN', 'what became of this request is no longer known', {
         hint: 'read the key to find out',

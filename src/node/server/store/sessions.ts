@@ -2,6 +2,7 @@ import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-
 import type { MokvError } from '../../../shared/errors.ts';
 import type { ClientSession } from '../../kv/client-sessions.ts';
 import type { Command, RequestKey } from '../../kv/commands/command.ts';
+import { formatSessionName } from '../../kv/separate-sessions.ts';
 import type { LocalNode } from '../local-node.ts';
 import { invalid } from '../refusals.ts';
 
@@ -103,7 +104,7 @@ function latestOf(sessions: ClientSession[], count: number): ClientSession[] {
 
 function summaryOf(session: ClientSession, timeMs: number): SessionSummary {
   const { client, firstOpen, seenMs, requests } = session;
-  const [user = '', ...name] = textOf(client).split('\0');
+  const [user = '', ...name] = textOf(formatSessionName(client)).split('\0');
   return {
     user,
     client: name.join('\0'),

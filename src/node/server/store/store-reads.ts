@@ -8,10 +8,11 @@ import { keptViewAt } from '../../kv/retention/kept-past.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Item } from '../../kv/tree/items.ts';
+import { usedRanges } from '../../kv/used-ranges.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
 import { checkContents, compacted, notKept, removedNode } from '../refusals.ts';
-import { type Caller, rangeOfCompare } from './key-uses.ts';
+import type { Caller } from './key-uses.ts';
 import { keyNotFound } from './outcomes.ts';
 import { Waits, waitMs } from './waits.ts';
 
@@ -131,15 +132,8 @@ export class StoreReads {
 
   /** Answers a transaction that only reads, without the log. */
   async query(query: Query, consistency: Consistency, reader: Reader): Promise<CommandOutcome> {
-    const parts = [query, ...operationsOf(query)];
-    const compared = parts.flatMap((part) =>
-      part.type === 'txn' ? part.compares.map(rangeOfCompare) : [],
-    );
-    const ranges = parts.filter((part) => part.type === 'range');
-    await this.#readable(
-      consistency,
-      compared.concat(ranges.filter(({ revision }) => revision === 0)),
-    );
+    await this.#readable(consistency, usedRanges(query, this.#node));
+    const ranges = operationsOf(query).filter((part) => part.type === 'range');
     // The query would go back to an old revision without a pause.
     const old = ranges.find(({ revision }) => revision > 0);
     if (old !== undefined) await this.#node.viewAt(old.revision);

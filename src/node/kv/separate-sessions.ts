@@ -1,0 +1,33 @@
+import type { ByteString } from '../../shared/byte-string.ts';
+
+/** Users and clients are UTF-8, which never has this byte. */
+const separator = '\xff';
+
+/** The name of a session that holds only this request (docs/internals/decisions.md, "Request IDs"). */
+export function separateSessionName(client: ByteString, sequence: number): ByteString {
+  return `${client}${separator}${sequence}` as ByteString;
+}
+
+/** The name of any session as users write it: CLIENT, or CLIENT/NUMBER. */
+export function formatSessionName(name: ByteString): ByteString {
+  return name.replace(separator, '/') as ByteString;
+}
+
+/** Counts the separate sessions of each client, so that the requests of other clients need no second lookup. */
+export class SeparateSessions {
+  readonly #counts = new Map<string, number>();
+
+  existFor(client: ByteString): boolean {
+    return this.#counts.has(client);
+  }
+
+  /** Ignores the name of a client's main session. */
+  count(name: ByteString, change: 1 | -1): void {
+    const end = name.lastIndexOf(separator);
+    if (end === -1) return;
+    const client = name.slice(0, end);
+    const count = (this.#counts.get(client) ?? 0) + change;
+    if (count > 0) this.#counts.set(client, count);
+    else this.#counts.delete(client);
+  }
+}

@@ -1,0 +1,45 @@
+import type { Command, LoggedCommand, TransactionOperation } from './commands/command.ts';
+import { rangeOfCompare } from './commands/condition.ts';
+import { type KeyRange, rangeOfKey } from './key-range.ts';
+import type { Lease } from './leases.ts';
+import { operationsOf } from './transaction.ts';
+
+const limits = {
+  /** The keys of a larger lease count as one range. It is a rule of the state machine. */
+  leaseKeysMax: 1000,
+} as const;
+
+interface LeaseSource {
+  lease(id: number): Lease | undefined;
+}
+
+type Part = Command | LoggedCommand | TransactionOperation<unknown>;
+
+/** The present keys that a command may read or change, in either branch of a transaction. */
+export function usedRanges(command: Command | LoggedCommand, store: LeaseSource): KeyRange[] {
+  if (command.type === 'revokeLease') return rangesOfLease(store.lease(command.leaseId));
+  if (command.type !== 'txn') return rangesOf(command);
+  return [command, ...operationsOf<unknown>(command)].flatMap(rangesOf);
+}
+
+function rangesOf(part: Part): KeyRange[] {
+  switch (part.type) {
+    case 'txn':
+      return part.compares.map(rangeOfCompare);
+    case 'range':
+      return part.revision === 0 ? [part] : [];
+    case 'deleteRange':
+    case 'purge':
+      return [part];
+    default:
+      return 'key' in part ? [rangeOfKey(part.key)] : [];
+  }
+}
+
+/** A key can have both a lease and a TTL. */
+function rangesOfLease(lease: Lease | undefined): KeyRange[] {
+  const keys = lease?.keys;
+  const span = keys?.span;
+  if (keys === undefined || span === undefined) return [];
+  return keys.size > limits.leaseKeysMax ? [span] : Array.from(keys, rangeOfKey);
+}

@@ -1,0 +1,41 @@
+import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/commands/command.ts';
+import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
+import type { AppliedEntry } from '../../../src/node/kv/store.ts';
+
+/** What one command of an entry did. */
+export interface CommandChanges {
+  readonly command: LoggedCommand;
+  readonly outcome: CommandOutcome;
+  /** Overdue keys that were deleted since the change before, by this command or by one that changed nothing else. */
+  readonly expiries: readonly RevisionChange[];
+  readonly change: RevisionChange | undefined;
+}
+
+/**
+ * Matches the changes of an entry with its commands. A command that changes nothing, or is answered again, has the
+ * revision of an earlier change. Expiries that no later revision follows go to the last command.
+ */
+export function changesByCommand(
+  commands: readonly LoggedCommand[],
+  { outcomes, changes }: Pick<AppliedEntry, 'outcomes' | 'changes'>,
+): CommandChanges[] {
+  const left = [...changes];
+  const takeExpiries = (end: number): RevisionChange[] => {
+    const count = left.findIndex((change) => change.revision >= end || !isExpiry(change));
+    return left.splice(0, count === -1 ? left.length : count);
+  };
+  return commands.map((command, position) => {
+    const outcome = outcomes[position] as CommandOutcome;
+    const revision = 'revision' in outcome ? outcome.revision : 0;
+    const endsKeys =
+      (outcome.type === 'expired' || outcome.type === 'revoked') && outcome.deleted > 0;
+    const expiries = takeExpiries(endsKeys ? revision : revision + 1);
+    const change = left[0]?.revision === revision ? left.shift() : undefined;
+    if (position === commands.length - 1) expiries.push(...takeExpiries(Number.POSITIVE_INFINITY));
+    return { command, outcome, expiries, change };
+  });
+}
+
+function isExpiry({ events }: RevisionChange): boolean {
+  return events.length > 0 && events.parts.every(({ expired }) => expired);
+}
