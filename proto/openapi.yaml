@@ -344,7 +344,7 @@ components:
         500: mokv has a bug.
       content: *failure
     ReusedIdResponse:
-      description: The Idempotency-Key was used for another write.
+      description: The Idempotency-Key was used for another write, or before a restore.
       content: *failure
     OutcomeUnknownResponse:
       description: The write may have been applied. Repeat it only with the same Idempotency-Key.

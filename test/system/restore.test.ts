@@ -50,6 +50,24 @@ describe('a snapshot that is restored', () => {
     expect(next.revision).toBe(answer.revision + 1);
   });
 
+  it('rejects retries of earlier writes, and accepts the new writes of the same client', async () => {
+    const key = `${ownPrefix()}release`;
+    const requestId = { client: 'deploy', sequence: 41 };
+    await client.set(key, text('40'));
+    const saved = await save();
+    await client.set(key, text('41'), { requestId });
+    await client.cluster.restoreSnapshot({ read: () => Readable.from(saved) });
+    const error = { code: 'ALREADY_EXISTS', metadata: { reason: 'restored' } };
+    const failure = { type: 'failure', error };
+    // Concurrent writes share a pipeline.
+    const retries = [1, 2, 3].map(() => client.set(key, text('41'), { requestId }));
+    expect(await Promise.allSettled(retries)).toMatchObject(retries.map(() => ({ reason: error })));
+    const batched = await client.batch([{ type: 'set', key, value: text('41'), requestId }]);
+    expect(batched).toMatchObject([failure]);
+    expect(await client.outcome(requestId)).toMatchObject({ known: true, result: failure });
+    expect((await client.increment(key, 2)).counter).toBe(42n);
+  });
+
   it('brings back authors, counters and kept versions, which also outlast a crash of all nodes', async () => {
     const prefix = ownPrefix();
     const key = `${prefix}n`;

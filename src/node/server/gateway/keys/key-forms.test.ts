@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { buffer, text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { newStore, restoreOf } from '../../../../../test/support/kv/past-model.ts';
 import { HttpClient, httpVersions } from '../../../../../test/support/server/http-client.ts';
 import {
   expectDescribed,
@@ -253,6 +254,16 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
       Object.keys(operations).join(', '),
     );
     expect(server.node.commands).toEqual([]);
+  });
+
+  it('rejects an Idempotency-Key from before a restore, and applies an unused one', async () => {
+    server.node.restore(newStore());
+    const put = (id: string) => ask('PUT a', { 'idempotency-key': id }, 'one');
+    const backup = restoreOf(server.node.view());
+    expect((await put('order/17')).status).toBe(201);
+    server.node.applyBatch(backup);
+    expect((await put('order/17')).status).toBe(422);
+    expect((await put('order/16')).status).toBe(201);
   });
 
   it('checks the conditions of a write', async () => {
