@@ -164,6 +164,32 @@ describe('a write of a range', () => {
     expect(replica.store.keys).toBe(3);
   });
 
+  it('waits for the expiry of the overdue keys of a restore in flight', () => {
+    const harness = new ReplicaHarness(['n1'], { clusterVersion: clusterVersions.current });
+    const { replica } = harness;
+    const restoreId = key('r');
+    const keys = Array.from({ length: 3000 }, (_, at) => ({ ...set(`s/${at}`), expiresAtMs: 1 }));
+    const runUntil = (isDone: () => boolean) => {
+      for (let ticks = 0; ticks < 1000 && !isDone(); ticks += 1) {
+        harness.tick();
+        harness.settle();
+      }
+    };
+    harness.lead();
+    replica.propose({ type: 'stageRestore', restoreId, keys }, () => {});
+    runUntil(() => replica.store.clusterVersion === clusterVersions.current);
+    let answer: unknown;
+    replica.propose({ type: 'finishRestore', restoreId, keys: 3000, revision: 0 }, () => {});
+    replica.propose(deleteAll, (_, outcome) => {
+      answer = outcome;
+    });
+    runUntil(() => answer !== undefined);
+    expect(answer).toMatchObject({ deleted: 0 });
+    const sizes = harness.changes.map(({ events }) => events.length);
+    expect(sizes.reduce((sum, size) => sum + size)).toBe(3000);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(1000);
+  });
+
   it('waits until a new leader has applied the entries of earlier ones', () => {
     const mustWait = waitsForExpiry(new Store(), 0, false);
     expect([deleteAll, set('a')].map((command) => mustWait?.(command))).toEqual([true, false]);

@@ -66,7 +66,7 @@ export class Expiry {
 /**
  * Returns a test for the commands of one disk write, in their order: whether a command must wait until `Expiry` has
  * deleted the overdue keys of its ranges. Undefined if none must. A store that is not `isCurrent` lacks entries of
- * earlier leaders, so it may have any number of such keys.
+ * earlier leaders, or a restore in flight, and these may bring any number of such keys.
  */
 export function waitsForExpiry(
   store: Store,

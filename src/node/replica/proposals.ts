@@ -46,6 +46,7 @@ export class Proposals {
   readonly #waitingBytesMax: number;
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
+  #finishingRestores = 0;
   /**
    * By index, which can have several entries: a leader that lost leadership and has it again can propose at the index
    * of an entry whose fate is still open, because another node may have that entry and win an election with it.
@@ -66,6 +67,11 @@ export class Proposals {
     return this.hasWaiting || this.#pending.size > 0;
   }
 
+  /** Whether a command that replaces all keys is queued or in flight. */
+  get isFinishingRestore(): boolean {
+    return this.#finishingRestores > 0;
+  }
+
   add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
     const bytes =
       commandBytes(command) + (command.note?.length ?? 0) + (command.changeset?.length ?? 0);
@@ -76,8 +82,17 @@ export class Proposals {
       done(overloaded(message, 'nothing was written; retry later, or raise memory-max'), undefined);
       return;
     }
-    this.#waiting.push({ command, bytes, done, sequence });
+    const answer = command.type === 'finishRestore' ? this.#countRestore(done) : done;
+    this.#waiting.push({ command, bytes, done: answer, sequence });
     this.#waitingBytes += bytes;
+  }
+
+  #countRestore(done: Done<CommandOutcome>): Done<CommandOutcome> {
+    this.#finishingRestores += 1;
+    return (...result) => {
+      this.#finishingRestores -= 1;
+      done(...result);
+    };
   }
 
   /** Whether a waiting command needs a later cluster version, if only to keep its author. */

@@ -376,7 +376,8 @@ export class Replica {
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
     const allowance = this.#largeWrites.allowance(isLeader ? logRoom : 'ample', now);
-    const isCurrent = this.#appliedTerm === this.term;
+    const isRestoring = this.#proposals.isFinishingRestore && this.store.stagedBytes > 0;
+    const isCurrent = this.#appliedTerm === this.term && !isRestoring;
     const mustWait = isLeader ? waitsForExpiry(this.store, timeMs, isCurrent) : undefined;
     return this.#proposals.takeBatches(format, allowance, mustWait);
   }
