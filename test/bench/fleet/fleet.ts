@@ -8,7 +8,7 @@ const clientsPerProcessMax = 5000;
 type Order =
   | { readonly type: 'connect' | 'join'; readonly roundRobin: boolean; readonly atOnce: boolean }
   | { readonly type: 'list' | 'renew' | 'count' }
-  | { readonly type: 'awaitConnections'; readonly connections: number }
+  | { readonly type: 'awaitConnections' | 'awaitHandshakes'; readonly connections: number }
   | { readonly type: 'awaitRevision'; readonly revision: number };
 
 interface Counts {

@@ -131,7 +131,9 @@ function startClients(run: Run, figure: 'login' | 'join'): Promise<void> {
   const order = { type: figure === 'join' ? 'join' : 'connect', roundRobin, atOnce } as const;
   return withoutElection(run, nodes, async () => {
     const cpuSeconds = cpuSecondsOf(pidsOf(system));
-    report(figure, await msOf(() => fleet.all(order).then(() => untilConnected(run))));
+    // A node that closes unused connections would keep the clients from having all of theirs at the same time.
+    const connected = () => untilConnected(run, 'awaitHandshakes');
+    report(figure, await msOf(() => fleet.all(order).then(connected)));
     report(`${figure}Cpu`, 1000 * (cpuSecondsOf(pidsOf(system)) - cpuSeconds));
   });
 }
@@ -185,11 +187,14 @@ async function startAgain(run: Run, { program, target }: Node): Promise<void> {
   const change = () => withEtcdApi(target, changeSoon);
   const { revision } = await untilFound([program], 'a node to serve again', change, limits.waitMs);
   await run.fleet.all({ type: 'awaitRevision', revision });
-  await untilConnected(run);
+  await untilConnected(run, 'awaitConnections');
 }
 
-function untilConnected({ fleet, nodes, roundRobin }: Run): Promise<void> {
-  return fleet.all({ type: 'awaitConnections', connections: roundRobin ? nodes.length : 1 });
+function untilConnected(
+  { fleet, nodes, roundRobin }: Run,
+  type: 'awaitConnections' | 'awaitHandshakes',
+): Promise<void> {
+  return fleet.all({ type, connections: roundRobin ? nodes.length : 1 });
 }
 
 async function withoutElection(

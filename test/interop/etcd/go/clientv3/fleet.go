@@ -72,6 +72,10 @@ func fleet() {
 				}
 				<-starting
 			})
+		case "awaitHandshakes":
+			for _, member := range members {
+				until("handshakes", func() bool { return member.opened.Load() >= order.Connections })
+			}
 		case "list":
 			each(func(member *fleetMember) { member.list() })
 		case "renew":
