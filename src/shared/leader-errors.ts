@@ -3,6 +3,9 @@ import { MokvError } from './errors.ts';
 /** The `reason` in the metadata of an error: leadership moves, nothing was done, and the next leader can do it. */
 export const leaderChange = 'leader-change';
 
+/** The `reason` in the metadata of OUTCOME_UNKNOWN: the leader was lost, and a retry at the next one can succeed. */
+export const leaderLost = 'leader-lost';
+
 /** The `reason` in the metadata of an error: the limit that was reached is that of the node, not that of a user. */
 export const overload = 'overload';
 
@@ -41,7 +44,15 @@ export function isForLeader(error: unknown): boolean {
   return error instanceof MokvError && isLeaderRefusal(error);
 }
 
-/** The same for the failure of an operation in a batch. */
+/**
+ * Whether the state machine returned this error. If so, an earlier attempt with the same request id was not applied,
+ * and never will be.
+ */
+export function isVerdict(code: string | null | undefined): boolean {
+  return code === 'CONDITION_FAILED' || code === 'NOT_FOUND' || code === 'ALREADY_EXISTS';
+}
+
+/** The same as `isForLeader`, for the failure of an operation in a batch. */
 export function isLeaderRefusal({
   code,
   metadata,

@@ -14,6 +14,17 @@ export interface CallLimits {
   /** How long the call may go on without any progress. */
   readonly patienceMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  readonly control?: AttemptControl | undefined;
+}
+
+/** Lets routing observe an attempt and take it away from its server. An AbortController would cost each call more. */
+export interface AttemptControl {
+  /** The time without progress. Routing counts it, and each response resets it. */
+  idleMs: number;
+  /** The size of the requests since the last response. */
+  sentBytes: number;
+  /** Fails the attempt as a lost connection would. Set by the step that is waiting for the server. */
+  abandon: ((reason: string) => void) | undefined;
 }
 
 /** The limits of a stream once it has begun: with `patienceMs` it may take as long as it makes progress. */

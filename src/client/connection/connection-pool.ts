@@ -38,6 +38,10 @@ export class ConnectionPool {
     return connection;
   }
 
+  get(address: string): Connection | undefined {
+    return this.#connections.get(address);
+  }
+
   inFlight(address: string): number {
     return this.#connections.get(address)?.inFlight ?? 0;
   }

@@ -5,7 +5,7 @@ import { keysService, type Method } from '../../api/services.ts';
 import { isAnswerOfMokv } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
-import { type CallLimits, pause } from './call-limits.ts';
+import { type AttemptControl, type CallLimits, pause } from './call-limits.ts';
 import { type FailedCall, malformedAnswer } from './call-status.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { connectionFailure } from './connection-failure.ts';
@@ -76,6 +76,11 @@ export class Connection {
     return this.#isMokv;
   }
 
+  /** Changes whenever the server sends anything on the current session. */
+  get bytesRead(): number {
+    return this.#subchannel.session?.bytesRead ?? 0;
+  }
+
   /** Undefined unless the connection is ready. Through a load balancer, each session may lead to another server. */
   get session(): Pick<Http2Session, 'forwards' | 'begunMs'> | undefined {
     return this.#subchannel.state === 'ready' ? this.#subchannel.session : undefined;
@@ -85,7 +90,8 @@ export class Connection {
    * Resolves when the connection is ready. Rejects with UNAVAILABLE, UNAUTHENTICATED or CANCELLED; nothing was sent
    * then.
    */
-  async ready({ deadline, signal }: CallLimits, wait: Wait = 'fully'): Promise<void> {
+  async ready(call: CallLimits, wait: Wait = 'fully'): Promise<void> {
+    const { deadline, signal } = call;
     this.#subchannel.followRenewal();
     const giveUpAt = Math.min(deadline, Date.now() + this.#waitMs(wait));
     for (;;) {
@@ -95,13 +101,10 @@ export class Connection {
       if (state === 'ready') return;
       if (Date.now() >= giveUpAt) throw this.#noAnswer();
       this.#isMokv = false;
-      if ((await within(this.#subchannel.connect(), giveUpAt, signal)) !== 'failed') continue;
-      if (this.#closing.signal.aborted) continue;
-      this.#diagnosis ??= connectionFailure(this.#endpoint, this.#security).finally(() => {
-        this.#diagnosis = undefined;
-      });
-      const failure = await this.#diagnosis;
-      if (failure !== undefined) throw failure;
+      const attempt = await within(this.#subchannel.connect(), giveUpAt, call);
+      if (attempt === 'abandoned') throw this.#noAnswer();
+      if (attempt !== 'failed' || this.#closing.signal.aborted) continue;
+      await this.#diagnose();
       await pause(limits.reconnectMs, signal, this.#closing.signal);
     }
   }
@@ -113,7 +116,7 @@ export class Connection {
     callLimits: CallLimits,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      const listener = this.#singleAnswer(method.path, resolve, reject);
+      const listener = this.#singleAnswer(resolve, reject);
       this.#open(method, callLimits, listener).sendOnly(request);
     });
   }
@@ -144,7 +147,7 @@ export class Connection {
     callLimits: CallLimits,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      const listener = this.#singleAnswer(method.path, resolve, reject);
+      const listener = this.#singleAnswer(resolve, reject);
       const call = this.#open(method, callLimits, listener);
       sendAll(call, requests).catch((error: unknown) => {
         reject(error);
@@ -157,8 +160,9 @@ export class Connection {
   duplex<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     listener: CallListener<Response>,
+    control?: AttemptControl,
   ): OpenCall<RequestShape, Response> {
-    return this.#open(method, { deadline: Number.POSITIVE_INFINITY }, listener);
+    return this.#open(method, { deadline: Number.POSITIVE_INFINITY, control }, listener);
   }
 
   /** Has the next calls connect anew. Open ones go on. */
@@ -166,11 +170,25 @@ export class Connection {
     this.#subchannel.retire();
   }
 
+  /** Like `redial`, for a server that is silent. A handshake in progress continues. */
+  giveUp(): void {
+    if (this.#subchannel.state === 'ready') this.#subchannel.session?.giveUp();
+  }
+
   /** Ends its calls with CANCELLED. */
   close(): void {
     this.#closing.abort();
     for (const call of this.#calls) call.cancel();
     this.#subchannel.close();
+  }
+
+  /** Rejects with the cause of a failed attempt to connect, if it finds one. */
+  async #diagnose(): Promise<void> {
+    this.#diagnosis ??= connectionFailure(this.#endpoint, this.#security).finally(() => {
+      this.#diagnosis = undefined;
+    });
+    const failure = await this.#diagnosis;
+    if (failure !== undefined) throw failure;
   }
 
   #waitMs(wait: Wait): number {
@@ -203,8 +221,12 @@ export class Connection {
       : this.#subchannel.open(headers);
     if (stream === undefined) throw new MokvError('UNAVAILABLE', 'the connection was lost');
     const call = new OpenCall<RequestShape, Response>(stream, method, callLimits, {
-      message: (response) => listener.message(response),
+      message: (response) => {
+        this.#isMokv ||= isMokvResponse(method.path, response);
+        listener.message(response);
+      },
       ended: (failure) => {
+        this.#isMokv ||= failure !== undefined && isAnswerOfMokv(failure);
         this.#calls.delete(call);
         listener.ended(failure);
       },
@@ -221,7 +243,6 @@ export class Connection {
 
   /** The listener of a call that is answered with one message. */
   #singleAnswer<Response>(
-    path: string,
     resolve: (response: Response) => void,
     reject: (failure: FailedCall) => void,
   ): CallListener<Response> {
@@ -230,8 +251,6 @@ export class Connection {
       message: (response) => answers.push(response),
       ended: (failure) => {
         const [answer] = answers;
-        this.#isMokv ||=
-          failure === undefined ? isMokvResponse(path, answer) : isAnswerOfMokv(failure);
         if (failure === undefined && answer !== undefined) resolve(answer);
         else reject(failure ?? malformedAnswer('it has no message'));
       },
@@ -256,10 +275,10 @@ function targetOf(endpoint: HostPort, security: ClientSecurity): CallTarget {
 function within<Result>(
   result: Promise<Result>,
   endsAt: number,
-  signal: AbortSignal | undefined,
-): Promise<Result | undefined> {
+  { signal, control }: CallLimits,
+): Promise<Result | 'abandoned' | undefined> {
   return new Promise((resolve) => {
-    const settle = (value?: Result): void => {
+    const settle = (value?: Result | 'abandoned'): void => {
       clearTimeout(timer);
       signal?.removeEventListener('abort', onAbort);
       resolve(value);
@@ -267,6 +286,7 @@ function within<Result>(
     const onAbort = (): void => settle();
     const timer = setTimeout(onAbort, Math.max(endsAt - Date.now(), 0));
     signal?.addEventListener('abort', onAbort, { once: true });
+    if (control !== undefined) control.abandon = () => settle('abandoned');
     void result.then(settle);
   });
 }

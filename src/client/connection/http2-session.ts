@@ -54,7 +54,7 @@ export class Http2Session {
    * call, so this is set only after the server has checked one on this session: the next may lead to another server.
    */
   forwards = false;
-  /** Whether it has ended its watches because the server was silent. */
+  /** Whether it was given up because the server was silent. */
   wasSilent = false;
   #streams = 0;
   readonly #watches = new Set<ClientHttp2Stream>();
@@ -82,6 +82,10 @@ export class Http2Session {
     // An error is always followed by 'close'.
     this.#session.on('error', () => undefined);
     this.attempt = this.#connect(connectMs);
+  }
+
+  get bytesRead(): number {
+    return this.#socket.bytesRead;
   }
 
   /** While it connects, the stream waits. Undefined when the session is over. */
@@ -120,6 +124,13 @@ export class Http2Session {
     this.state = 'retired';
     if (wasConnecting) this.#destroy();
     else if (this.#streams === 0) this.#session.close();
+  }
+
+  /** Retires it because the server is silent. After the last call it closes without waiting for the server. */
+  giveUp(): void {
+    this.wasSilent = true;
+    if (this.#streams === 0) this.#destroy();
+    this.retire();
   }
 
   #connect(connectMs: number): Promise<Attempt> {
@@ -164,7 +175,7 @@ export class Http2Session {
     // After a GOAWAY Node sends no ping, so silence says nothing. Watches move all the same.
     if (this.#session.closed) this.#endWatches('closes the connection');
     else if (hasWatches) {
-      this.wasSilent = true;
+      this.giveUp();
       this.#endWatches('does not answer');
     } else this.#destroy();
   }

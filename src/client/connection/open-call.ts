@@ -2,7 +2,7 @@ import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'nod
 import { frameOf, MessageSplitter } from '../../api/message-frame.ts';
 import type { Method } from '../../api/services.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { type CallLimits, timerMsMax } from './call-limits.ts';
+import { type AttemptControl, type CallLimits, timerMsMax } from './call-limits.ts';
 import {
   cancelledCall,
   FailedCall,
@@ -45,6 +45,7 @@ export class OpenCall<RequestShape, Response> {
   readonly #listener: CallListener<Response>;
   readonly #splitter: MessageSplitter;
   readonly #signal: AbortSignal | undefined;
+  readonly #control: AttemptControl | undefined;
   readonly #deadlineTimer: NodeJS.Timeout | undefined;
   readonly #progressTimer: ProgressTimer | undefined;
   #status: 'OK' | FailedCall | undefined;
@@ -54,7 +55,7 @@ export class OpenCall<RequestShape, Response> {
   constructor(
     stream: ClientHttp2Stream,
     method: MethodOf<RequestShape, Response>,
-    { deadline, patienceMs, signal }: CallLimits,
+    { deadline, patienceMs, signal, control }: CallLimits,
     listener: CallListener<Response>,
   ) {
     this.#stream = stream;
@@ -62,6 +63,8 @@ export class OpenCall<RequestShape, Response> {
     this.#listener = listener;
     this.#splitter = new MessageSplitter((bytes) => this.#take(bytes));
     this.#signal = signal;
+    this.#control = control;
+    if (control !== undefined) control.abandon = (reason) => this.lose(reason);
     signal?.addEventListener('abort', this.#onAbort, { once: true });
     const ms = deadline - Date.now();
     if (ms <= timerMsMax) {
@@ -106,7 +109,7 @@ export class OpenCall<RequestShape, Response> {
   /** @returns whether more may follow at once; if not, await `room` first. */
   send(request: RequestShape): boolean {
     if (this.#isOver) return true;
-    const hasRoom = this.#stream.write(frameOf(this.#method.requestSerialize(request)));
+    const hasRoom = this.#stream.write(this.#frameOf(request));
     if (hasRoom) this.#progressTimer?.stop();
     else this.#progressTimer?.restart();
     return hasRoom;
@@ -114,7 +117,7 @@ export class OpenCall<RequestShape, Response> {
 
   /** Sends the only request of a call. */
   sendOnly(request: RequestShape): void {
-    this.#stream.end(frameOf(this.#method.requestSerialize(request)));
+    this.#stream.end(this.#frameOf(request));
     this.#progressTimer?.restart();
   }
 
@@ -148,14 +151,24 @@ export class OpenCall<RequestShape, Response> {
   }
 
   /** Ends it as if the connection had broken: its answer must not count, and the call may have had an effect. */
-  lose(): void {
-    this.#end(lostCall());
+  lose(reason?: string): void {
+    this.#end(lostCall(reason));
   }
 
   readonly #onAbort = (): void => this.cancel();
 
+  #frameOf(request: RequestShape): Buffer {
+    const frame = frameOf(this.#method.requestSerialize(request));
+    if (this.#control !== undefined) this.#control.sentBytes += frame.length;
+    return frame;
+  }
+
   #receive(piece: Buffer): void {
     if (this.#isOver) return;
+    if (this.#control !== undefined) {
+      this.#control.idleMs = 0;
+      this.#control.sentBytes = 0;
+    }
     this.#progressTimer?.restart();
     try {
       this.#splitter.push(piece);

@@ -3,6 +3,7 @@ import { keysService } from '../../api/services.ts';
 import { errorOfFailure } from '../../api/status.ts';
 import { ChurningMap } from '../../shared/churning-map.ts';
 import { MokvError } from '../../shared/errors.ts';
+import type { AttemptControl } from '../connection/call-limits.ts';
 import { FailedCall } from '../connection/call-status.ts';
 import { isRefusedForCluster } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
@@ -18,13 +19,12 @@ const limits = {
   messageOperationsMax: 512,
   /** A larger operation goes in a message of its own. */
   messageBytesMax: 1024 * 1024,
-  /** How long a server may answer nothing while operations are in flight; then the stream is given up. */
-  silenceMs: 2500,
   /** An idle stream is ended, so that it does not keep the process alive. */
   idleMs: 2000,
 } as const;
 
 interface StreamOptions {
+  readonly control: AttemptControl;
   readonly queue: KeyQueue<PipelinedJob>;
   readonly writes: Writes;
   /** Called for each answer. `isLed` says that it had a result, which proves that there is a leader. */
@@ -67,15 +67,19 @@ export class PipelineStream {
     this.#reject = reject;
     this.#options = options;
     this.#forwarding = connection.session?.forwards ? connection.session : undefined;
-    this.#call = connection.duplex(keysService.pipeline, {
-      message: ({ results }) => this.#take(results),
-      ended: (failure) =>
-        this.#over(
-          failure === undefined
-            ? new MokvError('UNAVAILABLE', 'the server ended the pipeline')
-            : errorOfCall(failure, readErrorOf),
-        ),
-    });
+    this.#call = connection.duplex(
+      keysService.pipeline,
+      {
+        message: ({ results }) => this.#take(results),
+        ended: (failure) =>
+          this.#over(
+            failure === undefined
+              ? new MokvError('UNAVAILABLE', 'the server ended the pipeline')
+              : errorOfCall(failure, readErrorOf),
+          ),
+      },
+      options.control,
+    );
   }
 
   /** Sends as much of the queue as may be in flight. */
@@ -87,7 +91,6 @@ export class PipelineStream {
     while (!this.#isOver && !this.#isFull && this.#refusal === undefined) {
       const jobs = this.#nextJobs();
       if (jobs.length === 0) return;
-      if (this.#inFlight.size === 0) this.#answeredAt = performance.now();
       this.#isFull = !this.#call.send({ operations: jobs.map((job) => this.#messageOf(job)) });
     }
     if (this.#isFull) void this.#sendWhenRoom();
@@ -112,12 +115,12 @@ export class PipelineStream {
     this.send();
   }
 
-  /** Ends the stream when its server is silent or there is nothing to do; called from time to time. */
+  /** Closes the stream when there is nothing to do; called periodically. */
   sweep(): void {
-    const silentMs = performance.now() - this.#answeredAt;
-    if (this.#inFlight.size > 0 && silentMs > limits.silenceMs) {
-      this.#over(new MokvError('UNAVAILABLE', 'the server does not answer'));
-    } else if (this.#inFlight.size === 0 && silentMs > limits.idleMs) this.#over(undefined);
+    if (this.#inFlight.size > 0) return;
+    // An idle stream is not stalled.
+    this.#options.control.idleMs = 0;
+    if (performance.now() - this.#answeredAt > limits.idleMs) this.#over(undefined);
   }
 
   #messageOf(job: PipelinedJob): mokv.v1.IPipelinedOperation {

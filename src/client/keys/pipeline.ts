@@ -1,16 +1,12 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { isVerdict } from '../../shared/leader-errors.ts';
 import { limits as sizes } from '../../shared/size-limits.ts';
+import type { AttemptControl } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { RequestOptions } from '../kv-api.ts';
-import {
-  afterPatience,
-  canResume,
-  isVerdict,
-  lateBefore,
-  lateHint,
-} from '../routing/call-errors.ts';
+import { afterPatience, canResume, lateBefore, lateHint } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { KeyQueue } from './key-queue.ts';
@@ -156,8 +152,11 @@ export class Pipeline {
     const call = { deadline: Number.POSITIVE_INFINITY, signal };
     try {
       while (this.#jobs.size > 0) {
-        await this.#calls.run(keysService.pipeline, callKinds.write, call, (connection) =>
-          this.#serveAt(connection),
+        await this.#calls.run(
+          keysService.pipeline,
+          callKinds.write,
+          call,
+          (connection, { control }) => this.#serveAt(connection, control),
         );
       }
     } catch (error) {
@@ -171,8 +170,9 @@ export class Pipeline {
   /**
    * Resolves when the stream has become idle. Rejects with the failure of this server, so that the next one is tried.
    */
-  async #serveAt(connection: Connection): Promise<void> {
+  async #serveAt(connection: Connection, control: AttemptControl): Promise<void> {
     const stream = new PipelineStream(connection, {
+      control,
       queue: this.#queue,
       writes: this.#writes,
       answered: (isLed) => {

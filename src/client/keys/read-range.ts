@@ -90,7 +90,7 @@ async function* readOn(
   report: RestrictionReporter | undefined,
 ): AsyncGenerator<RangeEntry[], boolean, void> {
   const limit = options.limit || Number.POSITIVE_INFINITY;
-  const kind = readKind(options);
+  const kind = { ...readKind(options), isResumable: true } as const;
   const open = (request: mokv.v1.IRangeRequest) =>
     calls.stream(keysService.range, request, kind, options);
   for await (const message of rangeMessages(position.resume(), open)) {

@@ -1,10 +1,11 @@
 import type { api } from '../../api/gen/messages.js';
 import { keysService, type Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { isVerdict } from '../../shared/leader-errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { RequestId, RequestOptions } from '../kv-api.ts';
-import { errorOfCall, isVerdict, readErrorOf, writeErrorOf } from '../routing/call-errors.ts';
+import { errorOfCall, readErrorOf, writeErrorOf } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { RequestIds } from './request-ids.ts';

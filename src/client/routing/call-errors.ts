@@ -1,6 +1,6 @@
 import { errorOfStatus, isAnswerOfMokv, statusCodes as status } from '../../api/status.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
-import { absentMember } from '../../shared/leader-errors.ts';
+import { absentMember, isVerdict } from '../../shared/leader-errors.ts';
 import { FailedCall } from '../connection/call-status.ts';
 import { isOfOtherCluster } from '../connection/cluster-pin.ts';
 import type { CallOptions } from '../kv-api.ts';
@@ -128,14 +128,6 @@ export function canResume(error: unknown): boolean {
   return code === 'UNAVAILABLE' || code === 'NO_LEADER' || code === 'NOT_LEADER';
 }
 
-/**
- * Whether the state machine gave this error. An earlier attempt under the same request id was not applied then, and
- * will not be.
- */
-export function isVerdict(code: ErrorCode): boolean {
-  return code === 'CONDITION_FAILED' || code === 'NOT_FOUND' || code === 'ALREADY_EXISTS';
-}
-
 /** Whether the leader has done its part, so that the error says nothing against the server or the cluster. */
 export function isAnswerOfLeader({ code, metadata }: MokvError): boolean {
   return isVerdict(code) || metadata.reason === absentMember;
@@ -202,7 +194,7 @@ function reasonOf(error: FailedCall): string {
     case status.CANCELLED:
       return error.source === 'caller' ? 'interrupted' : 'the connection was lost';
     case status.UNAVAILABLE:
-      return 'the connection was lost';
+      return error.source === 'connection' ? error.details : 'the connection was lost';
     default:
       return error.details;
   }

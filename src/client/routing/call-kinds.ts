@@ -25,6 +25,8 @@ export interface CallKind {
   readonly repeat: 'always' | 'by id' | 'never';
   /** A watch tries each server once. When it tries again is decided for all watches together (keys/watch-search.ts). */
   readonly isWatch?: true;
+  /** The caller resumes this stream at another server, so it may be taken from a silent one after it has begun. */
+  readonly isResumable?: true;
   /** The error of a call that may have been sent. */
   errorOf(error: FailedCall): MokvError;
 }

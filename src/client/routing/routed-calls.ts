@@ -26,10 +26,11 @@ import { type ClientState, StateReport } from './client-state.ts';
 import { leaderNamedBy, Route, type Step } from './route.ts';
 import { ServerDiscovery } from './server-discovery.ts';
 import { ServerTable, serversInOrder } from './server-table.ts';
+import { MonitoredAttempt, StallMonitor } from './stall-monitor.ts';
 
 const limits = {
   timeoutMs: 5000,
-  /** A call that can be repeated gives its first server half of its time, but not less than this. */
+  /** A read gives its first server half of its time, but not less than this. */
   attemptMs: 1000,
   /** With less time than this left, the servers are not tried once more: their first errors say more. */
   passMs: 50,
@@ -72,7 +73,8 @@ export interface AttemptTrace {
 }
 
 type NamedMethod = Pick<Method<never, never, never, never>, 'path'>;
-type Attempt<Result> = (connection: Connection, call: CallLimits) => Promise<Result>;
+type Attempt<Result> = (connection: Connection, call: MonitoredCall) => Promise<Result>;
+type MonitoredCall = CallLimits & { readonly control: MonitoredAttempt };
 
 /** A call that may go to one server after the other. */
 interface RoutedCall<Result> extends NamedMethod {
@@ -104,6 +106,7 @@ export class RoutedCalls {
   readonly #connections: ConnectionPool;
   readonly #table: ServerTable;
   readonly #discovery: ServerDiscovery;
+  readonly #stalls: StallMonitor;
   readonly #options: RoutingOptions;
   readonly #closing = new AbortController();
   #redials = 0;
@@ -119,6 +122,7 @@ export class RoutedCalls {
     this.#connections = new ConnectionPool(security, options.clusterId, options.monitoring);
     this.#table = new ServerTable(endpoints, Date.now);
     this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state);
+    this.#stalls = new StallMonitor(this.#table, this.#connections, this.#discovery);
     this.#options = options;
     setMaxListeners(0, this.#closing.signal);
   }
@@ -163,23 +167,24 @@ export class RoutedCalls {
   ): AsyncGenerator<Response, void, void> {
     const call = this.limitsOf(options, streamTimeoutMs);
     const opening = { ...options, ...call };
-    const { address, responses, first } = await this.run(
+    const { control, responses, first } = await this.run(
       method,
       kind,
       opening,
-      async (connection) => {
-        const begun = connection.stream(method, request, whileProgressing(call, options));
-        return { address: connection.address, responses: begun, first: await begun.next() };
+      async (connection, { control }) => {
+        const streaming = whileProgressing({ ...call, control }, options);
+        const begun = connection.stream(method, request, streaming);
+        return { control, responses: begun, first: await begun.next() };
       },
     );
     if (first.done) return;
     try {
       yield first.value;
-      yield* responses;
+      yield* kind.isResumable ? this.#stalls.whileReading(control, responses) : responses;
     } catch (error) {
       // Another server would answer from another point in time, so this stream does not go on there.
       const failure = errorOfCall(error, kind.errorOf);
-      this.#noteFailure(address, kind, failure);
+      this.#noteFailure(control.address, kind, failure);
       throw failure;
     } finally {
       await responses.return();
@@ -229,6 +234,7 @@ export class RoutedCalls {
   close(): void {
     this.#closing.abort();
     this.state.change('closed');
+    this.#stalls.close();
     this.#discovery.close();
     this.#connections.close();
   }
@@ -300,11 +306,24 @@ export class RoutedCalls {
   ): Promise<Result> {
     const begun = performance.now();
     let session: Connection['session'];
+    const control = new MonitoredAttempt(address, kind, call);
     try {
-      const connection = await this.#connections.open(this.#endpointOf(address), call, wait);
+      this.#stalls.begin(control);
+      const { deadline, signal } = call;
+      const endpoint = this.#endpointOf(address);
+      const connection = await this.#connections.open(
+        endpoint,
+        { deadline, signal, control },
+        wait,
+      );
       session = connection.session;
+      control.isSent = true;
       this.#table.wasReached = true;
-      const result = await attempt(connection, this.#partOf(call, kind, connection));
+      const result = await attempt(connection, {
+        deadline: this.#attemptDeadline(deadline, kind),
+        signal,
+        control,
+      });
       this.#answered(address, kind);
       this.trace(path, address, begun);
       return result;
@@ -316,6 +335,8 @@ export class RoutedCalls {
       else this.#noteFailure(address, kind, failure);
       this.trace(path, address, begun, failure);
       throw failure;
+    } finally {
+      this.#stalls.end(control);
     }
   }
 
@@ -343,13 +364,14 @@ export class RoutedCalls {
     return isLate || isFinalLimit(failure, kind, call);
   }
 
-  /** The limits of one attempt: a call that another server could answer as well keeps half of its time for that one. */
-  #partOf(call: CallLimits, kind: CallKind, connection: Connection): CallLimits {
-    const canRepeat = kind.repeat === 'always' || (kind.repeat === 'by id' && connection.isMokv);
-    if (!canRepeat || this.#table.size < 2) return call;
+  /**
+   * A read keeps half of its time for another server, in case this one is responsive but stuck. A write keeps none: only
+   * the leader can apply it, and a retry would queue behind the first attempt.
+   */
+  #attemptDeadline(deadline: number, { repeat }: CallKind): number {
+    if (repeat !== 'always' || this.#table.size < 2) return deadline;
     const now = Date.now();
-    const part = Math.max((call.deadline - now) / 2, limits.attemptMs);
-    return { ...call, deadline: Math.min(now + part, call.deadline) };
+    return Math.min(now + Math.max((deadline - now) / 2, limits.attemptMs), deadline);
   }
 
   /** If a read has used up this server's share of its time, returns a failure after which other servers are tried. */

@@ -1,5 +1,6 @@
 import { kvService } from '../../api/services.ts';
 import { RepeatedTask } from '../../shared/repeated-task.ts';
+import type { CallLimits } from '../connection/call-limits.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import { errorOfCall, readErrorOf } from './call-errors.ts';
 import type { StateReport } from './client-state.ts';
@@ -30,8 +31,6 @@ export class ServerDiscovery {
   readonly #queries = new RepeatedTask(() => this.#queryAll(), limits.pauseMs);
   #isStarted = false;
   #isClosed = false;
-  /** Whether a server answered in this run, if only that this caller may not read the list. */
-  #isAnswered = false;
   /** How often in a row the leader that was named could not be reached. */
   #misses = 0;
 
@@ -53,6 +52,16 @@ export class ServerDiscovery {
     if (this.#isStarted) this.#queries.soon();
   }
 
+  /**
+   * Asks one server for its list, and adopts it. Resolves with an empty list if the server refuses, and with undefined
+   * if it does not answer.
+   */
+  async probe(address: string, signal: AbortSignal): Promise<readonly ListedServer[] | undefined> {
+    const servers = await this.#query(address, { deadline: Number.POSITIVE_INFINITY, signal });
+    if (servers?.length) this.#table.list(servers);
+    return servers;
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#queries.close();
@@ -60,51 +69,48 @@ export class ServerDiscovery {
 
   /** @returns the milliseconds until the next time. */
   async #queryAll(): Promise<number> {
-    this.#isAnswered = false;
+    // A refusal to show the list counts as an answer.
+    let isAnswered = false;
     let isFromLeader = false;
     let isLed = false;
     let hasNew = false;
     const query = async (address: string): Promise<void> => {
-      const servers = await this.#query(address);
-      if (this.#isClosed || isFromLeader || servers.length === 0) return;
+      const servers = await this.#query(address, { deadline: Date.now() + limits.answerMs });
+      isAnswered ||= servers !== undefined;
+      if (this.#isClosed || isFromLeader || !servers?.length) return;
       isFromLeader = servers.some((one) => one.isLeader && one.address === address);
       isLed ||= servers.some(({ isLeader }) => isLeader);
       if (this.#table.list(servers)) hasNew = true;
     };
-    await Promise.all(this.#addresses.map(query));
+    await Promise.all(this.#table.addresses.map(query));
     if (this.#isClosed) return limits.everyMs;
-    this.#connections.keepOnly(new Set(this.#addresses));
+    this.#connections.keepOnly(new Set(this.#table.addresses));
     const { reachesLeader } = this.#table;
     if (reachesLeader) this.#connections.stopForwarding();
     this.#misses = isLed && !reachesLeader ? this.#misses + 1 : 0;
-    if (!this.#isAnswered) this.#state.change('unreachable');
+    if (!isAnswered) this.#state.change('unreachable');
     else if (isLed) this.#state.change('ready');
     if (hasNew) return limits.pauseMs;
     if (reachesLeader) return limits.everyMs;
     return Math.min(limits.leaderlessMs * 2 ** this.#misses, limits.everyMs);
   }
 
-  get #addresses(): string[] {
-    return this.#table.servers(() => 0).map(({ address }) => address);
-  }
-
-  /** The list that one server gives; empty when it gives none. */
-  async #query(address: string): Promise<readonly ListedServer[]> {
+  async #query(address: string, call: CallLimits): Promise<readonly ListedServer[] | undefined> {
     const endpoint = this.#table.endpointOf(address);
-    if (endpoint === undefined) return [];
-    const call = { deadline: Date.now() + limits.answerMs };
+    if (endpoint === undefined) return undefined;
     try {
       const connection = await this.#connections.open(endpoint, call);
       const sentAt = performance.now();
       const { servers, clusterId } = await connection.unary(kvService.getServers, {}, call);
-      this.#isAnswered = true;
       const { id } = this.#connections.pin;
       if (id !== undefined && clusterId !== id) {
         // A server of no cluster yet, or of one without an id. Its list must not replace ours.
         this.#table.failed(address);
         return [];
       }
-      this.#table.measured(address, performance.now() - sentAt);
+      // A longer time is a pause of the server or of this process, not the distance.
+      const rttMs = performance.now() - sentAt;
+      if (rttMs <= limits.answerMs) this.#table.measured(address, rttMs);
       this.#table.reached(address);
       return servers.map(({ id, rpcAddr, isLeader }) => ({
         id: id || undefined,
@@ -114,9 +120,9 @@ export class ServerDiscovery {
     } catch (error) {
       // The list only helps: calls find their way without it.
       const { code } = errorOfCall(error, readErrorOf);
-      this.#isAnswered ||= code !== 'UNAVAILABLE' && code !== 'DEADLINE_EXCEEDED';
+      if (code === 'CANCELLED') return undefined;
       this.#table.failed(address);
-      return [];
+      return code === 'UNAVAILABLE' || code === 'DEADLINE_EXCEEDED' ? undefined : [];
     }
   }
 }

@@ -74,6 +74,10 @@ export class ServerTable {
     return this.#servers.size;
   }
 
+  get addresses(): string[] {
+    return [...this.#servers.keys()];
+  }
+
   get leader(): string | undefined {
     return this.#leader;
   }
@@ -108,6 +112,11 @@ export class ServerTable {
   idOf(address: string): string | undefined {
     const numeric = address.replace(/^localhost:/, '127.0.0.1:');
     return this.#servers.get(address)?.id ?? this.#servers.get(numeric)?.id;
+  }
+
+  /** 0 until it is measured. */
+  rttOf(address: string): number {
+    return this.#servers.get(address)?.rttMs ?? 0;
   }
 
   endpointOf(address: string): HostPort | undefined {

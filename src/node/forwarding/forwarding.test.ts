@@ -10,7 +10,7 @@ import { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
 import { allowAll } from '../server/access/insecure-access.ts';
 import type { AuditedCaller } from '../server/audit.ts';
-import { callLeader } from '../server/grpc/leader-calls.ts';
+import { callLeader, type RetrySafety } from '../server/grpc/leader-calls.ts';
 import { unary } from '../server/grpc/rpc.ts';
 import { Forwarding } from './forwarding.ts';
 
@@ -162,6 +162,62 @@ describe('a call for the leader', () => {
   });
 });
 
+describe('a call whose leader is lost', () => {
+  const writeWith = (node: TestNode, safety: RetrySafety) =>
+    callLeader(node.forwarding, kvService.set, request, {
+      identity: caller,
+      retrySafety: () => safety,
+    });
+  const stalled = async (safety: RetrySafety) => {
+    const { n1, n2 } = await nodes();
+    n2.fails = 'never';
+    const written = writeWith(n1, safety);
+    await until('the call', () => n2.executed[0]);
+    return { n1, n2, written };
+  };
+
+  it('goes to the next leader if it has a request id, and only then', async () => {
+    const { n1, n2, written } = await stalled('by id');
+    const withoutId = writeWith(n1, 'never');
+    await until('the call', () => n2.executed[1]);
+    n1.takeOver();
+    await expect(written).resolves.toMatchObject({ revision: 7 });
+    n2.breakOff();
+    await expect(withoutId).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
+    expect(n1.executed).toHaveLength(1);
+  });
+
+  it('is resent when its connection breaks, but not forever', async () => {
+    const { n2, written } = await stalled('by id');
+    for (let count = 0; count < 4; count += 1) {
+      await until('the call', () => n2.executed[count]);
+      n2.breakOff();
+    }
+    await expect(written).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
+  });
+
+  it.each([
+    ['by id', 'CONDITION_FAILED', 'CONDITION_FAILED'],
+    ['by id', 'RESOURCE_EXHAUSTED', 'OUTCOME_UNKNOWN'],
+    ['always', 'RESOURCE_EXHAUSTED', 'RESOURCE_EXHAUSTED'],
+  ] as const)('with a retry %s that gets %s fails with %s', async (safety, answer, code) => {
+    const { n1, written } = await stalled(safety);
+    n1.fails = new MokvError(answer, 'no');
+    n1.takeOver();
+    await expect(written).rejects.toMatchObject({ code });
+  });
+
+  it('goes to the next leader without a request id if it was never sent', async () => {
+    const { n1, n2 } = await nodes();
+    const written = writeWith(n1, 'never');
+    n2.sockets[0]?.cork();
+    await new Promise(setImmediate);
+    n1.takeOver();
+    await expect(written).resolves.toMatchObject({ revision: 7 });
+    expect([n1.executed, n2.executed]).toEqual([[caller], []]);
+  });
+});
+
 /** Two nodes, of which n2 leads. */
 async function nodes(): Promise<{ readonly n1: TestNode; readonly n2: TestNode }> {
   const [n1, n2] = [new TestNode('n1'), new TestNode('n2')];
@@ -239,6 +295,11 @@ class TestNode {
       audit: new FakeAudit(),
       record: () => {},
     });
+  }
+
+  takeOver(): void {
+    this.leader = this.self;
+    this.forwarding.leaderChanged();
   }
 
   breakOff(): void {

@@ -1,23 +1,41 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { errorOfCallStatus } from '../../api/status-of-error.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { notLeader } from '../../shared/leader-errors.ts';
+import type { Leader } from '../raft/output.ts';
 import type { Gate } from '../server/grpc/call-context.ts';
 import { ForwardedCalls } from '../server/grpc/forwarded-calls.ts';
 import {
   endOfLeaderWait,
   type ForwardedCall,
   failureOf,
+  isConclusive,
   isLeader,
+  isLeaderLost,
   isRefusal,
   type LeaderCalls,
   leaderWait,
+  type RetrySafety,
 } from '../server/grpc/leader-calls.ts';
 import type { Rpc } from '../server/grpc/rpc.ts';
 import { UserSemaphore, writesMaxOf } from '../server/store/store-limits.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
+import { lostLeader } from './leader-connection.ts';
 import { LeaderConnections, type LeaderConnectionsOptions } from './leader-connections.ts';
 import { serveCalls } from './served-connection.ts';
+
+/** Bounds the work of a call whose connection to the leader keeps breaking. */
+const resendsMax = 3;
+
+type Ending = Awaited<ReturnType<LeaderCalls['execute']>>;
+
+/** A call that one leader has not answered yet. */
+interface Attempt {
+  readonly call: ForwardedCall;
+  readonly leaderId: string;
+  end(ending: Ending): void;
+}
 
 export interface ForwardingOptions extends LeaderConnectionsOptions {
   readonly callsPerUserMax: number;
@@ -33,6 +51,7 @@ export class Forwarding implements LeaderCalls {
   readonly #places: UserSemaphore;
   #own: ForwardedCalls | undefined;
   readonly #connections: LeaderConnections;
+  readonly #attempts = new Set<Attempt>();
   #pause: Promise<void> | undefined;
   #isClosed = false;
 
@@ -68,9 +87,20 @@ export class Forwarding implements LeaderCalls {
     });
   }
 
-  async execute(call: ForwardedCall): ReturnType<LeaderCalls['execute']> {
+  async execute(call: ForwardedCall): Promise<Ending> {
     using _place = this.#places.take(call.caller.user ?? '');
-    return await this.#executeSoon(call);
+    return await this.#executeWithResends(call);
+  }
+
+  /** Stops waiting for former leaders, which may be frozen or cut off, wherever the new leader can take over. */
+  leaderChanged(): void {
+    const leaderId = this.#options.node.leader?.id;
+    if (leaderId === undefined) return;
+    this.#connections.cancelDialsExcept(leaderId);
+    for (const attempt of this.#attempts) {
+      if (attempt.leaderId === leaderId || safetyOf(attempt.call) === 'never') continue;
+      attempt.end(lostLeader(attempt.leaderId, 'it is no longer the leader'));
+    }
   }
 
   close(): void {
@@ -78,8 +108,27 @@ export class Forwarding implements LeaderCalls {
     this.#connections.close();
   }
 
-  /** Tries again while nobody leads, or the node that did refuses the call. */
-  async #executeSoon(call: ForwardedCall): ReturnType<LeaderCalls['execute']> {
+  /** Resends a call that is safe to retry when its leader is lost. */
+  async #executeWithResends(call: ForwardedCall): Promise<Ending> {
+    let ending = await this.#executeSoon(call);
+    for (let resends = 0; resends < resendsMax && this.#canResend(call, ending); resends += 1) {
+      const isWrite = safetyOf(call) === 'by id';
+      if (isWrite) call.onResend?.();
+      const next = await this.#executeSoon(call);
+      if (!isWrite || isConclusive(next) || wasLost(next)) ending = next;
+      else break;
+    }
+    return ending;
+  }
+
+  #canResend(call: ForwardedCall, ending: Ending): boolean {
+    if (!wasLost(ending) || call.repeatsItself || call.isCancelled() || this.#isClosed)
+      return false;
+    return safetyOf(call) !== 'never';
+  }
+
+  /** Retries while there is no leader, or a former one rejects the call. */
+  async #executeSoon(call: ForwardedCall): Promise<Ending> {
     const giveUpMs = endOfLeaderWait(call, this.#options.node);
     for (;;) {
       const ending = await this.#attempt(call);
@@ -90,10 +139,22 @@ export class Forwarding implements LeaderCalls {
     }
   }
 
-  async #attempt(call: ForwardedCall): ReturnType<LeaderCalls['execute']> {
-    const { node } = this.#options;
-    const { leader } = node;
+  async #attempt(call: ForwardedCall): Promise<Ending> {
+    const { leader } = this.#options.node;
     if (leader === undefined) return failureOf(notLeader(undefined));
+    const { promise, resolve, reject } = Promise.withResolvers<Ending>();
+    const attempt = { call, leaderId: leader.id, end: resolve };
+    this.#attempts.add(attempt);
+    this.#send(leader, call).then(resolve, reject);
+    try {
+      return await promise;
+    } finally {
+      this.#attempts.delete(attempt);
+    }
+  }
+
+  async #send(leader: Leader, call: ForwardedCall): Promise<Ending> {
+    const { node } = this.#options;
     if (isLeader(node))
       return this.#own?.execute(call, node.clusterId) ?? failureOf(notLeader(undefined));
     const ending = await this.#connections.call(leader, call);
@@ -108,4 +169,12 @@ export class Forwarding implements LeaderCalls {
     await this.#pause;
     await new Promise<void>((resolve) => this.#options.node.pacer.crowd.later(resolve));
   }
+}
+
+function safetyOf({ retrySafety }: ForwardedCall): RetrySafety {
+  return retrySafety?.() ?? 'never';
+}
+
+function wasLost(ending: Ending): boolean {
+  return ending.type === 'failure' && isLeaderLost(errorOfCallStatus(ending.status));
 }

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { leaderChange } from '../../shared/leader-errors.ts';
+import { leaderChange, leaderLost } from '../../shared/leader-errors.ts';
 import { onRetired } from '../../shared/retired-connection.ts';
 import { type CallEnding, type ForwardedCall, failureOf } from '../server/grpc/leader-calls.ts';
 import { decodeEnding, encodeCall } from './call-messages.ts';
@@ -40,12 +40,18 @@ export class LeaderConnection {
   #socket: Duplex | undefined;
   #lastId = 0;
   #silentLooks = 0;
+  #isDialing = true;
   #isClosed = false;
   #isRetired = false;
 
   constructor(options: LeaderConnectionOptions) {
     this.#options = options;
     this.#dialled = this.#dial();
+  }
+
+  /** Whether it is still being established, so that no call was sent on it. */
+  get isDialing(): boolean {
+    return this.#isDialing;
   }
 
   /** Whether a call on it would fail. */
@@ -83,7 +89,7 @@ export class LeaderConnection {
     this.#isClosed = true;
     this.#dialling.abort();
     this.#socket?.destroy();
-    for (const end of this.#open.values()) end(this.#lost(reason));
+    for (const end of this.#open.values()) end(lostLeader(this.#options.peer, reason));
     this.#open.clear();
   }
 
@@ -95,6 +101,7 @@ export class LeaderConnection {
       this.#use(socket);
       // The peer may refuse a connection after its handshake. Nobody could tell what became of a call on that one.
       await this.#send(ping);
+      this.#isDialing = false;
       return 'open';
     } catch (error) {
       this.#isClosed = true;
@@ -144,11 +151,10 @@ export class LeaderConnection {
       new MokvError('UNAVAILABLE', message, { hint: 'retry', metadata: { reason: leaderChange } }),
     );
   }
+}
 
-  #lost(reason: string): CallEnding {
-    const message = `the connection to the leader ${this.#options.peer} was lost (${reason}): the call may or may not be in effect`;
-    return failureOf(
-      new MokvError('OUTCOME_UNKNOWN', message, { hint: 'read the key to find out' }),
-    );
-  }
+export function lostLeader(peer: string, reason: string): CallEnding {
+  const message = `the connection to the leader ${peer} was lost (${reason}): the call may or may not be in effect`;
+  const details = { hint: 'read the key to find out', metadata: { reason: leaderLost } };
+  return failureOf(new MokvError('OUTCOME_UNKNOWN', message, details));
 }

@@ -52,6 +52,13 @@ export class LeaderConnections {
     return ending;
   }
 
+  /** The calls that wait for these connections were never sent, so the new leader can get all of them. */
+  cancelDialsExcept(leaderId: string): void {
+    for (const [id, { connection }] of this.#used) {
+      if (id !== leaderId && connection.isDialing) connection.close('it is no longer the leader');
+    }
+  }
+
   close(): void {
     clearInterval(this.#looking);
     for (const { connection } of this.#used.values()) connection.close('the node is stopping');

@@ -33,3 +33,22 @@ it('takes the renewal of a lease when values have used up the room to wait', () 
   }
   expect(refused).toEqual(['set']);
 });
+
+it('rejects the entries of an old term as soon as a newer term is applied', () => {
+  const proposals = new Proposals();
+  const endings: unknown[] = [];
+  for (const [index, term] of [
+    [8, 1],
+    [9, 1],
+    [9, 3],
+  ] as const) {
+    proposals.proposedChange({ type: 'proposed', index, term }, (error) =>
+      endings.push(error?.message),
+    );
+  }
+  proposals.applied(6, 1, []);
+  expect(endings).toEqual([]);
+  proposals.applied(7, 2, []);
+  expect(endings).toEqual(Array(2).fill('leadership was lost and the write was not applied'));
+  expect(proposals.areOpen).toBe(true);
+});

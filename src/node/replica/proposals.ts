@@ -1,7 +1,13 @@
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { leaderChange, notLeader, notYet, overloaded } from '../../shared/leader-errors.ts';
+import {
+  leaderChange,
+  leaderLost,
+  notLeader,
+  notYet,
+  overloaded,
+} from '../../shared/leader-errors.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
 import { unknownIn } from '../kv/commands/command-versions.ts';
@@ -52,6 +58,7 @@ export class Proposals {
    * of an entry whose fate is still open, because another node may have that entry and win an election with it.
    */
   readonly #pending = new Map<number, Pending[]>();
+  #appliedTerm = 0;
 
   /** Requests wait for their memory before they come here. But behind a disk that hangs, commands outlast their calls. */
   constructor(waitingBytesMax = Number.POSITIVE_INFINITY) {
@@ -173,6 +180,7 @@ export class Proposals {
 
   /** Answers for the entry at this index, which is ours, or that of another leader in its place. */
   applied(index: number, term: number, outcomes: readonly CommandOutcome[]): void {
+    if (term > this.#appliedTerm) this.#rejectBefore(term);
     const all = this.#pending.get(index);
     if (all === undefined) return;
     this.#pending.delete(index);
@@ -195,6 +203,20 @@ export class Proposals {
   abandon(): void {
     rejectAll(this.#takeAll(), stopping());
     this.restored(Number.POSITIVE_INFINITY);
+  }
+
+  /**
+   * Terms never decrease along the log, so once an entry of this term is committed, no later entry of an older term can
+   * be. An idle cluster might never reach the indexes of those entries.
+   */
+  #rejectBefore(term: number): void {
+    this.#appliedTerm = term;
+    for (const [index, all] of this.#pending) {
+      const open = all.filter((pending) => pending.term >= term);
+      if (open.length === 0) this.#pending.delete(index);
+      else this.#pending.set(index, open);
+      for (const pending of all) if (pending.term < term) pending.reject(overtaken());
+    }
   }
 
   #takeAll(): Waiting[] {
@@ -320,7 +342,7 @@ function outcomeUnknown(): MokvError {
   return new MokvError(
     'OUTCOME_UNKNOWN',
     'leadership was lost before the write was acknowledged: it may or may not be in effect',
-    { hint: 'read the key to find out' },
+    { hint: 'read the key to find out', metadata: { reason: leaderLost } },
   );
 }
 

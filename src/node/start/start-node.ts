@@ -133,7 +133,11 @@ async function startParts(
     nodeId: id,
     changes,
     onApplied: (store) => comparison?.applied(store),
-    onLeaderKnown: () => setImmediate(() => readiness.look()),
+    onLeaderKnown: () =>
+      setImmediate(() => {
+        readiness.look();
+        forwarding.leaderChanged();
+      }),
     onClaimed: (event) =>
       hasBootstrapConfiguration(replica) && onFailure(bootstrappedTwice(options, event)),
   });

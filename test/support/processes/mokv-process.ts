@@ -180,6 +180,10 @@ export class NodeProcess {
     });
   }
 
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#child?.kill(signal);
+  }
+
   async isReady(): Promise<boolean> {
     try {
       const answer = await fetch(`http://127.0.0.1:${this.ports.metrics}/readyz`);

@@ -71,6 +71,7 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
     unary({
       method: clusterService.okToStop,
       onLeader: true,
+      isIdempotent: true,
       requires,
       handle: ({ nodeIds }) => {
         if (nodeIds.length > 0) return membership.okToStop(nodeIds);

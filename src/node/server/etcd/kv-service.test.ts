@@ -204,20 +204,6 @@ describe("the keys of etcd's API", () => {
     ).toBe('OK');
   });
 
-  it('stay with a lease whose renewal went to a leader that fell silent', async () => {
-    const { node } = server;
-    await call(client, leaseMethods.grant, { ID: 1n, TTL: 5 });
-    const { proposal } = node;
-    node.proposal = () => {
-      node.proposal = proposal;
-      node.term += 1;
-      return new Promise(() => {});
-    };
-    expect((await readAll(client, leaseMethods.keepAlive, { ID: 1n })).response).toMatchObject([
-      { TTL: 5 },
-    ]);
-  });
-
   it('fail in the words of etcd when the store is full, or the fate of a write is open', async () => {
     await call(client, kvMethods.put, { key, value: Buffer.alloc(1536 * 1024) });
     expect(await call(client, kvMethods.put, { key })).toMatchObject({

@@ -69,6 +69,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
     serverStream({
       method: kvMethods.rangeStream,
       ...usesKeys('list'),
+      awaitsLog: (request) => !isSerializable(request),
       handle: (request, stream, call) => streamRange(context, call, request, stream),
     }),
     unary({

@@ -4,7 +4,7 @@ import { keysService } from '../../../api/services.ts';
 import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { type Lease, wideLeaseId } from '../../kv/leases.ts';
-import { callLeader } from '../grpc/leader-calls.ts';
+import { callLeader, withRetry } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import { leaseNotFound } from '../store/outcomes.ts';
@@ -21,8 +21,6 @@ const limits = {
   ttlMax: 9_000_000_000,
   /** The leases of one stream that are being kept alive at once. */
   renewalsMax: 256,
-  /** How often a renewal that waits looks for a new leader. */
-  lookMs: 100,
 } as const;
 
 export const leaseMethods = {
@@ -81,11 +79,13 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: leaseMethods.timeToLive,
       ...onLeader,
+      isIdempotent: true,
       handle: (request, call) => timeToLive(context, call, request),
     }),
     unary({
       method: leaseMethods.leases,
       ...onLeader,
+      isIdempotent: true,
       handle: async (_, call) => {
         await member.ready(call);
         const leases = await store.leases.list(call);
@@ -187,26 +187,23 @@ async function keepAlive(
 
 const responseBytes = 64;
 
-/**
- * Returns the seconds for which the lease lives on; 0 when it does not exist. A new leader is asked at once: the lease
- * could end before the call to a silent one does, and a second renewal does no harm.
- */
+/** Returns the seconds for which the lease lives on; 0 when it does not exist. A second renewal does no harm. */
 async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promise<number> {
-  const { node, leaderCalls } = context;
   const lease = await find(context, call, id);
   if (lease === undefined) return 0;
-  const { term } = node;
-  const newTerm = Promise.withResolvers<undefined>();
-  const timer = setInterval(() => node.term !== term && newTerm.resolve(undefined), limits.lookMs);
   try {
-    const renewal = callLeader(leaderCalls, keysService.keepLease, { leaseId: lease.id }, call);
-    const renewed = await Promise.race([renewal, newTerm.promise]);
-    return renewed === undefined ? renew(context, call, id) : secondsOf(renewed.ttlMs);
+    const options = withRetry(call, { retrySafety: () => 'always' });
+    const request = { leaseId: lease.id };
+    const { ttlMs } = await callLeader(
+      context.leaderCalls,
+      keysService.keepLease,
+      request,
+      options,
+    );
+    return secondsOf(ttlMs);
   } catch (error) {
     if (error instanceof MokvError && error.code === 'NOT_FOUND') return 0;
     throw error;
-  } finally {
-    clearInterval(timer);
   }
 }
 

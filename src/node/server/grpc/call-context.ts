@@ -69,7 +69,10 @@ export interface CallRecord {
 
 /** The checks and records that every call passes. */
 export interface Gate {
-  readonly node: Pick<LocalNode, 'id' | 'pacer' | 'clusterId' | 'leader' | 'isHeldUp' | 'status'> &
+  readonly node: Pick<
+    LocalNode,
+    'id' | 'pacer' | 'clusterId' | 'leader' | 'isHeldUp' | 'status' | 'electionTimeoutMs'
+  > &
     ClientAddresses;
   /** When the node began to serve, by performance.now(). */
   readonly startedMs: number;

@@ -2,8 +2,8 @@ import type { Method } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, errorOfCallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { scaled } from '../../../shared/election-timeout.ts';
-import type { MokvError } from '../../../shared/errors.ts';
-import { isForLeader } from '../../../shared/leader-errors.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { isForLeader, isVerdict, leaderLost } from '../../../shared/leader-errors.ts';
 import type { AuditedCaller } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 
@@ -25,6 +25,9 @@ export function endOfLeaderWait(
   return Math.min(deadline - leaderWait.answerMs, Date.now() + scaled(leaderWait.totalMs, node));
 }
 
+/** Whether a call that may have been executed can be sent again: always, because it has a request id, or never. */
+export type RetrySafety = 'always' | 'by id' | 'never';
+
 /** A unary call that the leader executes, whichever node received it. */
 export interface ForwardedCall {
   /** The path of the method. */
@@ -35,6 +38,10 @@ export interface ForwardedCall {
   readonly deadline: number;
   /** Its caller tries again, perhaps at another node, so the call does not wait for a leader here. */
   readonly repeatsItself?: boolean | undefined;
+  /** Evaluated only when the leader is lost, because it decodes the request. The default is `never`. */
+  readonly retrySafety?: (() => RetrySafety) | undefined;
+  /** Called before a write that may have been executed is sent again. */
+  readonly onResend?: (() => void) | undefined;
   /** Whether nobody waits for the answer any more. */
   isCancelled(): boolean;
 }
@@ -47,8 +54,8 @@ export type CallEnding =
 /** Has the leader execute unary calls; forwarding/forwarding.ts is the real one. */
 export interface LeaderCalls {
   /**
-   * While leadership moves, a call that was surely not executed is tried again for a few seconds. `refused` says that
-   * the leader takes no calls from other nodes, because its program does not know them. Rejects only with
+   * While leadership moves, a call that was surely not executed is retried for a few seconds, and so is one that is
+   * safe to retry. `refused` says that the leader takes no calls from other nodes, because its program does not know them. Rejects only with
    * RESOURCE_EXHAUSTED, when too many calls are under way.
    */
   execute(
@@ -62,13 +69,30 @@ export function isLeader({ id, leader }: Leadership): boolean {
   return leader?.id === id;
 }
 
-interface LeaderCallOptions {
+interface LeaderCallOptions extends Pick<ForwardedCall, 'retrySafety' | 'onResend'> {
   readonly identity: AuditedCaller;
   /** Unix milliseconds. */
-  readonly deadline?: number;
-  readonly repeatsItself?: boolean;
+  readonly deadline?: number | undefined;
+  readonly repeatsItself?: boolean | undefined;
   /** It is read before each attempt. */
-  readonly cancelled?: boolean;
+  readonly cancelled?: boolean | undefined;
+}
+
+/** Options for a call on behalf of `call` that says whether it is safe to retry. */
+export function withRetry(
+  call: LeaderCallOptions,
+  retry: Pick<ForwardedCall, 'retrySafety' | 'onResend'>,
+): LeaderCallOptions {
+  const { identity, deadline, repeatsItself } = call;
+  return {
+    identity,
+    deadline,
+    repeatsItself,
+    get cancelled() {
+      return call.cancelled;
+    },
+    ...retry,
+  };
 }
 
 /**
@@ -88,6 +112,8 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
     deadline: options.deadline ?? Number.POSITIVE_INFINITY,
     repeatsItself: options.repeatsItself,
     isCancelled: () => options.cancelled ?? false,
+    retrySafety: options.retrySafety,
+    onResend: options.onResend,
   });
   switch (ending.type) {
     case 'response':
@@ -106,4 +132,15 @@ export function failureOf(error: MokvError): CallEnding {
 /** Whether a node has refused the call because it does not lead, or leads no longer. */
 export function isRefusal({ status }: CallEnding & { readonly type: 'failure' }): boolean {
   return status.code === statusCodes.UNAVAILABLE && isForLeader(errorOfCallStatus(status));
+}
+
+/** Whether the call may have been executed by a leader that was lost before it answered. */
+export function isLeaderLost(error: unknown): boolean {
+  return error instanceof MokvError && error.metadata.reason === leaderLost;
+}
+
+/** Whether this ending of a resent write also settles its earlier attempt. A rejection before the log does not. */
+export function isConclusive(ending: Awaited<ReturnType<LeaderCalls['execute']>>): boolean {
+  if (ending.type !== 'failure') return ending.type === 'response';
+  return isVerdict(errorOfCallStatus(ending.status).code);
 }

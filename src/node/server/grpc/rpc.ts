@@ -1,9 +1,8 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Method } from '../../../api/services.ts';
-import { statusCodes } from '../../../api/status.ts';
-import { errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
-import { unanswered } from '../memory/call-memory.ts';
+import { poll } from '../../../shared/poll.ts';
 import type { LastingKind } from '../memory/fleet-memory.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
@@ -14,9 +13,15 @@ import {
   type UserRequirement,
 } from './call-context.ts';
 import type { CallServer, Handler, Refuse } from './call-server.ts';
-import { isLeader, isRefusal } from './leader-calls.ts';
+import { type ForwardedExchange, tryToForward } from './forward-call.ts';
+import {
+  endOfLeaderWait,
+  isLeader,
+  isLeaderLost,
+  leaderWait,
+  type RetrySafety,
+} from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
-import { errorOf } from './request-reader.ts';
 import { ResponseStream } from './response-stream.ts';
 import type { MessageCodec, StreamingCall } from './streaming-call.ts';
 
@@ -57,6 +62,8 @@ interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
    * A function tells the requests that only the leader can do from those that it does if needed.
    */
   readonly onLeader?: true | 'ifNeeded' | ((request: Request) => boolean);
+  /** For a method that only the leader can do: executing it twice does no harm, even without a request id. */
+  readonly isIdempotent?: true;
   /** Tells the reads that wait until this node has applied the log. A node that is held up leaves them to the leader. */
   readonly awaitsLog?: (request: Request) => boolean;
   /** Makes the response of this node from that of the leader. */
@@ -97,10 +104,36 @@ export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Re
           gate.node.isHeldUp && !(received instanceof MokvError) && rpc.awaitsLog?.(received);
         const request = context.admit(rpc.requires, received, isHeldUp);
         if (rpc.isEndless) context.countAsLasting('watch');
-        await rpc.handle(request, new ResponseStream(call), context);
+        const stream = new ResponseStream(call);
+        const serve = (): Promise<void> => rpc.handle(request, stream, context);
+        await (rpc.awaitsLog?.(request) ? acrossElection(gate, context, serve) : serve());
         call.end();
       }),
   }));
+}
+
+/**
+ * Waits for the next leader if the read barrier of a stream fails, as a unary read does when it is forwarded. The
+ * barrier comes before the first response.
+ */
+async function acrossElection(
+  { node }: Gate,
+  context: CallContext,
+  serve: () => Promise<void>,
+): Promise<void> {
+  let giveUpMs: number | undefined;
+  for (;;) {
+    try {
+      return await serve();
+    } catch (error) {
+      if (!isForLeader(error) || context.leaderCalls === undefined) throw error;
+      giveUpMs ??= endOfLeaderWait(context, node);
+      if (Date.now() >= giveUpMs) throw error;
+      await delay(leaderWait.pauseMs);
+      await poll(giveUpMs - Date.now(), () => node.leader ?? (context.cancelled || undefined));
+      if (node.leader === undefined || context.cancelled) throw error;
+    }
+  }
 }
 
 interface ClientStreamRpc<Request, Response> extends Declaration<Request, Response> {
@@ -198,9 +231,20 @@ function servedUnary<Request, Response>(
   rpc: UnaryRpc<Request, Response>,
   audit: CallAudit<Request> | undefined,
 ) {
-  const { method, requires, onLeader, awaitsLog, relay, handle } = rpc;
+  const { method, requires, onLeader, isIdempotent, awaitsLog, relay, handle } = rpc;
   const codec = codecOf(method);
-  return { gate, path: method.path, codec, requires, onLeader, awaitsLog, relay, handle, audit };
+  return {
+    gate,
+    path: method.path,
+    codec,
+    requires,
+    onLeader,
+    isIdempotent,
+    awaitsLog,
+    relay,
+    handle,
+    audit,
+  };
 }
 
 async function serveUnary<Request, Response>(
@@ -208,14 +252,14 @@ async function serveUnary<Request, Response>(
   call: UnaryCall,
   message: Buffer | MokvError,
 ): Promise<void> {
-  const { gate, codec, relay, audit } = rpc;
+  const { gate, codec, audit } = rpc;
   const context = new CallContext(gate, rpc.path, call);
   const isRead = message instanceof Uint8Array;
   if (isRead) gate.node.pacer.noteCall(message.length);
   if (isRead && codec.isHeavy?.(message)) await gate.node.pacer.heavyStep(context.peer);
   const isHeldUp = gate.node.isHeldUp && holdsOf(rpc.awaitsLog, codec, message);
   const isElsewhere = isHeldUp || (!isLeader(gate.node) && holdsOf(rpc.onLeader, codec, message));
-  if (isElsewhere && (await tryToForward({ context, call, message, relay, isHeldUp }))) return;
+  if (isElsewhere && (await forward(rpc, { context, call, message, isHeldUp }))) return;
   const received = isRead ? codec.deserialize(message) : message;
   try {
     const request = context.admit(rpc.requires, received, isHeldUp);
@@ -224,12 +268,41 @@ async function serveUnary<Request, Response>(
     context.succeeded();
     audit?.(context, received, { response });
   } catch (error) {
-    // Leadership has moved since the call arrived.
-    const hasMoved = rpc.onLeader && isForLeader(error);
-    if (hasMoved && (await tryToForward({ context, call, message, relay }))) return;
+    if (rpc.onLeader && (await forwardAfter(error, rpc, { context, call, message }))) return;
     call.sendStatus(context.failed(error));
     audit?.(context, received, { error });
   }
+}
+
+/** Forwards a call that failed here because leadership moved after it arrived. */
+function forwardAfter<Request, Response>(
+  error: unknown,
+  rpc: ServedUnary<Request, Response>,
+  exchange: Pick<ForwardedExchange, 'context' | 'call' | 'message'>,
+): Promise<boolean> | false {
+  const mayBeApplied = isLeaderLost(error) && retrySafetyOf(rpc, exchange.message) !== 'never';
+  return (isForLeader(error) || mayBeApplied) && forward(rpc, { ...exchange, mayBeApplied });
+}
+
+function forward<Request, Response>(
+  rpc: ServedUnary<Request, Response>,
+  exchange: Omit<ForwardedExchange, 'relay' | 'retrySafety'>,
+): Promise<boolean> {
+  const retrySafety = (): RetrySafety => retrySafetyOf(rpc, exchange.message);
+  return tryToForward({ relay: rpc.relay, retrySafety, ...exchange });
+}
+
+function retrySafetyOf<Request, Response>(
+  { isIdempotent, onLeader, codec }: ServedUnary<Request, Response>,
+  message: Buffer | MokvError,
+): RetrySafety {
+  // Whatever a follower could also answer is a read.
+  if (isIdempotent || !holdsOf(onLeader, codec, message)) return 'always';
+  return holdsOf(hasRequestId, codec, message) ? 'by id' : 'never';
+}
+
+function hasRequestId(request: unknown): boolean {
+  return Boolean((request as { readonly requestId?: unknown }).requestId);
 }
 
 /** Whether the rule is true, or is a test that the request passes. */
@@ -241,51 +314,6 @@ function holdsOf<Request, Response>(
   if (typeof rule !== 'function') return rule === true;
   const request = Buffer.isBuffer(message) ? codec.deserialize(message) : message;
   return !(request instanceof MokvError) && rule(request);
-}
-
-interface ForwardedExchange {
-  readonly relay: ((response: Buffer) => MessageParts) | undefined;
-  readonly context: CallContext;
-  readonly call: UnaryCall;
-  readonly message: Buffer | MokvError;
-  /** It is a read, which this node can also answer itself, if later. */
-  readonly isHeldUp?: boolean;
-}
-
-/** Answers the call with what the leader says. Returns false if it is not passed on, or the leader takes none. */
-async function tryToForward(exchange: ForwardedExchange): Promise<boolean> {
-  const { context, call, message, relay } = exchange;
-  const { leaderCalls } = context;
-  if (leaderCalls === undefined) return false;
-  try {
-    context.admitUser({ type: 'authenticated' });
-    if (message instanceof MokvError) throw message;
-    const ending = await leaderCalls.execute({
-      method: context.method,
-      request: message,
-      caller: context.identity,
-      deadline: call.getDeadline(),
-      repeatsItself: context.repeatsItself,
-      isCancelled: () => call.cancelled,
-    });
-    if (ending.type === 'refused') return false;
-    // No leader has executed the call, so this node records why it failed.
-    if (ending.type === 'failure' && isRefusal(ending)) throw errorOfCallStatus(ending.status);
-    if (ending.type === 'response') {
-      const { response } = ending;
-      // The leader cannot see whether the caller reads.
-      const refusal = await context.memory
-        .roomFor(response.length, response.length)
-        ?.catch(errorOf);
-      if (refusal && exchange.isHeldUp) return false;
-      if (refusal) unanswered(refusal);
-      call.sendOnly(relay?.(response) ?? [response]);
-    } else call.sendStatus(ending.status);
-    context.forwarded(ending.type === 'response' ? statusCodes.OK : ending.status.code);
-  } catch (error) {
-    call.sendStatus(context.failed(error));
-  }
-  return true;
 }
 
 interface StreamExchange<Request, Response> {

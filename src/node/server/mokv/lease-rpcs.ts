@@ -32,6 +32,7 @@ export function leaseRpcs(store: StoreService): Rpc[] {
     unary({
       method: keysService.keepLease,
       onLeader: true,
+      isIdempotent: true,
       requires: { type: 'anyGrant' },
       handle: ({ leaseId }, call) => leases.keep(call, leaseId),
     }),

@@ -53,6 +53,7 @@ export function retentionRpcs(store: StoreService): Rpc[] {
     unary({
       method: keysService.revisionAt,
       onLeader: true,
+      isIdempotent: true,
       ...rangeRules('list'),
       handle: ({ range, timeMs, agoMs, nowMs }, call) =>
         store.list(call, namedRange(range), {}, async (listing) => {

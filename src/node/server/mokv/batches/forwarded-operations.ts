@@ -2,13 +2,20 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { isForLeader, isLeaderRefusal, leaderChange } from '../../../../shared/leader-errors.ts';
+import {
+  isForLeader,
+  isLeaderRefusal,
+  isVerdict,
+  leaderChange,
+} from '../../../../shared/leader-errors.ts';
 import {
   callLeader,
   endOfLeaderWait,
   isLeader,
   type LeaderCalls,
   leaderWait,
+  type RetrySafety,
+  withRetry,
 } from '../../grpc/leader-calls.ts';
 import { limits as frameLimits } from '../../grpc/message-frames.ts';
 import { type Rpc, type ServedCall, unary } from '../../grpc/rpc.ts';
@@ -80,6 +87,8 @@ interface Queued {
   readonly operation: Operation;
   readonly position: number;
   readonly answer: Answer;
+  /** Whether it was sent to a leader that was lost before it answered. */
+  mayBeApplied?: true;
 }
 
 /**
@@ -113,8 +122,11 @@ class ForwardingExecutor implements Executor {
       const { results, isFinal } = await this.#round(operations);
       const count =
         isFinal || Date.now() >= giveUpMs ? results.length : settledCount(operations, results);
-      for (const [index, { position, answer }] of this.#queue.splice(0, count).entries()) {
-        answer(position, results[index] ?? {});
+      for (const [index, { position, answer, mayBeApplied }] of this.#queue
+        .splice(0, count)
+        .entries()) {
+        const result = results[index] ?? {};
+        answer(position, mayBeApplied ? afterResend(result) : result);
       }
       if (count < results.length) await delay(leaderWait.pauseMs);
       else giveUpMs = undefined;
@@ -136,7 +148,12 @@ class ForwardingExecutor implements Executor {
         leaderCalls,
         { ...keysService.batch, path: call.method },
         { operations: sent },
-        call,
+        withRetry(call, {
+          retrySafety: () => retrySafetyOf(sent, call),
+          onResend: () => {
+            for (const queued of this.#queue.slice(0, sent.length)) queued.mayBeApplied = true;
+          },
+        }),
       );
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
@@ -153,6 +170,28 @@ function inOneRequest(operations: readonly Operation[]): Operation[] {
     bytes += mokv.v1.Operation.encode(operation).len;
     return index === 0 || bytes <= limits.requestBytesMax;
   });
+}
+
+/**
+ * A get that is executed again would see the later writes of its round, so only rounds of writes are resent. A client
+ * that retries by itself gets the unknown outcome immediately, and decides for each operation.
+ */
+function retrySafetyOf(operations: readonly Operation[], { repeatsItself }: Call): RetrySafety {
+  const isSafe = operations.every((one) => (one.get ? repeatsItself : requestIdOf(one)));
+  return isSafe ? 'by id' : 'never';
+}
+
+function requestIdOf(operation: Operation): unknown {
+  const { set, deleteRange, touch, txn, increment } = operation;
+  return (set ?? operation.delete ?? deleteRange ?? touch ?? txn ?? increment)?.requestId;
+}
+
+/** A rejection before the log does not show that the first attempt had no effect. */
+function afterResend(result: Result): Result {
+  const { failure } = result;
+  if (!failure || isVerdict(failure.code) || failure.code === 'OUTCOME_UNKNOWN') return result;
+  const message = `${failure.message}; an earlier attempt may have been applied`;
+  return { failure: { code: 'OUTCOME_UNKNOWN', message, hint: 'retry with the same request id' } };
 }
 
 /** A get whose answer was lost has done nothing. */

@@ -1,0 +1,204 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { MokvError } from '../../shared/errors.ts';
+import type { AttemptControl, CallLimits } from '../connection/call-limits.ts';
+import type { ConnectionPool } from '../connection/connection-pool.ts';
+import type { CallKind } from './call-kinds.ts';
+import type { ServerDiscovery } from './server-discovery.ts';
+import type { ListedServer, ServerTable } from './server-table.ts';
+import { judgeStall, leaderOf, type StallVerdict } from './stall-verdict.ts';
+
+const limits = {
+  /** Time is counted in these steps, so a process that was blocked reads what has arrived before it judges. */
+  stepMs: 100,
+  /** An attempt without progress for this long has its server probed. Two round trips are added. */
+  stallMs: 200,
+  /** The other servers are asked at this interval, and only while that server is silent or has no leader. */
+  askOthersMs: 200,
+  /** The pause between two probes of a server that is only slow. */
+  recheckMs: 1000,
+} as const;
+
+/** One attempt of a call at one server. */
+export class MonitoredAttempt implements AttemptControl {
+  readonly address: string;
+  readonly kind: CallKind;
+  readonly hasDeadline: boolean;
+  /** False while it waits for the connection. */
+  isSent = false;
+  idleMs = 0;
+  sentBytes = 0;
+  abandon: AttemptControl['abandon'] = undefined;
+
+  constructor(address: string, kind: CallKind, { deadline }: CallLimits) {
+    this.address = address;
+    this.kind = kind;
+    this.hasDeadline = deadline !== Number.POSITIVE_INFINITY;
+  }
+}
+
+/** The state of the probes of one server. */
+interface Probe {
+  own: readonly ListedServer[] | undefined;
+  readonly others: Map<string, readonly ListedServer[]>;
+  /** The servers whose answer is awaited. */
+  readonly pending: Set<string>;
+  readonly done: AbortController;
+  isUnresponsive: boolean;
+}
+
+/**
+ * Moves retryable calls away from a server that is frozen, unreachable or no longer the leader, whatever their
+ * deadlines (docs/internals/decisions.md, "Calls fail over on evidence").
+ */
+export class StallMonitor {
+  readonly #table: ServerTable;
+  readonly #connections: ConnectionPool;
+  readonly #discovery: ServerDiscovery;
+  readonly #attempts = new Set<MonitoredAttempt>();
+  readonly #probes = new Map<string, Probe>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(table: ServerTable, connections: ConnectionPool, discovery: ServerDiscovery) {
+    this.#table = table;
+    this.#connections = connections;
+    this.#discovery = discovery;
+  }
+
+  /** @throws UNAVAILABLE if the server has just lost its calls, and has been silent since. */
+  begin(attempt: MonitoredAttempt): void {
+    if (this.#probes.get(attempt.address)?.isUnresponsive) {
+      throw new MokvError('UNAVAILABLE', `${attempt.address} does not answer`);
+    }
+    this.#add(attempt);
+  }
+
+  end(attempt: MonitoredAttempt): void {
+    this.#attempts.delete(attempt);
+  }
+
+  /** Monitors the rest of a stream, except while it waits for its reader. */
+  async *whileReading<Response>(
+    attempt: MonitoredAttempt,
+    responses: AsyncIterator<Response, void, void>,
+  ): AsyncGenerator<Response, void, void> {
+    for (;;) {
+      this.#add(attempt);
+      const next = await responses.next().finally(() => this.end(attempt));
+      if (next.done) return;
+      yield next.value;
+    }
+  }
+
+  close(): void {
+    this.#attempts.clear();
+    for (const { done } of this.#probes.values()) done.abort();
+  }
+
+  #add(attempt: MonitoredAttempt): void {
+    this.#attempts.add(attempt);
+    this.#timer ??= setInterval(() => this.#step(), limits.stepMs).unref();
+  }
+
+  #step(): void {
+    for (const attempt of this.#attempts) {
+      attempt.idleMs += limits.stepMs;
+      const { address, idleMs } = attempt;
+      if (idleMs < limits.stallMs || this.#probes.has(address)) continue;
+      if (idleMs >= limits.stallMs + 2 * this.#table.rttOf(address)) void this.#probe(address);
+    }
+    if (this.#attempts.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  async #probe(address: string): Promise<void> {
+    const probe: Probe = {
+      own: undefined,
+      others: new Map(),
+      pending: new Set(),
+      done: new AbortController(),
+      isUnresponsive: false,
+    };
+    this.#probes.set(address, probe);
+    await this.#untilDecided(address, probe);
+    probe.done.abort();
+    probe.isUnresponsive = false;
+    if (probe.own !== undefined) await sleep(limits.recheckMs);
+    this.#probes.delete(address);
+  }
+
+  async #untilDecided(address: string, probe: Probe): Promise<void> {
+    const rttMs = this.#table.rttOf(address);
+    let silentMs = 0;
+    for (let passedMs = 0; !probe.done.signal.aborted; passedMs += limits.stepMs) {
+      if (passedMs % limits.askOthersMs === 0) this.#askAll(address, probe, passedMs > 2 * rttMs);
+      const bytesRead = this.#connections.get(address)?.bytesRead;
+      await sleep(limits.stepMs);
+      const connection = this.#connections.get(address);
+      const isSilent = probe.own === undefined && connection?.bytesRead === bytesRead;
+      silentMs = isSilent ? silentMs + limits.stepMs : 0;
+      const attempts = [...this.#attempts].filter((attempt) => attempt.address === address);
+      const verdict = judgeStall({
+        address,
+        forwards: connection?.session?.forwards ?? false,
+        own: probe.own,
+        others: [...probe.others.values()],
+        silentMs,
+        rttMs,
+        sentBytes: attempts.reduce((sum, { sentBytes }) => sum + sentBytes, 0),
+      });
+      this.#act(verdict, address, attempts);
+      probe.isUnresponsive = isSilent && (probe.isUnresponsive || verdict === 'unresponsive');
+      if (verdict === 'dead' || isDecided(probe, attempts)) return;
+    }
+  }
+
+  #askAll(address: string, probe: Probe, withOthers: boolean): void {
+    const { signal } = probe.done;
+    const servers = withOthers ? this.#table.addresses : [address];
+    for (const server of servers.filter((one) => !probe.pending.has(one))) {
+      probe.pending.add(server);
+      void this.#discovery.probe(server, signal).then((list) => {
+        probe.pending.delete(server);
+        if (server === address) probe.own = list;
+        else if (list?.length) probe.others.set(server, list);
+        else probe.others.delete(server);
+      });
+    }
+  }
+
+  #act(verdict: StallVerdict, address: string, attempts: readonly MonitoredAttempt[]): void {
+    if (verdict === 'wait') return;
+    if (verdict === 'dead') this.#connections.get(address)?.giveUp();
+    const isDeposed = verdict === 'deposed';
+    const reason = `${address} ${isDeposed ? 'is no longer the leader' : 'does not answer'}`;
+    for (const attempt of isDeposed ? attempts.filter(needsLeader) : attempts) {
+      if (this.#canMove(attempt)) attempt.abandon?.(reason);
+    }
+  }
+
+  #canMove({ address, kind: { repeat }, hasDeadline, isSent }: MonitoredAttempt): boolean {
+    // Without another server, a call is best off waiting, unless it could wait forever.
+    if (this.#table.size < 2 && hasDeadline) return false;
+    if (!isSent || repeat === 'always') return true;
+    // mökv ignores request ids. A cluster that has an id has no such member.
+    const { pin } = this.#connections;
+    const keepsIds = pin.id !== undefined || this.#connections.get(address)?.isMokv === true;
+    return repeat === 'by id' && keepsIds;
+  }
+}
+
+function isDecided({ own, isUnresponsive }: Probe, attempts: readonly MonitoredAttempt[]): boolean {
+  if (own === undefined) return attempts.length === 0 && !isUnresponsive;
+  // An empty list is a refusal to show it, and says nothing about the leader.
+  const isLeaderless = own.length > 0 && leaderOf(own) === undefined;
+  return !(isLeaderless && attempts.some(needsLeader));
+}
+
+function needsLeader({ kind }: MonitoredAttempt): boolean {
+  return kind.prefers === 'leader';
+}
+
+function sleep(ms: number): Promise<void> {
+  return delay(ms, undefined, { ref: false });
+}

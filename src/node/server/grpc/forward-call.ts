@@ -1,0 +1,65 @@
+import { statusCodes } from '../../../api/status.ts';
+import { errorOfCallStatus } from '../../../api/status-of-error.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { unanswered } from '../memory/call-memory.ts';
+import type { CallContext, UnaryCall } from './call-context.ts';
+import { type CallEnding, isConclusive, isRefusal, type RetrySafety } from './leader-calls.ts';
+import type { MessageParts } from './message-frames.ts';
+import { errorOf } from './request-reader.ts';
+
+export interface ForwardedExchange {
+  readonly relay: ((response: Buffer) => MessageParts) | undefined;
+  readonly context: CallContext;
+  readonly call: UnaryCall;
+  readonly message: Buffer | MokvError;
+  readonly retrySafety: () => RetrySafety;
+  /** It is a read, which this node can also answer itself, if later. */
+  readonly isHeldUp?: boolean;
+  /** This node proposed the write while it was the leader, and does not know the outcome. */
+  readonly mayBeApplied?: boolean;
+}
+
+/** Answers the call with the leader's response. Returns false if this node has to answer it after all. */
+export async function tryToForward(exchange: ForwardedExchange): Promise<boolean> {
+  const { context, call, message, retrySafety, mayBeApplied } = exchange;
+  const { leaderCalls } = context;
+  if (leaderCalls === undefined) return false;
+  try {
+    context.admitUser({ type: 'authenticated' });
+    if (message instanceof MokvError) throw message;
+    const ending = await leaderCalls.execute({
+      method: context.method,
+      request: message,
+      caller: context.identity,
+      deadline: call.getDeadline(),
+      repeatsItself: context.repeatsItself,
+      retrySafety,
+      isCancelled: () => call.cancelled,
+    });
+    if (ending.type === 'refused' || (mayBeApplied && !isConclusive(ending))) return false;
+    return await relayEnding(exchange, ending);
+  } catch (error) {
+    if (mayBeApplied) return false;
+    call.sendStatus(context.failed(error));
+    return true;
+  }
+}
+
+async function relayEnding(exchange: ForwardedExchange, ending: CallEnding): Promise<boolean> {
+  const { context, call, relay } = exchange;
+  if (ending.type === 'failure') {
+    // No leader has executed the call, so this node records why it failed.
+    if (isRefusal(ending)) throw errorOfCallStatus(ending.status);
+    call.sendStatus(ending.status);
+    context.forwarded(ending.status.code);
+    return true;
+  }
+  const { response } = ending;
+  // The leader cannot see whether the caller reads.
+  const refusal = await context.memory.roomFor(response.length, response.length)?.catch(errorOf);
+  if (refusal && exchange.isHeldUp) return false;
+  if (refusal) unanswered(refusal);
+  call.sendOnly(relay?.(response) ?? [response]);
+  context.forwarded(statusCodes.OK);
+  return true;
+}
