@@ -54,6 +54,8 @@ export class LeaderBalancer implements experimental.LoadBalancer {
   readonly #channel: experimental.ChannelControlHelper;
   readonly #connections: ServerConnections;
   readonly #queries = new RepeatedTask(() => this.#queryAll(), limits.pauseMs);
+  /** The servers that are connected but left the last query unanswered, as a frozen one does. */
+  readonly #silent = new Set<string>();
   #seeds: readonly string[] = [];
   #leader: string | undefined;
   /** When a leader was last reached; before that, when this was made. */
@@ -114,7 +116,8 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     let isFromLeader = false;
     const query = async (server: ReachedServer): Promise<void> => {
       const servers = await listServers(server);
-      if (this.#isClosed || isFromLeader || servers.length === 0) return;
+      this.#noteAnswer(server.address, servers !== undefined);
+      if (this.#isClosed || isFromLeader || !servers?.length) return;
       const leader = servers.find(({ isLeader }) => isLeader)?.address;
       isFromLeader = leader === server.address;
       this.#follow(
@@ -125,6 +128,18 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     await Promise.all(reached.map(query));
     this.#publish();
     return this.#isLed || this.#forwards ? limits.queryMs : limits.leaderlessQueryMs;
+  }
+
+  #noteAnswer(address: string, hasAnswered: boolean): void {
+    if (hasAnswered) this.#silent.delete(address);
+    else this.#silent.add(address);
+  }
+
+  /** The servers that get calls. If all are silent, none is worse than the others. */
+  get #usable(): readonly ReachedServer[] {
+    const { reached } = this.#connections;
+    const responsive = reached.filter(({ address }) => !this.#silent.has(address));
+    return responsive.length > 0 ? responsive : reached;
   }
 
   #follow(members: readonly string[], leader: string | undefined): void {
@@ -138,7 +153,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
   }
 
   get #isLed(): boolean {
-    return this.#connections.reached.some(({ address }) => address === this.#leader);
+    return this.#usable.some(({ address }) => address === this.#leader);
   }
 
   /** Whether there is a leader, and writes have waited long enough for a connection to it. */
@@ -149,7 +164,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
 
   #publish(): void {
     if (this.#isClosed) return;
-    const { reached } = this.#connections;
+    const reached = this.#usable;
     if (this.#isLed) this.#ledAt = performance.now();
     this.#wasLed ||= this.#isLed;
     const { READY, CONNECTING, TRANSIENT_FAILURE } = connectivityState;
@@ -192,8 +207,11 @@ interface ListedServer {
   readonly isLeader: boolean;
 }
 
-/** Asks one server for the servers of its cluster. The list is empty if it gives none. */
-function listServers({ address, subchannel }: ReachedServer): Promise<readonly ListedServer[]> {
+/** Asks one server for the servers of its cluster. The list is empty if it gives none, and undefined if it is silent. */
+function listServers({
+  address,
+  subchannel,
+}: ReachedServer): Promise<readonly ListedServer[] | undefined> {
   // The connection has the credentials of the program, so those that a Client requires here are not used.
   const client = new Client('mokv', credentials.createInsecure(), {
     channelOverride: subchannel.getChannel(),
@@ -208,6 +226,7 @@ function listServers({ address, subchannel }: ReachedServer): Promise<readonly L
         clearTimeout(timer);
         // A user who may not read the list may do nothing else: any server can refuse the calls.
         if (error?.code === status.PERMISSION_DENIED) resolve([{ address, isLeader: true }]);
+        if (error?.code === status.CANCELLED) resolve(undefined);
         resolve(answer?.servers.map(listedServer) ?? []);
       },
     );
