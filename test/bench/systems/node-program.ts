@@ -45,6 +45,11 @@ export class NodeProgram {
     clearTimeout(timer);
   }
 
+  /** Suspends the process, so that its connections stay open and silent. SIGKILL still stops it. */
+  freeze(): void {
+    this.#child.kill('SIGSTOP');
+  }
+
   /** After `stop`, with the same data. */
   startAgain(): void {
     this.#child = this.#spawn();

@@ -48,6 +48,7 @@ var scenarios = map[string]func(){
 	"lagging":        lagging,
 	"require-leader": requireLeader,
 	"soak":           soak,
+	"timed-writes":   timedWrites,
 	"fleet":          fleet,
 	"passwords":      passwords,
 }
