@@ -2366,6 +2366,9 @@ export namespace mokv {
 
             /** ImportRequest changeset */
             changeset?: (string|null);
+
+            /** ImportRequest resumable */
+            resumable?: (boolean|null);
         }
 
         /** Represents an ImportRequest. */
@@ -2391,6 +2394,9 @@ export namespace mokv {
 
             /** ImportRequest changeset. */
             public changeset: string;
+
+            /** ImportRequest resumable. */
+            public resumable: boolean;
 
             /**
              * Creates a new ImportRequest instance using the specified properties.

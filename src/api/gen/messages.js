@@ -6293,6 +6293,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [dryRun] ImportRequest dryRun
              * @property {string|null} [note] ImportRequest note
              * @property {string|null} [changeset] ImportRequest changeset
+             * @property {boolean|null} [resumable] ImportRequest resumable
              */
 
             /**
@@ -6352,6 +6353,14 @@ export const mokv = $root.mokv = (() => {
             ImportRequest.prototype.changeset = "";
 
             /**
+             * ImportRequest resumable.
+             * @member {boolean} resumable
+             * @memberof mokv.v1.ImportRequest
+             * @instance
+             */
+            ImportRequest.prototype.resumable = false;
+
+            /**
              * Creates a new ImportRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ImportRequest
@@ -6390,6 +6399,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.note);
                 if (message.changeset != null && Object.hasOwnProperty.call(message, "changeset"))
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.changeset);
+                if (message.resumable != null && Object.hasOwnProperty.call(message, "resumable"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.resumable);
                 return writer;
             };
 
@@ -6447,6 +6458,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 5: {
                             message.changeset = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            message.resumable = reader.bool();
                             break;
                         }
                     default:

@@ -21,6 +21,57 @@ describe('import', () => {
     expect(result).toEqual({ written: 4096, skipped: 0, revision: 4096 });
   });
 
+  it('resumes in the middle of a part, and applies each item once', async () => {
+    const { cluster } = context;
+    const { store } = cluster;
+    const propose = store.propose.bind(store);
+    let proposals = 0;
+    store.propose = (command) => {
+      proposals += 1;
+      if (proposals % 300 === 0)
+        cluster.leader = cluster.servers.find((one) => one !== cluster.leader);
+      return propose(command);
+    };
+    const items = [...numbered(1000), ...numbered(500)];
+    const result = await context.client().import(items, { ifAbsent: true });
+    expect({ ...result, proposals }).toEqual({
+      written: 1000,
+      skipped: 500,
+      revision: 1000,
+      proposals: 1500,
+    });
+  });
+
+  it('continues when the leader stops while the source is silent', async () => {
+    const { cluster } = context;
+    cluster.successor = context.server(1);
+    const firstPart = Promise.withResolvers<unknown>();
+    const items = async function* (): AsyncGenerator<ImportedItem, void, void> {
+      yield* numbered(1024);
+      await firstPart.promise;
+      // A call that the import has opened meanwhile reaches the server before this one.
+      await client.set('other', Buffer.from('v'));
+      context.server(0).stop();
+      await client.count({});
+      yield* numbered(1);
+    };
+    const client = context.client([0, 1]);
+    const result = await client.import(items(), { onProgress: firstPart.resolve });
+    expect(result).toMatchObject({ written: 1025 });
+  });
+
+  it('obeys its deadline, its signal and the end of the client while the source is silent', async () => {
+    const silent = { [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => {}) }) };
+    const client = context.client();
+    const failureOf = (options: object) =>
+      client.import(silent, { dryRun: true, ...options }).catch(({ code }) => code);
+    expect(await failureOf({ timeoutMs: 20 })).toBe('DEADLINE_EXCEEDED');
+    expect(await failureOf({ patienceMs: 1, signal: AbortSignal.timeout(20) })).toBe('CANCELLED');
+    const closed = failureOf({});
+    client.close();
+    expect(await closed).toBe('CANCELLED');
+  });
+
   it('counts in a dry run what it would skip, however far apart the items of a key are', async () => {
     const items = [...numbered(2000), ...numbered(3)];
     const result = await context.client().import(items, { ifAbsent: true, dryRun: true });

@@ -2,15 +2,24 @@ import { setImmediate } from 'node:timers/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { knownFields, mustBe } from '../../shared/check-fields.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { afterWrites } from '../../shared/leader-errors.ts';
 import { bytesOf, checkKey, isDuration, wireNumber } from '../check-arguments.ts';
-import { streamTimeoutMs, whileProgressing, withOneDeadline } from '../connection/call-limits.ts';
+import {
+  deadlineOf,
+  streamTimeoutMs,
+  timerMsMax,
+  whileProgressing,
+  withOneDeadline,
+} from '../connection/call-limits.ts';
+import { cancelledCall, lateCall } from '../connection/call-status.ts';
 import type { Bytes, CallOptions, ImportedItem, ImportOptions, ImportResult } from '../kv-api.ts';
+import { errorOfCall } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 const limits = {
-  /** Between two parts an import can move on to another leader. */
+  /** A part is one call, and stays in memory until the server has confirmed all of it. */
   partItemsMax: 1024,
   partBytesMax: 512 * 1024,
 } as const;
@@ -50,34 +59,41 @@ export async function importItems(
     dryRun && ifAbsent ? withoutRepeatedKeys(items, result) : items,
     over.signal,
   );
+  const fields = { ifAbsent, dryRun, note: note ?? null, changeset: changeset ?? null };
+  /** A server that loses leadership responds early, with the counts of the items that are done. */
+  const send = async (part: Part, onSent: () => unknown): Promise<void> => {
+    const request = async function* () {
+      yield { ...fields, items: part, resumable: true };
+      onSent();
+    };
+    const { written, skipped, revision } = await calls.run(
+      keysService.import,
+      kind,
+      call,
+      (connection, attempt) =>
+        connection.upload(keysService.import, request(), whileProgressing(attempt, call)),
+    );
+    result.written += written;
+    result.skipped += skipped;
+    result.revision = Math.max(result.revision, revision);
+    const rest = part.slice(written + skipped);
+    if (rest.length > 0 && rest.length < part.length) await send(rest, onSent);
+  };
   try {
     for (let part = awaitedLater(parts.next()); ; ) {
       let next: typeof part | undefined;
       // The source is read while the server works. To begin before the part has left would hold that back.
       const readNext = () => (next ??= awaitedLater(setImmediate().then(() => parts.next())));
-      // The call waits for its part, so that its signal and deadline hold while the source is silent.
-      const request = async function* () {
-        yield {
-          items: (await part).value,
-          ifAbsent,
-          dryRun,
-          note: note ?? null,
-          changeset: changeset ?? null,
-        };
-        void readNext();
-      };
-      const response = await calls.run(keysService.import, kind, call, (connection, attempt) =>
-        connection.upload(keysService.import, request(), whileProgressing(attempt, call)),
-      );
-      result.written += response.written;
-      result.skipped += response.skipped;
-      result.revision = Math.max(result.revision, response.revision);
+      // No call is open while the source is silent: it would delay a server's stop, and then fail.
+      const { value, done } = await withinLimits(calls, call, part);
+      await send(value, readNext);
       onProgress?.({ sent: result.written + result.skipped });
-      if ((await part).done) return result;
+      if (done) return result;
       part = readNext();
     }
   } catch (error) {
-    throw dryRun ? error : afterWrites(error, result.written);
+    const failure = errorOfCall(error, kind.errorOf);
+    throw dryRun ? failure : afterWrites(failure, result.written);
   } finally {
     over.abort();
     // This does not wait: the source ends after its next item, which may never come.
@@ -85,7 +101,33 @@ export async function importItems(
   }
 }
 
-/** An error of the source comes with the call of its part, or not at all if the import has failed before. */
+/** Rejects as a call does when the deadline passes, the signal aborts or the client closes before `result` settles. */
+async function withinLimits<Result>(
+  calls: RoutedCalls,
+  call: CallOptions,
+  result: Promise<Result>,
+): Promise<Result> {
+  const deadline = deadlineOf(call) ?? Number.POSITIVE_INFINITY;
+  const waiting = new AbortController();
+  const stop = (): void => waiting.abort();
+  const expire = async (): Promise<never> => {
+    while (Date.now() < deadline) {
+      const ms = Math.min(deadline - Date.now(), timerMsMax);
+      await calls.pause(ms, waiting.signal).catch(() => Promise.reject(cancelledCall()));
+    }
+    throw lateCall();
+  };
+  if (call.signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  call.signal?.addEventListener('abort', stop);
+  try {
+    return await Promise.race([result, expire()]);
+  } finally {
+    call.signal?.removeEventListener('abort', stop);
+    stop();
+  }
+}
+
+/** An error of the source comes when its part is due, or not at all if the import has failed before. */
 function awaitedLater<Result>(promise: Promise<Result>): Promise<Result> {
   promise.catch(() => undefined);
   return promise;

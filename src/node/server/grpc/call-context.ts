@@ -123,6 +123,7 @@ export class CallContext {
   #key: string | undefined;
   #isAdmitted = false;
   #isForwarded = false;
+  #mustForward = false;
   /** Details that the method adds to the record of its call in the audit log. */
   auditDetail: AuditObject | undefined;
 
@@ -155,7 +156,12 @@ export class CallContext {
   }
 
   get #findsLeader(): boolean {
-    return this.repeatsItself && !this.#call.asksToForward;
+    return this.repeatsItself && !this.#call.asksToForward && !this.#mustForward;
+  }
+
+  /** For a call that is partly applied when leadership moves: its caller cannot retry it at the next leader. */
+  forwardFromNow(): void {
+    this.#mustForward = true;
   }
 
   /** Whether the caller tries again when no leader takes its call. One that names its cluster does. */

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { callMemory } from '../../../../../test/support/server/call-memory.ts';
 import { FakeNode } from '../../../../../test/support/server/fake-node.ts';
@@ -11,6 +12,7 @@ import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
 import { failureOf, type LeaderCalls } from '../../grpc/leader-calls.ts';
 import { StoreService } from '../../store/store-service.ts';
 import { executorFor, roundRpcs } from './forwarded-operations.ts';
+import { importKeys } from './import-keys.ts';
 import { executeAll } from './operation-executor.ts';
 
 const set = (key: string, value: string) => ({ set: { key, value: Buffer.from(value) } });
@@ -54,6 +56,54 @@ describe('operations at a node that does not lead', () => {
   });
 });
 
+describe('an import whose node loses leadership', () => {
+  const items = ['a', 'b', 'a', 'c'].map((key, at) => ({ key, value: Buffer.from(`${at}`) }));
+
+  /** The node applies its first `applied` writes, and `failure` decides on each later one. */
+  async function imported(applied: number, failure: (number: number) => MokvError | undefined) {
+    const { leader, follower, leaderCalls, call, context } = await nodes({ refuses: [2, 3] });
+    follower.proposal = async (command) => {
+      const error = follower.commands.length > applied && failure(follower.commands.length);
+      if (error) throw error;
+      return leader.apply(command);
+    };
+    const direct = {
+      ...call,
+      repeatsItself: true,
+      leaderCalls: undefined as LeaderCalls | undefined,
+      forwardFromNow: () => Object.assign(direct, { leaderCalls }),
+    };
+    const requests = Readable.from([{ items, ifAbsent: true }]);
+    const result = await importKeys(context, direct as never, requests).catch(({ code }) => code);
+    return { result, stored: [...leader.view().entries()].map(([key, { value }]) => key + value) };
+  }
+
+  it('forwards the rest in order until a leader accepts it', async () => {
+    expect(await imported(1, () => notLeader(undefined))).toEqual({
+      result: { written: 3, skipped: 1, revision: 3 },
+      stored: ['a0', 'b1', 'c3'],
+    });
+  });
+
+  it('leaves the retry to the caller while nothing is written', async () => {
+    expect(await imported(0, () => notLeader(undefined))).toEqual({
+      result: 'NO_LEADER',
+      stored: [],
+    });
+  });
+
+  it('does not resend a write whose outcome is unknown', async () => {
+    const failure = (number: number) =>
+      number === 3 ? new MokvError('OUTCOME_UNKNOWN', 'lost') : notLeader(undefined);
+    expect(await imported(1, failure)).toEqual({ result: 'OUTCOME_UNKNOWN', stored: ['a0'] });
+  });
+
+  it('does not resend a write after a later one was applied', async () => {
+    const failure = (number: number) => (number === 2 ? notLeader(undefined) : undefined);
+    expect(await imported(1, failure)).toEqual({ result: 'OUTCOME_UNKNOWN', stored: ['a0', 'c3'] });
+  });
+});
+
 /** The leader refuses the proposals with these numbers, as while leadership moves. */
 async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } = {}) {
   const [leader, follower] = [new FakeNode(), new FakeNode()];
@@ -87,7 +137,8 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   };
   const served = new ForwardedCalls(roundRpcs(contextOf(leader)), gate);
   const leaderCalls: LeaderCalls = { execute: (call) => served.execute(call, undefined) };
-  const executor = executorFor(contextOf(follower), {
+  const context = contextOf(follower);
+  const call = {
     method: keysService.pipeline.path,
     user: 'anonymous',
     peer: '127.0.0.1:1',
@@ -97,10 +148,11 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
     deadline: Number.POSITIVE_INFINITY,
     cancelled: false,
     identity: { user: 'anonymous', peer: '127.0.0.1:1', auth: {} },
-  })((error) => expect.fail(String(error)));
+  };
+  const executor = executorFor(context, call)((error) => expect.fail(String(error)));
   const run = async (operations: readonly mokv.v1.IOperation[]) =>
     (await executeAll(() => executor, operations)).map(
       ({ failure, get }) => failure?.code ?? Buffer.from(get?.value ?? 'done').toString(),
     );
-  return { leader, follower, leaderCalls, run };
+  return { leader, follower, leaderCalls, call, context, run };
 }

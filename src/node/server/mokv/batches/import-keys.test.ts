@@ -4,6 +4,7 @@ import { TestServer } from '../../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
 import { byteStringOfText } from '../../../../shared/byte-string.ts';
+import { MokvError } from '../../../../shared/errors.ts';
 import { notLeader } from '../../../../shared/leader-errors.ts';
 
 const policy = `p, root, *, produce
@@ -121,6 +122,22 @@ describe('Import', () => {
     expect(await importAll(requests)).toMatchObject({ code: 'UNKNOWN' });
     expect(await importAll(requests)).toMatchObject({ code: 'UNAVAILABLE' });
   });
+
+  it.each([
+    ['UNAVAILABLE', { code: 'OK', response: { written: 1, skipped: 1, revision: 2 } }],
+    ['OUTCOME_UNKNOWN', { code: 'UNKNOWN' }],
+  ] as const)(
+    'that is resumable responds early only if the rest is unapplied: %s',
+    async (code, expected) => {
+      const { node } = server;
+      node.proposal = async (command) => {
+        if (node.commands.length <= 2) return node.apply(command);
+        throw node.commands.length === 3 ? notLeader(undefined) : new MokvError(code, 'failed');
+      };
+      const items = [0, 1, 2, 3].map((at) => item(`app/${at}`));
+      expect(await importAll([{ items, ifAbsent: true, resumable: true }])).toMatchObject(expected);
+    },
+  );
 
   it('of nothing is nothing', async () => {
     const { code, response } = await importAll([]);

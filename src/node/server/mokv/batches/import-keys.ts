@@ -1,15 +1,18 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../../api/gen/messages.js';
 import { errorOfFailure } from '../../../../api/status.ts';
 import { textOf } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { afterWrites } from '../../../../shared/leader-errors.ts';
+import { afterWrites, isForLeader } from '../../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
 import { pacing } from '../../../pacer/pacer.ts';
+import { leaderWait } from '../../grpc/leader-calls.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Claim } from '../../memory/account.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
+import { waitMs } from '../../store/waits.ts';
 import { annotated, setWriteOf, type WriteRequest } from '../command-of-request.ts';
 import { executorFor } from './forwarded-operations.ts';
 import { type BatchContext, executeAll } from './operation-executor.ts';
@@ -22,7 +25,13 @@ const limits = {
 /** What such a key takes beside its bytes. */
 const overheadBytes = 60;
 
-/** Sets keys in the order of the stream. When it rejects, the keys that are already set stay. */
+/** The error of each write of a batch; undefined for one that was applied or skipped. */
+type Failures = readonly unknown[];
+
+/**
+ * Sets keys in the order of the stream. If leadership moves after a key is set, a resumable call returns its counts so
+ * far, and any other call forwards the rest. When it rejects, the keys that are already set stay.
+ */
 export async function importKeys(
   context: BatchContext,
   call: ServedCall,
@@ -46,6 +55,7 @@ export async function importKeys(
     await keys?.finishBatch();
     return keys?.response() ?? {};
   } catch (error) {
+    if (keys?.isSuspended) return keys.response();
     throw afterWrites(error, keys?.keysSet ?? 0);
   } finally {
     place?.[Symbol.dispose]();
@@ -58,24 +68,26 @@ class KeyImport {
   readonly #call: ServedCall;
   readonly #ifAbsent: boolean;
   readonly #dryRun: boolean;
+  readonly #isResumable: boolean;
   readonly #annotations: WriteRequest;
   /** New keys that a dry run has seen: a second item with the same key would find that it exists. */
   readonly #wouldExist = new Set<string>();
   /** Their memory. */
   newKeys: Claim | undefined;
+  /** Whether it has failed in a way that lets its caller resume after the items that are counted. */
+  isSuspended = false;
   #batch: SetWrite[] = [];
   #batchBytes = 0;
   #written = 0;
   #skipped = 0;
   #revision = 0;
-  /** The error of the first write that has failed. */
-  #failure: unknown;
 
   constructor(context: BatchContext, call: ServedCall, first: mokv.v1.IImportRequest) {
     this.#context = context;
     this.#call = call;
     this.#ifAbsent = first.ifAbsent ?? false;
     this.#dryRun = first.dryRun ?? false;
+    this.#isResumable = first.resumable ?? false;
     this.#annotations = { note: first.note || null, changeset: first.changeset || null };
   }
 
@@ -106,50 +118,72 @@ class KeyImport {
     this.#batch = [];
     this.#batchBytes = 0;
     if (this.#dryRun) await this.#look(batch);
-    else if (this.#call.leaderCalls === undefined) await this.#write(batch);
-    else await this.#writeAtLeader(batch);
-    if (this.#failure !== undefined) throw this.#failure;
+    else await this.#write(batch);
   }
 
   response(): mokv.v1.IImportResponse {
     return { written: this.#written, skipped: this.#skipped, revision: this.#revision };
   }
 
+  /** Retries only the writes that were rejected at the end of the batch, so none is applied twice or out of order. */
   async #write(batch: readonly SetWrite[]): Promise<void> {
+    const call = this.#call;
+    const giveUpMs = Math.min(call.deadline - leaderWait.answerMs, Date.now() + waitMs);
+    for (let rest = batch; ; await delay(leaderWait.pauseMs)) {
+      const failures = await (call.leaderCalls ? this.#writeAtLeader(rest) : this.#writeHere(rest));
+      const first = failures.findIndex((failure) => failure !== undefined);
+      if (first < 0) return;
+      const isInTime = !call.cancelled && Date.now() < giveUpMs;
+      if (!this.#forwardsAfter(failures.slice(first)) || !isInTime) throw failures[first];
+      rest = rest.slice(first);
+    }
+  }
+
+  /** Decides how the import continues after the first failure of a batch. Returns whether this node retries. */
+  #forwardsAfter(failures: Failures): boolean {
+    if (this.#isResumable) {
+      this.isSuspended = this.#written + this.#skipped > 0 && failures.every(isUnapplied);
+      return false;
+    }
+    // While nothing is written, the caller can safely retry the whole call.
+    if (this.#written === 0 || !failures.every(isForLeader)) return false;
+    this.#call.forwardFromNow();
+    return this.#call.leaderCalls !== undefined;
+  }
+
+  async #writeHere(batch: readonly SetWrite[]): Promise<Failures> {
     const { store, statistics } = this.#context;
     const startedMs = performance.now();
     const endings = await Promise.allSettled(
       batch.map((write) => store.write(this.#call, write, this)),
     );
     const durationMs = performance.now() - startedMs;
-    for (const ending of endings) {
+    return endings.map((ending) => {
       if (ending.status === 'fulfilled') {
         this.#count(ending.value);
         statistics.operationEnded('set', durationMs, undefined);
-      } else {
-        const { reason } = ending;
-        this.#failure ??= reason;
-        statistics.operationEnded(
-          'set',
-          durationMs,
-          reason instanceof MokvError ? reason : { code: 'INTERNAL' },
-        );
+        return undefined;
       }
-    }
+      const { reason } = ending;
+      const failure = reason instanceof MokvError ? reason : { code: 'INTERNAL' };
+      statistics.operationEnded('set', durationMs, failure);
+      return reason;
+    });
   }
 
-  async #writeAtLeader(batch: readonly SetWrite[]): Promise<void> {
+  async #writeAtLeader(batch: readonly SetWrite[]): Promise<Failures> {
     const condition = this.#ifAbsent ? { absent: true } : null;
     const operations = batch.map(({ key, value, ttlMs }) => ({
       set: { key: textOf(key), value, ttlMs: ttlMs ?? null, condition, ...this.#annotations },
     }));
-    const executorOf = executorFor(this.#context, this.#call);
-    for (const { set, failure } of await executeAll(executorOf, operations)) {
+    const results = await executeAll(executorFor(this.#context, this.#call), operations);
+    return results.map(({ set, failure }) => {
       if (!failure) this.#written += 1;
       else if (failure.code === 'CONDITION_FAILED') this.#skipped += 1;
-      else this.#failure ??= errorOfFailure(failure);
+      else return errorOfFailure(failure);
       this.#revision = set?.revision ?? Number(failure?.metadata?.revision);
-    }
+      return undefined;
+    });
   }
 
   #count(outcome: CommandOutcome): void {
@@ -182,4 +216,9 @@ class KeyImport {
       { hint: 'nothing was written; try the file in parts' },
     );
   }
+}
+
+/** Whether a write was rejected without effect, for a reason that another node may not have. */
+function isUnapplied(failure: unknown): boolean {
+  return isForLeader(failure) || (failure instanceof MokvError && failure.code === 'UNAVAILABLE');
 }
