@@ -81,6 +81,7 @@ async function moveFromEtcd(run: Run<Options>, endpoints: string | undefined): P
     const progress = createProgress(run, { label: 'copying', unit: 'keys', total: etcd.keys });
     let leases = 0;
     const { revision, keys, keysBefore } = await restore(run, target, async function* () {
+      progress.reset();
       const backup = new EtcdBackup(etcd);
       yield* backup.data(progress.add);
       leases = backup.leases;

@@ -55,7 +55,12 @@ async function saveWithProgress<Result>(
   let known = 0;
   const onRecords = (origin: SnapshotOrigin, records: number): void => {
     const task = { label: 'saving', unit: 'keys', total: origin.keys } as const;
-    started ??= { origin, progress: createProgress(run, task) };
+    // A save that starts over has another origin.
+    if (started?.origin !== origin) {
+      started?.progress.end();
+      started = { origin, progress: createProgress(run, task) };
+      known = 0;
+    }
     started.progress.add(records - known);
     known = records;
   };

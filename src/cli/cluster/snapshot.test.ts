@@ -174,6 +174,22 @@ it.each([
   expect(JSON.parse((await mokv(`snapshot inspect ${file}2 -j`)).stdout).users).toBe(users);
 });
 
+it('starts a save to a file over when its server is lost, but not one to stdout', async () => {
+  server.streamMessagesMax = 2;
+  server.fate = () => {
+    if (server.calls.filter((call) => call === 'saveSnapshot').length === 3) {
+      server.snapshot = snapshotParts({ later: '1' });
+      server.streamMessagesMax = Number.POSITIVE_INFINITY;
+    }
+    return 'answer';
+  };
+  expect((await mokv('snapshot save -')).exit).toBe(6);
+  const file = join(dir, 'x');
+  expect((await mokv(`snapshot save ${file}`)).stdout).toContain('saved 1 key of');
+  expect((await mokv(`snapshot verify ${file}`)).stdout).toContain('has 1 key of');
+  expect(await readdir(dir)).toEqual(['x']);
+});
+
 it('leaves nothing behind when the server breaks off', async () => {
   server.snapshot = server.snapshot.slice(0, -1);
   const { exit, stderr } = await mokv(`snapshot save ${join(dir, 'x')}`);

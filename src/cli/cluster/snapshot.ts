@@ -6,6 +6,7 @@ import {
   snapshotData,
 } from '../../api/snapshot-file.ts';
 import { originRecord } from '../../api/snapshot-head.ts';
+import { startingOver } from '../../client/start-over.ts';
 import { count, formatBytes } from '../../shared/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
@@ -104,8 +105,22 @@ interface RestoreOptions extends ConfirmOptions, UsersOptions {
 
 function saveSnapshot(run: Run<SaveFileOptions>, file: string): Promise<void> {
   return saveParts(run, file, (take) =>
-    withTransferClient(run, ({ cluster }, call) => take(cluster.saveSnapshot(call))),
+    withTransferClient(run, ({ cluster }, call) => {
+      // What was written to stdout cannot be taken back.
+      if (file === '-') return take(cluster.saveSnapshot(call));
+      return startingOver((begun) => take(notifying(cluster.saveSnapshot(call), begun)));
+    }),
   );
+}
+
+async function* notifying<Part>(
+  parts: AsyncIterable<Part>,
+  onPart: () => void,
+): AsyncIterable<Part> {
+  for await (const part of parts) {
+    onPart();
+    yield part;
+  }
 }
 
 /** Throws UNHEALTHY when the file is damaged. */
@@ -168,6 +183,7 @@ async function restore(
   const task = { label, unit: 'bytes', total: contents.fileBytes } as const;
   const progress = createProgress(run, task);
   async function* read(): AsyncGenerator<Uint8Array, void, undefined> {
+    progress.reset();
     for await (const data of snapshotData(path)) {
       progress.add(data.length);
       yield data;

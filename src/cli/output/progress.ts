@@ -23,6 +23,8 @@ export interface ProgressTask {
 export interface Progress {
   /** Reports progress since the last call. */
   add(amount: number): void;
+  /** Counts from zero again, for a task that starts over. */
+  reset(): void;
   /** Removes the line. Call it in `finally`, before anything else is printed. */
   end(): void;
 }
@@ -40,7 +42,8 @@ export function createProgress(
   screen: ProgressScreen & { readonly options: OutputOptions },
   task: ProgressTask,
 ): Progress {
-  if (!showsProgress(screen, screen.options)) return { add: () => undefined, end: () => undefined };
+  if (!showsProgress(screen, screen.options))
+    return { add: () => undefined, reset: () => undefined, end: () => undefined };
   const { stderr } = screen;
   const startedAt = performance.now();
   let done = 0;
@@ -52,6 +55,9 @@ export function createProgress(
       if (now - drawnAt < limits.redrawMs) return;
       drawnAt = now;
       drawLine(stderr, progressText(task, { done, elapsedMs: now - startedAt }));
+    },
+    reset: () => {
+      done = 0;
     },
     end: () => {
       if (drawnAt > startedAt) stderr.write(clearLine);

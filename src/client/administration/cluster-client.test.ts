@@ -31,6 +31,42 @@ afterEach(() => {
 
 afterAll(() => rm(home, { recursive: true }));
 
+describe('a restore', () => {
+  const data = Buffer.from('data');
+
+  it('starts over at another server when its connection is lost before the digest', async () => {
+    const { cluster } = await clientOf([a.endpoint, b.endpoint]);
+    let survivor: FakeServer | undefined;
+    async function* read(): AsyncIterable<Uint8Array> {
+      yield data;
+      if (survivor !== undefined) return;
+      await expect.poll(() => [...a.calls, ...b.calls]).toContain('restoreSnapshot');
+      survivor = a.calls.includes('restoreSnapshot') ? b : a;
+      (survivor === a ? b : a).stop();
+      await new Promise(() => undefined);
+    }
+    await cluster.restoreSnapshot({ read });
+    expect(survivor?.changes).toMatchObject([['restoreSnapshot', { bytes: data.length }]]);
+  });
+
+  it('is not sent again when its connection is lost after the digest', async () => {
+    for (const server of [a, b]) {
+      server.answers.restoreSnapshot = () => {
+        server.stop();
+        return {};
+      };
+    }
+    const { cluster } = await clientOf([a.endpoint, b.endpoint]);
+    async function* read(): AsyncIterable<Uint8Array> {
+      yield data;
+    }
+    await expect(cluster.restoreSnapshot({ read })).rejects.toMatchObject({
+      code: 'OUTCOME_UNKNOWN',
+    });
+    expect([...a.changes, ...b.changes]).toHaveLength(1);
+  });
+});
+
 describe('changes of the cluster', () => {
   it('go to the leader that another server names', async () => {
     a.fate = (method) => (method === 'check' ? 'answer' : notLeader(b.endpoint));

@@ -26,7 +26,7 @@ export interface MembersView<Member extends MemberRecord = MemberRecord> {
 }
 
 export interface Snapshot {
-  /** Reads the snapshot from its start. It is called again if a server turns out not to lead. */
+  /** Reads the snapshot from its start. It is called again when the restore starts over at another leader. */
   read(): AsyncIterable<Uint8Array>;
   /** The SHA-256 of all data as the file has it; by default that of the data that are read. */
   readonly digest?: Uint8Array | undefined;
@@ -237,9 +237,12 @@ export class ClusterClient {
   ): Promise<mokv.v1.RestoreSnapshotResponse> {
     const { dryRun = false, withUsers, ...call } = options;
     const start = withUsers ? { startWithUsers: { dryRun } } : { start: { dryRun } };
-    const requests = (): ReturnType<typeof restoreRequests> => restoreRequests(snapshot, start);
+    const upload = {
+      requests: () => restoreRequests(snapshot, start),
+      isLast: ({ digest }: mokv.v1.IRestoreSnapshotRequest) => !dryRun && Boolean(digest),
+    };
     const method = clusterService.restoreSnapshot;
-    return this.#calls.upload(method, requests, call, limits.restoreMs).catch((error: unknown) => {
+    return this.#calls.upload(method, upload, call, limits.restoreMs).catch((error: unknown) => {
       // These are the words of the releases that do not know the first message.
       const isOld = withUsers && messageOf(error).includes('it does not begin with its start');
       throw isOld ? notYet('users and roles') : error;

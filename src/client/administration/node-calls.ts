@@ -3,14 +3,31 @@ import type { Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
 import { checkedOptions } from '../check-arguments.ts';
-import { type CallLimits, streamTimeoutMs, whileProgressing } from '../connection/call-limits.ts';
+import {
+  type CallLimits,
+  streamTimeoutMs,
+  whileProgressing,
+  withOneDeadline,
+} from '../connection/call-limits.ts';
+import { FailedCall } from '../connection/call-status.ts';
 import type { Connection } from '../connection/connection.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
-import { errorForCaller, errorOfCall } from '../routing/call-errors.ts';
+import { errorForCaller, errorOfCall, readErrorOf } from '../routing/call-errors.ts';
 import { type CallKind, callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
+import { startingOver } from '../start-over.ts';
+
+const limits = {
+  /** A server that still accepts data after this time is serving the upload, not just buffering its start. */
+  servedMs: 1000,
+} as const;
+
+interface Upload<RequestShape> {
+  requests(): AsyncIterable<RequestShape>;
+  isLast(request: RequestShape): boolean;
+}
 
 /** Sends the calls of administration to the node at `at`, or else to the server that answers best. */
 export class NodeCalls {
@@ -80,21 +97,47 @@ export class NodeCalls {
     }
   }
 
-  /** Sends messages to the leader. `requests` begins again when a server turns out not to lead. */
+  /**
+   * Sends messages to the leader, for a call that has no effect before its last message, which `isLast` identifies.
+   * `requests` starts over when leadership moves, or when the server is lost before that message.
+   */
   async upload<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
-    requests: () => AsyncIterable<RequestShape>,
+    { requests, isLast }: Upload<RequestShape>,
     given: CallOptions,
     timeoutMs: number,
   ): Promise<Response> {
-    const options = checkedOptions('node', given);
+    const checked = checkedOptions('node', given);
+    const attempt = async (connection: Connection, call: CallLimits, begun: () => void) => {
+      const begunMs = performance.now();
+      let mayHaveEffect = false;
+      const sent = async function* (): AsyncGenerator<RequestShape, void, void> {
+        for await (const request of requests()) {
+          if (performance.now() - begunMs > limits.servedMs) begun();
+          mayHaveEffect ||= isLast(request);
+          yield request;
+        }
+      };
+      try {
+        return await connection.upload(method, sent(), call);
+      } catch (error) {
+        const isLost = error instanceof FailedCall && error.source === 'connection';
+        throw isLost && !mayHaveEffect ? readErrorOf(error) : error;
+      }
+    };
     try {
-      const call = { ...options, ...this.#calls.limitsOf(options, timeoutMs) };
-      return await this.#calls.run(method, callKinds.leaderChange, call, (connection, part) =>
-        connection.upload(method, requests(), whileProgressing(part, options)),
+      // A deadline is for all attempts together. The idle timeout starts again with the upload.
+      const options =
+        checked.patienceMs === undefined
+          ? { ...checked, ...this.#calls.limitsOf(checked, timeoutMs), timeoutMs: undefined }
+          : withOneDeadline(checked);
+      return await startingOver((begun) =>
+        this.#calls.run(method, callKinds.leaderChange, options, (connection, part) =>
+          attempt(connection, whileProgressing(part, options), begun),
+        ),
       );
     } catch (error) {
-      throw errorForCaller(error, options.signal);
+      throw errorForCaller(error, checked.signal);
     }
   }
 

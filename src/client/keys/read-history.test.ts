@@ -24,3 +24,26 @@ it('gets ahead of a history that forgets some revisions during each round trip',
     { type: 'changes' },
   ]);
 });
+
+it('reads the retained versions again when their server is lost', async () => {
+  const watches = {
+    async *watch(_: unknown, { fromRevision }: { fromRevision: number }) {
+      const metadata = { compacted_revision: '9' };
+      if (fromRevision <= 9) throw new MokvError('COMPACTED', 'gone', { metadata });
+      yield { type: 'changes', revision: 10, events: [] };
+    },
+  };
+  let streams = 0;
+  const calls = {
+    run: async () => [{ revision: 10, items: [], groups: [], last: true }],
+    async *stream() {
+      streams += 1;
+      yield { events: [], cutKeys: [`of stream ${streams}`] };
+      if (streams === 1) throw new MokvError('UNAVAILABLE', 'the connection was lost');
+    },
+    unary: async () => ({ rules: [] }),
+  };
+  const { signal } = new AbortController();
+  const messages = readHistory(calls as never, watches as never, {}, { signal });
+  expect((await messages.next()).value).toMatchObject({ cutKeys: ['of stream 2'] });
+});

@@ -11,6 +11,7 @@ import type {
 } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
+import { startingOver } from '../start-over.ts';
 import { eventOf, rangeField } from './kv-messages.ts';
 import { readRange } from './read-range.ts';
 import { RetentionClient, type RetentionRule } from './retention-client.ts';
@@ -45,7 +46,10 @@ export async function* readHistory(
         oldest = Math.min(first + 2 * (first - oldestAtFirst), revision + 1);
         continue;
       }
-      const kept = oldest > from ? await readKept(calls, range, options) : undefined;
+      const kept =
+        oldest > from
+          ? await startingOver((begun) => readKept(calls, range, options, begun))
+          : undefined;
       const completeFrom = Math.max(Math.min(oldest, kept?.completeFrom ?? oldest), from);
       yield { type: 'start', revision, completeFrom, cutKeys: [], ...kept?.omissions };
       yield* byRevision(kept?.events ?? [], from, Math.min(oldest - 1, revision));
@@ -79,7 +83,7 @@ function oldestRevisionOf(error: unknown): number {
 }
 
 /** Undefined on older servers. */
-async function readKept(calls: RoutedCalls, range: KeyRange, options: Options) {
+async function readKept(calls: RoutedCalls, range: KeyRange, options: Options, begun: () => void) {
   const events: WatchEvent[] = [];
   const cut = new Set<string>();
   let leased: mokv.v1.ILeasedSpans | null | undefined;
@@ -91,6 +95,7 @@ async function readKept(calls: RoutedCalls, range: KeyRange, options: Options) {
       callKinds.read,
       options,
     )) {
+      begun();
       for (const event of message.events) events.push(eventOf(event));
       for (const key of message.cutKeys) cut.add(key);
       leased = message.leased;

@@ -3,6 +3,7 @@ import { clusterForEachTest } from '../../../test/support/client/client-cluster.
 import { MokvError } from '../../shared/errors.ts';
 import type { RangeEntry } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
+import { readAll } from './read-range.ts';
 
 const context = clusterForEachTest(3);
 
@@ -43,6 +44,18 @@ describe('rangeAll', () => {
       expect(read).toEqual(reverse ? keys.reverse() : keys);
     },
   );
+
+  it('resumes a search that has found nothing when its server is lost', async () => {
+    const revisions: unknown[] = [];
+    async function* stream(_: unknown, { revision }: { readonly revision: unknown }) {
+      const last = revisions.push(revision) > 1;
+      yield { revision: 7, items: [], groups: [], matched: true, last };
+      throw new MokvError('UNAVAILABLE', 'the connection was lost');
+    }
+    const entries = readAll({ stream } as never, {}, { match: 'x*' });
+    expect(await entries.next()).toMatchObject({ done: true });
+    expect(revisions.at(-1)).toBe(7);
+  });
 
   it('gives no more than its limit over all servers', async () => {
     const client = await filled(['a', 'b', 'c', 'd', 'e']);

@@ -16,6 +16,7 @@ import type {
 import { canResume } from '../routing/call-errors.ts';
 import { readKind } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
+import { restartsMax } from '../start-over.ts';
 import { entriesOf, nameOf, rangeRequest } from './kv-messages.ts';
 import { rangeMessages } from './match-range.ts';
 import { type RestrictionReporter, restrictionReporter } from './restricted-range.ts';
@@ -77,7 +78,7 @@ async function* readParts(
       if (yield* readOn(calls, position, options, report)) return;
       if (position.taken === taken) throw brokeOff();
     } catch (error) {
-      if (position.taken === taken || !canResume(error)) throw error;
+      if (!canResume(error) || !position.mayResumeAfter(taken)) throw error;
     }
   }
 }
@@ -95,6 +96,7 @@ async function* readOn(
     calls.stream(keysService.range, request, kind, options);
   for await (const message of rangeMessages(position.resume(), open)) {
     await report?.(message);
+    position.isAnswered = true;
     position.revision ??= message.revision;
     const entries = entriesOf(message, options.reverse ?? false);
     yield entries.filter((entry) => position.taken < limit && position.take(entry));
@@ -106,6 +108,8 @@ async function* readOn(
 /** How far a range has been read. */
 class RangePosition {
   taken = 0;
+  /** Whether the last request has had a response. */
+  isAnswered = false;
   revision: number | undefined;
   readonly #range: KeyRange;
   readonly #options: RangeOptions;
@@ -114,6 +118,7 @@ class RangePosition {
   /** How many were taken after that one, and how many of those the present server has yet to repeat. */
   #inexact = 0;
   #repeats = 0;
+  #restarts = 0;
 
   constructor(range: KeyRange, options: RangeOptions) {
     this.#range = range;
@@ -123,6 +128,7 @@ class RangePosition {
 
   /** The request for the rest. */
   resume(): mokv.v1.IRangeRequest {
+    this.isAnswered = false;
     this.#repeats = this.#inexact;
     const again = this.#repeats + (this.#last?.type === 'group' ? 1 : 0);
     const { limit } = this.#options;
@@ -131,6 +137,13 @@ class RangePosition {
       revision: this.revision,
       limit: limit === undefined || limit === 0 ? undefined : limit - this.taken + again,
     });
+  }
+
+  /** Whether to try another server after a failed request that began with `taken` entries. */
+  mayResumeAfter(taken: number): boolean {
+    // A search sends empty messages while it finds nothing, and the next server has to repeat that part.
+    if (this.taken === taken) this.#restarts += 1;
+    return this.taken > taken || (this.isAnswered && this.#restarts <= restartsMax);
   }
 
   /** @returns false for an entry that was already taken. A group comes again when it has keys after the position. */

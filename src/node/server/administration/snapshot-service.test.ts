@@ -121,6 +121,40 @@ describe('a snapshot over the API', () => {
     expect(node.commands.slice(failing)).toEqual([dropStaged]);
   });
 
+  it.each([
+    { when: 'between its commands', before: 2, commands: 2 },
+    { when: 'before its final command', before: 4, commands: 4 },
+  ])('can start over when leadership moves $when', async ({ before, commands }) => {
+    const { node } = server;
+    node.putAll(Array.from({ length: 3000 }, (_, at) => [`k${at}`, 'v']));
+    const [, ...parts] = await saved();
+    node.proposal = async (command) => {
+      if (node.commands.length === before) {
+        node.term += 1;
+        node.apply(dropStaged);
+      }
+      const outcome = node.apply(command);
+      if (outcome.type === 'rejected') throw new MokvError('INVALID_ARGUMENT', outcome.reason);
+      return outcome;
+    };
+    expect((await restored(parts)).code).toBe('UNAVAILABLE');
+    expect(node.commands).toHaveLength(commands);
+  });
+
+  it.each([
+    ['stageRestore', 'UNAVAILABLE'],
+    ['finishRestore', 'UNKNOWN'],
+  ])('reports an unknown outcome of %s as %s', async (type, code) => {
+    const { node } = server;
+    node.put('a', '1');
+    const [, ...parts] = await saved();
+    node.proposal = async (command) => {
+      if (command.type === type) throw new MokvError('OUTCOME_UNKNOWN', 'lost');
+      return node.apply(command);
+    };
+    expect((await restored(parts)).code).toBe(code);
+  });
+
   it('has the users without the login key, and restores them only on request', async () => {
     const { node } = server;
     node.apply(setUser(0, 'ann'));

@@ -4,7 +4,7 @@ import { clusterService } from '../../../api/services.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notYet } from '../../../shared/leader-errors.ts';
+import { leaderChange, notYet } from '../../../shared/leader-errors.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
 import { together, withLeases } from '../../kv/footprint.ts';
 import { Retention } from '../../kv/retention/retention.ts';
@@ -94,6 +94,8 @@ class Restore {
   #version: number = clusterVersions.first;
   /** The last command that stages keys. The next one is read while it is under way. */
   #staging: Promise<unknown> | undefined;
+  /** The term in which the first keys were staged. The leader of a later term drops them. */
+  #stagedTerm: number | undefined;
   readonly #taken = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0 } };
 
   /** `audit` hears at the start what the caller asks for, so that the record of a failure has it too. */
@@ -154,6 +156,10 @@ class Restore {
     return this.#version >= clusterVersions.longRun;
   }
 
+  get #hasLeaderChanged(): boolean {
+    return this.#stagedTerm !== undefined && this.#node.term !== this.#stagedTerm;
+  }
+
   /** The revision to jump to; undefined if the backup is of this cluster's own past, so that none is unknown. */
   #jumpFor(backup: BackupSummary): number | undefined {
     const { cluster, revision } = this.#node.view();
@@ -176,9 +182,8 @@ class Restore {
       ...(subjects && { subjects }),
     };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
-      throw error instanceof MokvError && error.code === 'INVALID_ARGUMENT'
-        ? overtaken(error)
-        : error;
+      if (!(error instanceof MokvError) || error.code !== 'INVALID_ARGUMENT') throw error;
+      throw this.#hasLeaderChanged ? interrupted('leadership moved') : overtaken(error);
     });
   }
 
@@ -186,6 +191,8 @@ class Restore {
   async abandon(): Promise<void> {
     if (this.#staging === undefined) return;
     await this.#staging.catch(() => undefined);
+    // The caller may already be staging its next attempt at the new leader.
+    if (this.#hasLeaderChanged) return;
     await this.#step(dropStaged).catch(() => undefined);
   }
 
@@ -220,7 +227,17 @@ class Restore {
     if (this.isDryRun) return;
     const keys = batch.keys.map((key) => knownIn(this.#version, key));
     await this.#staging;
-    this.#staging = this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys });
+    if (this.#hasLeaderChanged) throw interrupted('leadership moved');
+    this.#staging = this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys }).then(
+      () => {
+        this.#stagedTerm ??= this.#node.term;
+      },
+      (error: unknown) => {
+        // Staged keys are invisible, so it does not matter whether the command was applied.
+        const isUnknown = error instanceof MokvError && error.code === 'OUTCOME_UNKNOWN';
+        throw isUnknown ? interrupted('the leader did not respond') : error;
+      },
+    );
     // It may fail before anybody waits for it.
     this.#staging.catch(() => undefined);
   }
@@ -232,6 +249,14 @@ function knownIn(clusterVersion: number, staged: StagedKey): StagedKey {
   const { stamp: _, ...withVersion } = staged;
   const { createRevision: __, version: ___, ...plain } = withVersion;
   return clusterVersion >= clusterVersions.longRun ? withVersion : plain;
+}
+
+/** The store is unchanged, so the caller can start over. */
+function interrupted(cause: string): MokvError {
+  return new MokvError('UNAVAILABLE', `the restore was interrupted: ${cause}`, {
+    hint: 'nothing was changed; restore the snapshot again',
+    metadata: { reason: leaderChange },
+  });
 }
 
 function overtaken(cause: MokvError): MokvError {
