@@ -209,7 +209,9 @@ export interface ReadRound {
 
 export interface Transfer {
   readonly target: Leader;
-  readonly until: number;
+  readonly begunAt: number;
+  /** The slowest pace of the majority's disks since the transfer began. */
+  paceMs: number;
   /** Why the leader steps down if the target does not take over. Undefined: it goes on then. */
   cause: string | undefined;
   /** The TimeoutNow without a response. Undefined while the target is catching up. */

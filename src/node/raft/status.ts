@@ -22,6 +22,7 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
     electionTimeoutMs: state.settings.electionTimeoutMs,
     ...currencyOf(state, now),
     disk: { ...persistence.writeTimes(now), isSlow: hasSlowDisk(state) },
+    paceMs: state.paceMs,
     uncommittedMs: role.type === 'leader' ? uncommittedMs(state, role, now) : 0,
     isTransferring: role.type === 'leader' && role.transfer !== undefined,
     isBlank: isBlank(state),
@@ -124,6 +125,8 @@ export interface RaftStatus extends OwnCurrency {
   readonly leaderContactMs: number | undefined;
   /** `isSlow`: its last writes were all slow, for some seconds. */
   readonly disk: WriteTimes & { readonly isSlow: boolean };
+  /** How long a write takes on a majority of the disks, as the leader last measured it. */
+  readonly paceMs: number;
   /** For how long this leader has had entries to commit, and has committed none. Else 0. */
   readonly uncommittedMs: number;
   /** This leader is handing leadership over. */

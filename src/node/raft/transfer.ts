@@ -31,8 +31,8 @@ export function beginTransfer(
   if (server === undefined || !isVoter(configuration, target)) {
     return invalid(`${target} is no voter`);
   }
-  const until = state.now + state.settings.electionTimeoutMs + 2 * state.paceMs;
-  leadership.transfer = { target: server, until, cause: undefined, rpcId: undefined };
+  const { now: begunAt, paceMs } = state;
+  leadership.transfer = { target: server, begunAt, paceMs, cause: undefined, rpcId: undefined };
   return { type: 'transferring', target };
 }
 
@@ -73,7 +73,10 @@ export function continueTransfer(state: RaftState, leadership: Leadership): void
 
 export function tickTransfer(state: RaftState, leadership: Leadership): void {
   const { transfer } = leadership;
-  if (transfer === undefined || state.now < transfer.until) return;
+  if (transfer === undefined) return;
+  // After an idle period, only the write in progress shows that the disks are slow.
+  transfer.paceMs = Math.max(transfer.paceMs, state.paceMs);
+  if (state.now < transfer.begunAt + state.settings.electionTimeoutMs + 2 * transfer.paceMs) return;
   leadership.transfer = undefined;
   const cause = transfer.cause ?? (state.isRetiring ? stops : undefined);
   if (cause !== undefined) stepDown(state, cause);

@@ -5,7 +5,14 @@ export const clusterId = '0123456789abcdef';
 
 /** The part of a node's status that says that it is current, and that nothing waits. */
 export const nodeInOrder = {
-  ...{ lagMs: 0, isCurrent: true, isOutOfTouch: false, uncommittedMs: 0, isTransferring: false },
+  ...{
+    lagMs: 0,
+    isCurrent: true,
+    isOutOfTouch: false,
+    paceMs: 0,
+    uncommittedMs: 0,
+    isTransferring: false,
+  },
   electionTimeoutMs: 1000,
   disk: { writingMs: 0, lastWriteMs: 1, isSlow: false },
 } as const;
