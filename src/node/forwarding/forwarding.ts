@@ -92,6 +92,11 @@ export class Forwarding implements LeaderCalls {
     return await this.#executeWithResends(call);
   }
 
+  /** Whether calls of this node's clients wait for a leader's response. */
+  get hasOpenCalls(): boolean {
+    return this.#attempts.size > 0;
+  }
+
   /** Stops waiting for former leaders, which may be frozen or cut off, wherever the new leader can take over. */
   leaderChanged(): void {
     const leaderId = this.#options.node.leader?.id;

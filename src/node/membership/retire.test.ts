@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { FakeNode } from '../../../test/support/server/fake-node.ts';
@@ -18,7 +18,7 @@ describe('a node that is about to stop', () => {
     closed = 0;
   });
 
-  async function retired(): Promise<Readiness> {
+  async function retired(isSpent = () => false): Promise<Readiness> {
     const readiness = new Readiness(new FakeNode());
     const transport = {
       close: async () => {
@@ -26,7 +26,7 @@ describe('a node that is about to stop', () => {
       },
     };
     const parts = { log: new CapturedLog(), journal: new Journal(Date.now), readiness, transport };
-    await retire({ id: 'n1', replica: harness.replica, ...parts });
+    await retire({ id: 'n1', replica: harness.replica, isSpent, ...parts });
     readiness.close();
     return readiness;
   }
@@ -60,6 +60,55 @@ describe('a node that is about to stop', () => {
     await stopping;
     set('late');
     expect({ answers, closed }).toEqual({ answers: ['OUTCOME_UNKNOWN', 'UNAVAILABLE'], closed: 1 });
+  });
+
+  const campaign = { role: 'follower', term: 99, leader: undefined } as const;
+  const failedTransfer = { role: 'follower', leader: undefined } as const;
+  const slowDisk = { writingMs: 1200, lastWriteMs: 0, isSlow: false };
+
+  it.each([
+    { when: 'an election is in progress', next: campaign, limitMs: 1000 },
+    { when: 'its own disk is slow', next: { ...campaign, disk: slowDisk }, limitMs: 11_800 },
+    { when: 'most disks are slow', next: { ...campaign, paceMs: 1200 }, limitMs: 11_800 },
+    {
+      when: 'the deadline is near',
+      next: { ...campaign, paceMs: 1200 },
+      isSpent: true,
+      limitMs: 1000,
+    },
+    { when: 'the transfer has failed', next: failedTransfer, limitMs: 0 },
+    {
+      when: 'a quorum can still decide its writes',
+      next: failedTransfer,
+      writes: true,
+      limitMs: 5000,
+    },
+    {
+      when: 'no quorum can decide its writes',
+      next: failedTransfer,
+      writes: true,
+      isAlone: true,
+      limitMs: 0,
+    },
+  ])('waits $limitMs ms for a successor when $when', async (row) => {
+    harness = new ReplicaHarness(['n1', 'n2', 'n3']);
+    harness.lead();
+    if (row.writes) set('in flight');
+    harness.settle();
+    const leading = harness.replica.status();
+    const reachable = { lastContactMs: 0, acceptsHeartbeats: true };
+    const peers = leading.peers.map((peer) => (row.isAlone ? peer : { ...peer, ...reachable }));
+    // The stop reads the status once for its term and once as the leader. Each further poll takes 200 ms.
+    let polls = -2;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => Math.max(polls, 0) * 200);
+    onTestFinished(() => clock.mockRestore());
+    vi.spyOn(harness.replica, 'status').mockImplementation(() => {
+      polls += 1;
+      return polls <= 0 ? { ...leading, peers } : { ...leading, ...row.next };
+    });
+    await retired(() => row.isSpent ?? false);
+    // The last read of the status comes after the wait.
+    expect({ waitedMs: (polls - 2) * 200, closed }).toEqual({ waitedMs: row.limitMs, closed: 1 });
   });
 
   it('does not wait for anybody when it follows', async () => {

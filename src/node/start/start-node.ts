@@ -56,14 +56,7 @@ import { openBackups, startBackups } from './start-backups.ts';
 import { checkGossipKey, startGossip } from './start-gossip.ts';
 import { startServices } from './start-services.ts';
 import { openComparison, startVerification } from './start-verification.ts';
-
-const limits = {
-  /**
-   * With the 3 s for the last log lines, this is less than the 30 s after which Kubernetes kills a container. It has
-   * room for the calls under way and for four syncs of a slow disk.
-   */
-  stopMs: 25_000,
-} as const;
+import { StopBudget, stopLimits } from './stop-budget.ts';
 
 export interface RunningNode {
   /** Whether the node knows a leader and has caught up, so that it answers reads and writes. */
@@ -89,7 +82,7 @@ interface StartedParts extends Omit<RunningNode, 'fail' | 'stop'> {
 /** Starts the parts of a node in order. If one cannot start, stops the others in reverse order. */
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
   const shutdown = new Shutdown();
-  const deadline = { ms: limits.stopMs, dataDir: options.config.dataDir };
+  const deadline = { ms: stopLimits.totalMs, dataDir: options.config.dataDir };
   const failure = new NodeFailure(options.onFailure);
   try {
     const { awaitTurnToStop, ...controls } = await startParts(shutdown, failure, {
@@ -164,8 +157,14 @@ async function startParts(
   shutdown.add(() => administration.close());
   journal.record({ type: 'start', text: `${id} started, mokv ${buildText()}` });
   const backups = await openBackups(parts);
+  const budget = new StopBudget(replica);
+  const isSpent = (): boolean => budget.isSpent;
+  // Without a leader the writes in flight cannot commit, so waiting for them would only delay the stop.
+  const isBusy = (): boolean =>
+    replica.leader !== undefined && (replica.hasOpenProposals || forwarding.hasOpenCalls);
   await startServices(shutdown, {
     ...parts,
+    grace: { isBusy, isSpent },
     forwarding,
     administration,
     statistics,
@@ -178,7 +177,10 @@ async function startParts(
   await startBackups(shutdown, backups, parts);
   startVerification(shutdown, parts);
   // This is added last, so that it runs first, while everything else still works.
-  shutdown.add(() => retire({ id, log, journal, readiness, replica, transport }));
+  shutdown.add(() => {
+    budget.begin();
+    return retire({ id, log, journal, readiness, replica, transport, isSpent });
+  });
   return {
     isReady: () => readiness.state().type === 'ready',
     readiness: () => readiness.state(),

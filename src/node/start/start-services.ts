@@ -38,6 +38,7 @@ import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
 import { accessLog, denialJournal } from '../server/grpc/access-log.ts';
 import type { CallRecord, Gate } from '../server/grpc/call-context.ts';
+import type { Grace } from '../server/grpc/drain.ts';
 import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grpc/grpc-server.ts';
 import { healthRpcs } from '../server/grpc/health.ts';
 import { reflectionRpcs } from '../server/grpc/reflection.ts';
@@ -54,8 +55,8 @@ import { startTlsGrpcServer } from '../tls/client-tls.ts';
 import type { Revocations } from '../tls/revocations.ts';
 
 const limits = {
-  /** Calls may continue for this time when the node stops. Then they are cancelled. */
-  drainMs: 3000,
+  /** A stopping node closes a connection that has made no progress for this long. */
+  drainIdleMs: 3000,
 } as const;
 
 export interface StartServicesOptions {
@@ -80,6 +81,8 @@ export interface StartServicesOptions {
   readonly backups: Backups | undefined;
   /** Functions that read files again when an operator reloads the node. */
   readonly reloads: (() => Promise<void>)[];
+  /** What extends and limits the time for calls in flight when the node stops. */
+  readonly grace: Omit<Grace, 'idleMs'>;
   /** Takes a Raft connection, whose first byte (1) has been read. */
   acceptPeer(socket: Socket): void;
   /** Why the node has failed, in one line; undefined while it works. */
@@ -175,13 +178,13 @@ function observeNode({
 function startGrpc(
   shutdown: Shutdown,
   served: PlainGrpcServerOptions,
-  { certificates, revocations }: StartServicesOptions,
+  { certificates, revocations, grace }: StartServicesOptions,
 ): Pick<RpcListenerOptions, 'tls' | 'http'> {
   const grpc =
     certificates === undefined
       ? startPlainGrpcServer(served)
       : startTlsGrpcServer(served, certificates.server, revocations);
-  shutdown.add(() => grpc.close(limits.drainMs));
+  shutdown.add(() => grpc.close({ ...grace, idleMs: limits.drainIdleMs }));
   return certificates === undefined ? { http: grpc.accept } : { tls: grpc.accept };
 }
 

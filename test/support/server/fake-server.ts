@@ -217,7 +217,7 @@ export class FakeServer extends CannedServices {
     this.#sockets.clear();
     // Every operation of a pipeline may ask for the stop.
     if (this.#server === undefined) return;
-    const closed = [this.#listener?.close(), this.#server.close(0)];
+    const closed = [this.#listener?.close(), this.#server.close({ idleMs: 0 })];
     this.#server = undefined;
     this.#stopped = Promise.all(closed).then(() => undefined);
   }

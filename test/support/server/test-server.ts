@@ -276,7 +276,7 @@ export class TestServer {
   async stop(): Promise<void> {
     for (const client of this.#clients) client.close();
     await this.#listener?.close();
-    await this.#server?.close(0);
+    await this.#server?.close({ idleMs: 0 });
     await until('the end of all watches', () => this.node.listeners.size === 0 || undefined);
     this.#authorization?.close();
     this.readiness.close();

@@ -122,7 +122,7 @@ describe("a watch of etcd's API", () => {
     const stream = await watch(app);
     server.node.putAll(from(0, 9).map((at) => ['x', `${at}`]));
     server.node.apply({ type: 'compact', revision: 8 });
-    void server.server.close(10_000);
+    void server.server.close({ idleMs: 10_000 });
     await stream.ended;
     expect((await messagesOf(stream, 2))[1]).toMatchObject({
       watchId: -1n,
@@ -176,7 +176,7 @@ describe("a watch of etcd's API", () => {
       server.node.put('other', '');
       Object.assign(server.node, { hasLeader: true, lagMs: 0 });
       expect((await patient.first(({ watchId }) => watchId === -1n)).header?.revision).toBe(3);
-      void server.server.close(10_000);
+      void server.server.close({ idleMs: 10_000 });
       expect((await patient.ended).error?.details).toBe('the node is stopping');
     },
   );

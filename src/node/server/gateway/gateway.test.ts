@@ -198,7 +198,7 @@ describe.each(httpVersions)('over %s', (version) => {
     watch.request.end(watchKey);
     await watch.next();
     await reader.ask('/version');
-    await server.server.close(3_600_000);
+    await server.server.close({ idleMs: 3_600_000 });
     expect(await watch.next()).toEqual({ error: { code: 14, message: 'the node is stopping' } });
   });
 });

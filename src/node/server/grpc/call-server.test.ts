@@ -142,7 +142,7 @@ describe('CallServer', () => {
     expect(await nextKey(stream)).toBe('a');
     const ended = once(stream, 'status');
     stream.resume();
-    await server.server.close(60_000);
+    await server.server.close({ idleMs: 60_000 });
     expect((await ended)[0]).toMatchObject({ code: status.OK });
   });
 

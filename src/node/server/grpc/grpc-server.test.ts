@@ -132,7 +132,7 @@ describe('the gRPC server', () => {
     const pending = call(client, kvService.set, { key: 'a' });
     await until('the proposal', () => server.node.commands[0]);
     await server.listener.close();
-    const closing = server.server.close(3_600_000);
+    const closing = server.server.close({ idleMs: 3_600_000 });
     commit();
     expect((await pending).code).toBe('OK');
     await closing;
@@ -145,7 +145,7 @@ describe('the gRPC server', () => {
     const pending = call(client, kvService.set, { key: 'a' });
     await until('the proposal', () => server.node.commands[0]);
     await server.listener.close();
-    await server.server.close(50);
+    await server.server.close({ idleMs: 50 });
     expect(['UNAVAILABLE', 'CANCELLED']).toContain((await pending).code);
   });
 
@@ -156,7 +156,7 @@ describe('the gRPC server', () => {
     tcp.pipe(far);
     const socket = await handshake({ ...(await server.authority.client('root')), socket: near });
     expect(await aliveAfterRoundTrip(socket)).toBe(true);
-    const closing = server.server.close(5000);
+    const closing = server.server.close({ idleMs: 5000 });
     await once(tcp, 'end');
     tcp.resetAndDestroy();
     await expect(closing).resolves.toBeUndefined();

@@ -8,6 +8,7 @@ import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
 import type { Gate } from './call-context.ts';
 import { CallServer, type ServeHttp } from './call-server.ts';
+import { drain, type Grace } from './drain.ts';
 import type { WatchLimits } from './lasting-calls.ts';
 import { type Shown, ShownCertificates } from './listener/shown-certificates.ts';
 import { type Rpc, refuseBy } from './rpc.ts';
@@ -41,8 +42,8 @@ export interface GrpcServerOptions extends PlainGrpcServerOptions {
 export interface PlainGrpcServer {
   /** Serves a connection from which nothing has been read yet. */
   readonly accept: ConnectionHandler;
-  /** Waits up to `graceMs` for calls under way, then ends the rest. */
-  close(graceMs: number): Promise<void>;
+  /** Waits for the calls in flight as long as `grace` allows, then closes the remaining connections. */
+  close(grace: Grace): Promise<void>;
 }
 
 export interface GrpcServer extends PlainGrpcServer {
@@ -111,7 +112,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
       tls.emit('connection', withHelloInPieces(socket));
     },
     replaceCredentials: (credentials) => tls.setSecureContext(tlsOptions(credentials)),
-    close: (graceMs) => drain(server, sockets, graceMs),
+    close: (grace) => drain(server, sockets, grace),
   };
 }
 
@@ -171,7 +172,7 @@ export function startPlainGrpcServer(options: PlainGrpcServerOptions): PlainGrpc
         server.accept(socket, protocol, { refusal }, established),
       );
     },
-    close: (graceMs) => drain(server, sockets, graceMs),
+    close: (grace) => drain(server, sockets, grace),
   };
 }
 
@@ -193,22 +194,4 @@ function callServerOf(options: PlainGrpcServerOptions): CallServer {
   const server = new CallServer(refuseBy(gate), gateway, options.limits, gate);
   for (const rpc of [...rpcs, ...probes]) rpc.register(server, gate);
   return server;
-}
-
-/** Resolves when all connections are closed. Those that are open after `graceMs` are destroyed. */
-async function drain(
-  server: CallServer,
-  sockets: ReadonlySet<Socket>,
-  graceMs: number,
-): Promise<void> {
-  // This does not use events.once, which rejects if the client resets its connection.
-  const gone = [...sockets].map(
-    (socket) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
-  );
-  const timer = setTimeout(() => {
-    for (const socket of sockets) socket.destroy();
-  }, graceMs);
-  server.close();
-  await Promise.all(gone);
-  clearTimeout(timer);
 }

@@ -84,7 +84,7 @@ describe('grpc.health.v1.Health', () => {
     await messagesOf(watch, 1);
     server.readiness.retire();
     expect((await messagesOf(watch, 2)).map(({ status }) => status)).toEqual([serving, notServing]);
-    const closed = server.server.close(60_000);
+    const closed = server.server.close({ idleMs: 60_000 });
     expect(await watch.ended).toMatchObject({ code: 'UNAVAILABLE' });
     await closed;
   });

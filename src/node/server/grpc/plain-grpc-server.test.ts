@@ -53,7 +53,7 @@ beforeEach(async () => {
 afterEach(async () => {
   client.close();
   await listener.close();
-  await server.close(0);
+  await server.close({ idleMs: 0 });
   await testServer.stop();
 });
 

@@ -65,7 +65,7 @@ describe('Watch', () => {
 
   it('ends at once when the server closes, so that its caller goes on elsewhere', async () => {
     const stream = await liveWatch({});
-    const closed = server.server.close(60_000);
+    const closed = server.server.close({ idleMs: 60_000 });
     const { code, error } = await stream.ended;
     expect({ code, details: error?.details }).toEqual({
       code: 'UNAVAILABLE',

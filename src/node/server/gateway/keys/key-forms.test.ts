@@ -361,7 +361,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     const { request, response } = client.open('GET', '/v1/keys/a?watch', {});
     request.end();
     const stream = text((await response).body);
-    await server.server.close(60_000);
+    await server.server.close({ idleMs: 60_000 });
     expect(await stream).toBe(
       ': keep-alive\nid: 0\n\nevent: error\ndata: {"error":{"code":"UNAVAILABLE","message":"the node is stopping"}}\n\n',
     );

@@ -1,0 +1,49 @@
+import type { Socket } from 'node:net';
+import type { CallServer } from './call-server.ts';
+
+const limits = {
+  pollMs: 50,
+  /** Less traffic than this is not progress, so that pings do not keep a connection open. */
+  progressBytesMin: 1024,
+} as const;
+
+/** How long calls may continue after the server has stopped accepting new ones. */
+export interface Grace {
+  /** A connection is destroyed after this time without progress. */
+  readonly idleMs: number;
+  /** Whether calls wait for the cluster, so that a silent connection may still get its response. */
+  isBusy?(): boolean;
+  /** Whether the time for calls is up. Then every connection is destroyed, but not before `idleMs`. */
+  isSpent?(): boolean;
+}
+
+/** Resolves when all connections are closed. */
+export async function drain(
+  server: Pick<CallServer, 'close'>,
+  sockets: ReadonlySet<Socket>,
+  { idleMs, isBusy, isSpent }: Grace,
+): Promise<void> {
+  // This does not use events.once, which rejects if the client resets its connection.
+  const gone = [...sockets].map(
+    (socket) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
+  );
+  const begunMs = performance.now();
+  const progress = new Map<Socket, { readonly bytes: number; readonly atMs: number }>();
+  const destroyIdle = (): void => {
+    const nowMs = performance.now();
+    const isOver = nowMs - begunMs >= idleMs && isSpent?.();
+    const mayBeWaiting = isBusy?.();
+    for (const socket of sockets) {
+      const bytes = socket.bytesRead + socket.bytesWritten;
+      const last = progress.get(socket);
+      if (isOver) socket.destroy();
+      else if (last === undefined || mayBeWaiting || bytes - last.bytes >= limits.progressBytesMin)
+        progress.set(socket, { bytes, atMs: nowMs });
+      else if (nowMs - last.atMs >= idleMs) socket.destroy();
+    }
+  };
+  const timer = setInterval(destroyIdle, limits.pollMs);
+  server.close();
+  await Promise.all(gone);
+  clearInterval(timer);
+}
