@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
@@ -134,12 +135,9 @@ func (m *fleetMember) connect(config clientv3.Config, roundRobin bool) {
 func (m *fleetMember) join() {
 	renewals := m.announce()
 	listed := m.list()
-	watch := m.client.Watch(ctx, settingsPrefix,
-		clientv3.WithPrefix(), clientv3.WithRev(listed.Header.Revision+1), clientv3.WithCreatedNotify())
-	created := <-watch
-	check(created.Err())
+	watch := m.watchAfter(listed.Header.Revision)
 	<-renewals
-	go m.follow(watch, listed.Kvs[0].Version)
+	go m.follow(watch, listed.Kvs[0])
 	go func() {
 		// A client that stayed without a lease would cost its cluster less than the others do.
 		for ; ; renewals = m.announce() {
@@ -178,16 +176,30 @@ func dialAny(ctx context.Context, _ string) (conn net.Conn, err error) {
 	return conn, err
 }
 
+// With a password, opening a watch includes a login, which can fail.
+func (m *fleetMember) watchAfter(revision int64) clientv3.WatchChan {
+	return insist(m, func() (clientv3.WatchChan, error) {
+		watch := m.client.Watch(ctx, settingsPrefix,
+			clientv3.WithPrefix(), clientv3.WithRev(revision+1), clientv3.WithCreatedNotify())
+		created := <-watch
+		return watch, created.Err()
+	})
+}
+
 // There is one setting, so its versions show a change that is missing or repeated.
-func (m *fleetMember) follow(watch clientv3.WatchChan, version int64) {
-	for response := range watch {
-		check(response.Err())
-		for _, event := range response.Events {
-			if event.Kv.Version != version+1 {
-				m.counts.add(m.counts.Broken, "a watch missed or repeated a change")
+func (m *fleetMember) follow(watch clientv3.WatchChan, setting *mvccpb.KeyValue) {
+	for ; ctx.Err() == nil; watch = m.watchAfter(setting.ModRevision) {
+		for response := range watch {
+			if err := response.Err(); err != nil {
+				m.counts.add(m.counts.Broken, "a watch failed: "+err.Error())
 			}
-			version = event.Kv.Version
-			m.revision.Store(event.Kv.ModRevision)
+			for _, event := range response.Events {
+				if event.Kv.Version != setting.Version+1 {
+					m.counts.add(m.counts.Broken, "a watch missed or repeated a change")
+				}
+				setting = event.Kv
+				m.revision.Store(setting.ModRevision)
+			}
 		}
 	}
 }
