@@ -192,9 +192,11 @@ describe('three nodes that find each other by gossip', () => {
       return code === 0 ? (JSON.parse(stdout) as { id: string }).id : undefined;
     });
     const leader = nodes[three.indexOf(id)] ?? nodes[0];
+    // Read first, so that the configuration includes every change that the log reports.
+    const { log } = leader;
     const { stdout } = await leader.run(['raft', 'info', '-j']);
     const { configuration_index: configuration } = JSON.parse(stdout);
-    return { configuration, log: leader.log };
+    return { configuration, log };
   }
 });
 
