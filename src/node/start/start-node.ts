@@ -159,12 +159,9 @@ async function startParts(
   const backups = await openBackups(parts);
   const budget = new StopBudget(replica);
   const isSpent = (): boolean => budget.isSpent;
-  // Without a leader the writes in flight cannot commit, so waiting for them would only delay the stop.
-  const isBusy = (): boolean =>
-    replica.leader !== undefined && (replica.hasOpenProposals || forwarding.hasOpenCalls);
   await startServices(shutdown, {
     ...parts,
-    grace: { isBusy, isSpent },
+    grace: { isBusy: () => awaitsCommit(replica, forwarding), isSpent },
     forwarding,
     administration,
     statistics,
@@ -265,6 +262,11 @@ function startForwarding(shutdown: Shutdown, parts: NodeParts): Forwarding {
   });
   shutdown.add(async () => forwarding.close());
   return forwarding;
+}
+
+/** Without a leader the writes in flight cannot commit, so waiting for them would only delay a stop. */
+function awaitsCommit(replica: Replica, forwarding: Forwarding): boolean {
+  return replica.leader !== undefined && (replica.hasOpenProposals || forwarding.hasOpenCalls);
 }
 
 function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
