@@ -314,7 +314,7 @@ components:
     IdempotencyKeyParameter:
       name: Idempotency-Key
       in: header
-      description: A name of up to 64 bytes, or CLIENT/NUMBER. However often the write is sent, it is done once.
+      description: A unique key of up to 64 bytes. The write is applied once, however often it is sent.
       schema: { type: string }
     KeyParameter:
       name: key

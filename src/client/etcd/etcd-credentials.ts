@@ -45,8 +45,8 @@ export class EtcdCredentials extends ChannelCredentials {
     this.#socket = socket;
     const [host, secureContext] = [this.#host, this.#secureContext];
     if (secureContext === undefined) return socket;
-    const servername = isIP(host) === 0 ? host : '';
-    const secured = connect({ socket, host, servername, secureContext, ALPNProtocols: ['h2'] });
+    const serverName = isIP(host) === 0 && { servername: host };
+    const secured = connect({ socket, host, ...serverName, secureContext, ALPNProtocols: ['h2'] });
     secured.on('error', (error: Error) => {
       this.tlsError = error;
     });
