@@ -76,3 +76,26 @@ it('completes every retryable call once when the leader freezes, and resends no 
   await cluster.states();
   expect(await single.increment('n', 0)).toMatchObject({ counter: 23n });
 });
+
+it('starts a restore over when the leader freezes before its last message', async () => {
+  const cluster = await KeyCluster.start();
+  onTestFinished(() => cluster.end());
+  const failures: string[] = [];
+  const client = cluster.client({
+    trace: ({ failure }) => failure && failures.push(failure.message),
+  });
+  await client.set('saved', 'v');
+  const parts = await Array.fromAsync(client.cluster.saveSnapshot());
+  await client.delete('saved');
+  const leader = await cluster.leader();
+  let isFrozen = false;
+  async function* read() {
+    yield* parts.flatMap(({ data }) => (data?.length ? [data] : []));
+    if (isFrozen) return;
+    isFrozen = true;
+    leader.signal('SIGSTOP');
+    await new Promise(() => {});
+  }
+  expect(await client.cluster.restoreSnapshot({ read })).toMatchObject({ keys: 1 });
+  expect(failures.join()).toMatch(/does not answer|no longer the leader/);
+});

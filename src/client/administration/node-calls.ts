@@ -110,11 +110,12 @@ export class NodeCalls {
     const checked = checkedOptions('node', given);
     const attempt = async (connection: Connection, call: CallLimits, begun: () => void) => {
       const begunMs = performance.now();
-      let mayHaveEffect = false;
+      const { control = { mayHaveEffect: false } } = call;
+      control.mayHaveEffect = false;
       const sent = async function* (): AsyncGenerator<RequestShape, void, void> {
         for await (const request of requests()) {
           if (performance.now() - begunMs > limits.servedMs) begun();
-          mayHaveEffect ||= isLast(request);
+          control.mayHaveEffect ||= isLast(request);
           yield request;
         }
       };
@@ -122,7 +123,7 @@ export class NodeCalls {
         return await connection.upload(method, sent(), call);
       } catch (error) {
         const isLost = error instanceof FailedCall && error.source === 'connection';
-        throw isLost && !mayHaveEffect ? readErrorOf(error) : error;
+        throw isLost && !control.mayHaveEffect ? readErrorOf(error) : error;
       }
     };
     try {

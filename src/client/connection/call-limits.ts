@@ -21,6 +21,8 @@ export interface CallLimits {
 export interface AttemptControl {
   /** The time without progress. Routing counts it, and each response resets it. */
   idleMs: number;
+  /** False while it waits for the connection, and before the last message of an upload that commits at its end. */
+  mayHaveEffect: boolean;
   /** The size of the requests since the last response. */
   sentBytes: number;
   /** Fails the attempt as a lost connection would. Set by the step that is waiting for the server. */

@@ -317,7 +317,7 @@ export class RoutedCalls {
         wait,
       );
       session = connection.session;
-      control.isSent = true;
+      control.mayHaveEffect = true;
       this.#table.wasReached = true;
       const result = await attempt(connection, {
         deadline: this.#attemptDeadline(deadline, kind),

@@ -23,8 +23,7 @@ export class MonitoredAttempt implements AttemptControl {
   readonly address: string;
   readonly kind: CallKind;
   readonly hasDeadline: boolean;
-  /** False while it waits for the connection. */
-  isSent = false;
+  mayHaveEffect = false;
   idleMs = 0;
   sentBytes = 0;
   abandon: AttemptControl['abandon'] = undefined;
@@ -177,10 +176,10 @@ export class StallMonitor {
     }
   }
 
-  #canMove({ address, kind: { repeat }, hasDeadline, isSent }: MonitoredAttempt): boolean {
+  #canMove({ address, kind: { repeat }, hasDeadline, mayHaveEffect }: MonitoredAttempt): boolean {
     // Without another server, a call is best off waiting, unless it could wait forever.
     if (this.#table.size < 2 && hasDeadline) return false;
-    if (!isSent || repeat === 'always') return true;
+    if (!mayHaveEffect || repeat === 'always') return true;
     // mökv ignores request ids. A cluster that has an id has no such member.
     const { pin } = this.#connections;
     const keepsIds = pin.id !== undefined || this.#connections.get(address)?.isMokv === true;
