@@ -85,12 +85,13 @@ it('starts a restore over when the leader freezes before its last message', asyn
     trace: ({ failure }) => failure && failures.push(failure.message),
   });
   await client.set('saved', 'v');
-  const parts = await Array.fromAsync(client.cluster.saveSnapshot());
+  const backup: Uint8Array[] = [];
+  for await (const { data } of client.cluster.saveSnapshot()) if (data?.length) backup.push(data);
   await client.delete('saved');
   const leader = await cluster.leader();
   let isFrozen = false;
   async function* read() {
-    yield* parts.flatMap(({ data }) => (data?.length ? [data] : []));
+    yield* backup;
     if (isFrozen) return;
     isFrozen = true;
     leader.signal('SIGSTOP');
