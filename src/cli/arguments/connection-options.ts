@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { clusterReasons } from '../../api/cluster-header.ts';
-import type { CallLimits } from '../../client/connection/call-limits.ts';
+import { type CallLimits, callTimeoutMs } from '../../client/connection/call-limits.ts';
 import {
   defaultEndpoints,
   type ResolvedConnection,
@@ -95,6 +95,8 @@ async function withOpenClient<Result>(
       // A pipeline is one attempt, which outlasts its command and carries the next ones unseen.
       pipeline: clients?.trace === undefined,
       monitoring,
+      // For the calls that a lock makes by itself. The REPL's clients outlive this command.
+      timeoutMs: !clients && options.timeout > callTimeoutMs ? options.timeout : undefined,
     });
   let client: KvClient | undefined;
   try {

@@ -1,6 +1,9 @@
 import { MokvError } from '../../shared/errors.ts';
 import type { CallOptions } from '../kv-api.ts';
 
+/** How long a call may take when neither its caller nor its client sets a limit. */
+export const callTimeoutMs = 5000;
+
 /** How long a call that streams may take when its caller sets no limit. */
 export const streamTimeoutMs = 30_000;
 

@@ -82,7 +82,7 @@ export class Connection {
   }
 
   /** Undefined unless the connection is ready. Through a load balancer, each session may lead to another server. */
-  get session(): Pick<Http2Session, 'forwards' | 'begunMs'> | undefined {
+  get session(): Pick<Http2Session, 'forwards' | 'begunMs' | 'state'> | undefined {
     return this.#subchannel.state === 'ready' ? this.#subchannel.session : undefined;
   }
 

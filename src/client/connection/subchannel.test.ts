@@ -35,22 +35,20 @@ it('can connect again at once after an attempt that took too long', async () => 
   expect(subchannel.state).toBe('idle');
 });
 
-it('soon gives up an attempt to connect to a server that was silent', async () => {
-  // The first connection gets an empty SETTINGS frame, and that is all.
-  const answers = [Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0)];
-  const port = await listen((socket) => socket.write(answers.shift() ?? ''));
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
+it('dials again while a handshake hangs, and takes the session that is ready first', async () => {
+  // Only the third connection gets a SETTINGS frame, as if a load balancer led the others to a frozen server.
+  const sockets: Socket[] = [];
+  const port = await listen((socket) => {
+    if (sockets.push(socket.resume()) === 3) socket.write(Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0));
+  });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const subchannel = new Subchannel({ host: '127.0.0.1', port }, 'insecure');
-  await subchannel.connect();
-  subchannel.openLasting({}, 'watch')?.on('error', () => undefined);
-  vi.advanceTimersByTime(5000);
-  for (const ms of [2000, 4000]) {
-    const attempt = subchannel.connect();
-    vi.advanceTimersByTime(ms - 1);
-    expect(subchannel.state).toBe('connecting');
-    vi.advanceTimersByTime(1);
-    expect(await attempt).toBe('late');
-  }
+  const attempt = subchannel.connect();
+  vi.advanceTimersByTime(3000);
+  expect([await attempt, subchannel.state]).toEqual(['ready', 'ready']);
+  vi.useRealTimers();
+  await expect.poll(() => sockets.filter(({ destroyed }) => !destroyed).length).toBe(1);
+  subchannel.close();
 });
 
 it('connects on a line that takes longer than a call waits for one server', async () => {

@@ -10,9 +10,11 @@ const limits = {
    */
   connectMs: 10_000,
   /**
-   * How long an attempt may take after the server was silent. A load balancer may lead the next attempt to that server
-   * again, and the one after it to another. It doubles with each attempt that is late.
+   * After this time a second attempt runs alongside the first, and after twice as long a third. A load balancer may
+   * have routed the first one to a frozen server, while aborting it would never connect on a slow line.
    */
+  nextAttemptMs: 1000,
+  /** How long a further session may take to connect after its predecessor went silent. */
   connectAfterSilenceMs: 2000,
   /** How often, at most, calls look whether the certificates were renewed. */
   renewalMs: 1000,
@@ -32,7 +34,7 @@ export class Subchannel {
   #main: Http2Session | undefined;
   readonly #further = new Set<Http2Session>();
   #lookedAtMs = performance.now();
-  #connectMs: number = limits.connectMs;
+  #connecting: Promise<Attempt> | undefined;
   #isClosed = false;
 
   constructor(endpoint: HostPort, security: ClientSecurity) {
@@ -53,8 +55,8 @@ export class Subchannel {
 
   /** Begins an attempt to connect, or joins the one that is under way. */
   async connect(): Promise<Attempt> {
-    if (this.state === 'idle') this.#main = this.#replace(this.#main);
-    return this.#main?.attempt ?? 'failed';
+    if (this.state === 'idle') this.#connecting = this.#dial();
+    return this.#connecting ?? 'failed';
   }
 
   /** Has the next calls make new sessions. Open ones go on. */
@@ -90,7 +92,8 @@ export class Subchannel {
         retired = session;
       } else if (session.lastingStreams < main.streamsMax) return session.open(headers, kind);
     }
-    const session = this.#replace(retired);
+    const connectMs = retired?.wasSilent ? limits.connectAfterSilenceMs : limits.connectMs;
+    const session = new Http2Session(this.#endpoint, this.#security, connectMs);
     this.#further.add(session);
     return session.open(headers, kind);
   }
@@ -101,12 +104,27 @@ export class Subchannel {
     this.retire();
   }
 
-  #replace(retired: Http2Session | undefined): Http2Session {
-    if (retired?.wasSilent) this.#connectMs = limits.connectAfterSilenceMs;
-    const session = new Http2Session(this.#endpoint, this.#security, this.#connectMs);
-    void session.attempt.then((attempt) => {
-      if (attempt === 'late') this.#connectMs = Math.min(2 * this.#connectMs, limits.connectMs);
-    });
-    return session;
+  /** The first session to become ready is the main one. If the first attempt fails, the others are aborted. */
+  async #dial(): Promise<Attempt> {
+    const first = new Http2Session(this.#endpoint, this.#security, limits.connectMs);
+    this.#main = first;
+    const sessions = [first];
+    const { promise, resolve } = Promise.withResolvers<Attempt>();
+    void first.attempt.then(resolve);
+    const dialAgain = (): void => {
+      timer = setTimeout(dialAgain, limits.nextAttemptMs * 2 ** sessions.length).unref();
+      const next = new Http2Session(this.#endpoint, this.#security, limits.connectMs);
+      sessions.push(next);
+      void next.attempt.then((attempt) => {
+        if (attempt !== 'ready' || this.#main !== first || first.state !== 'connecting') return;
+        this.#main = next;
+        resolve(attempt);
+      });
+    };
+    let timer = setTimeout(dialAgain, limits.nextAttemptMs).unref();
+    const attempt = await promise;
+    clearTimeout(timer);
+    for (const session of sessions) if (session !== this.#main) session.retire();
+    return attempt;
   }
 }

@@ -20,7 +20,8 @@ export async function keepLeaseAlive(keep: KeepLease, signal: AbortSignal): Prom
       const sentAt = Date.now();
       const ttlMs = await keep(deadline === undefined ? { signal } : { deadline, signal });
       deadline = sentAt + ttlMs;
-      await delay(ttlMs / keepsPerTtl, undefined, { signal });
+      // The interval includes the renewal itself, which takes seconds on a slow disk.
+      await delay(Math.max(sentAt + ttlMs / keepsPerTtl - Date.now(), 0), undefined, { signal });
     }
   } catch (error) {
     if (!signal.aborted) throw error;

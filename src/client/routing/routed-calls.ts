@@ -4,6 +4,7 @@ import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
 import {
   type CallLimits,
+  callTimeoutMs,
   deadlineOf,
   pause,
   streamTimeoutMs,
@@ -29,7 +30,6 @@ import { ServerTable, serversInOrder } from './server-table.ts';
 import { MonitoredAttempt, StallMonitor } from './stall-monitor.ts';
 
 const limits = {
-  timeoutMs: 5000,
   /** A read gives its first server half of its time, but not less than this. */
   attemptMs: 1000,
   /** With less time than this left, the servers are not tried once more: their first errors say more. */
@@ -227,7 +227,7 @@ export class RoutedCalls {
 
   /** The time limit of calls that have none of their own. */
   get timeoutMs(): number {
-    return this.#options.timeoutMs ?? limits.timeoutMs;
+    return this.#options.timeoutMs ?? callTimeoutMs;
   }
 
   /** Ends all calls. */
@@ -317,6 +317,7 @@ export class RoutedCalls {
         wait,
       );
       session = connection.session;
+      control.session = session;
       control.mayHaveEffect = true;
       this.#table.wasReached = true;
       const result = await attempt(connection, {
@@ -365,11 +366,11 @@ export class RoutedCalls {
   }
 
   /**
-   * A read keeps half of its time for another server, in case this one is responsive but stuck. A write keeps none: only
-   * the leader can apply it, and a retry would queue behind the first attempt.
+   * A read keeps half of its time for another server, in case this one is responsive but stuck. A call for the leader
+   * keeps none, because its retry would queue behind the first attempt.
    */
-  #attemptDeadline(deadline: number, { repeat }: CallKind): number {
-    if (repeat !== 'always' || this.#table.size < 2) return deadline;
+  #attemptDeadline(deadline: number, { repeat, prefers }: CallKind): number {
+    if (repeat !== 'always' || prefers === 'leader' || this.#table.size < 2) return deadline;
     const now = Date.now();
     return Math.min(now + Math.max((deadline - now) / 2, limits.attemptMs), deadline);
   }

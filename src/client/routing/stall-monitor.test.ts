@@ -2,6 +2,7 @@ import { createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { PortForward } from '../../../test/support/processes/port-forward.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import type { ClientOptions } from '../kv-client.ts';
 
@@ -29,7 +30,7 @@ it('moves a write from a leader that answers probes but has been replaced', asyn
   context.cluster.leader = context.server(2);
   expect(await written).toMatchObject({ created: false });
   expect(failures).toEqual([
-    `${context.server(0).endpoint} is no longer the leader; the write may have been applied`,
+    `${context.server(0).endpoint} is not the leader; the write may have been applied`,
   ]);
 });
 
@@ -91,6 +92,37 @@ it('reconnects a pipeline whose only connection has gone silent', async () => {
   await writeTwo();
   balancer.freeze();
   expect(await writeTwo()).toMatchObject([{ counter: 2n }, { counter: 2n }]);
+});
+
+it('moves a call from a silent session that was replaced while it waited', async () => {
+  const balancer = await PortForward.to(parseEndpoint(context.server(0).endpoint));
+  onTestFinished(() => balancer.close());
+  context.cluster.servers.length = 1;
+  const client = context.clientAt(balancer.endpoint);
+  await Promise.all(['a', 'b'].map((key) => client.set(key, 'v')));
+  // A rejected read makes the client dial again, while the pipeline stays on the first session.
+  const rejections = [new MokvError('NO_LEADER', 'no leader')];
+  context.server(0).fate = (method) => (method === 'range' && rejections.pop()) || 'answer';
+  await expect
+    .poll(async () => {
+      rejections.push(new MokvError('NO_LEADER', 'no leader'));
+      await client.range({ prefix: '' });
+      return balancer.connections;
+    })
+    .toBeGreaterThan(1);
+  balancer.freeze(1);
+  const written = ['a', 'b'].map((key) => client.set(key, 'new', { timeoutMs: 12_000 }));
+  expect(await Promise.all(written)).toMatchObject([{ created: false }, { created: false }]);
+});
+
+it('lets a slow lease renewal use all of its time', async () => {
+  const { client, failures } = await connected();
+  const { id } = await client.grantLease(60_000);
+  context.server(0).fate = (method) => (method === 'keepLease' ? 'silence' : 'answer');
+  await expect(client.keepLease(id, { timeoutMs: 1500 })).rejects.toMatchObject({
+    code: 'DEADLINE_EXCEEDED',
+  });
+  expect(failures).toHaveLength(1);
 });
 
 /** A client that is connected to all servers, and the messages of its failed attempts. */

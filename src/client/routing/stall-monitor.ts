@@ -1,11 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
 import type { AttemptControl, CallLimits } from '../connection/call-limits.ts';
+import type { Connection } from '../connection/connection.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import type { CallKind } from './call-kinds.ts';
 import type { ServerDiscovery } from './server-discovery.ts';
 import type { ListedServer, ServerTable } from './server-table.ts';
-import { judgeStall, leaderOf, type StallVerdict } from './stall-verdict.ts';
+import { isDead, judgeStall, leaderOf, type StallVerdict } from './stall-verdict.ts';
 
 const limits = {
   /** Time is counted in these steps, so a process that was blocked reads what has arrived before it judges. */
@@ -23,6 +24,8 @@ export class MonitoredAttempt implements AttemptControl {
   readonly address: string;
   readonly kind: CallKind;
   readonly hasDeadline: boolean;
+  /** Undefined while it waits for the connection. */
+  session: Connection['session'];
   mayHaveEffect = false;
   idleMs = 0;
   sentBytes = 0;
@@ -101,13 +104,23 @@ export class StallMonitor {
   #step(): void {
     for (const attempt of this.#attempts) {
       attempt.idleMs += limits.stepMs;
-      const { address, idleMs } = attempt;
-      if (idleMs < limits.stallMs || this.#probes.has(address)) continue;
-      if (idleMs >= limits.stallMs + 2 * this.#table.rttOf(address)) void this.#probe(address);
+      if (attempt.idleMs >= limits.stallMs) this.#check(attempt);
     }
     if (this.#attempts.size > 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
+  }
+
+  #check(attempt: MonitoredAttempt): void {
+    const { address, session, idleMs, sentBytes } = attempt;
+    const rttMs = this.#table.rttOf(address);
+    // A probe uses the current session, which a load balancer may have routed to another server.
+    const isOrphaned =
+      session?.state === 'retired' && isDead({ silentMs: idleMs, rttMs, sentBytes });
+    if (isOrphaned && this.#canMove(attempt)) attempt.abandon?.(`${address} does not answer`);
+    else if (idleMs >= limits.stallMs + 2 * rttMs && !this.#probes.has(address)) {
+      void this.#probe(address);
+    }
   }
 
   async #probe(address: string): Promise<void> {
@@ -170,7 +183,7 @@ export class StallMonitor {
     if (verdict === 'wait') return;
     if (verdict === 'dead') this.#connections.get(address)?.giveUp();
     const isDeposed = verdict === 'deposed';
-    const reason = `${address} ${isDeposed ? 'is no longer the leader' : 'does not answer'}`;
+    const reason = `${address} ${isDeposed ? 'is not the leader' : 'does not answer'}`;
     for (const attempt of isDeposed ? attempts.filter(needsLeader) : attempts) {
       if (this.#canMove(attempt)) attempt.abandon?.(reason);
     }

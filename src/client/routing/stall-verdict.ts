@@ -27,6 +27,8 @@ export interface StallEvidence {
   readonly sentBytes: number;
 }
 
+type Silence = Pick<StallEvidence, 'silentMs' | 'rttMs' | 'sentBytes'>;
+
 export type StallVerdict =
   /** The server is slow at worst. A retry would only add load. */
   | 'wait'
@@ -39,19 +41,28 @@ export type StallVerdict =
 
 /** Decides whether calls are better off at another server. Slowness alone is never a reason. */
 export function judgeStall(evidence: StallEvidence): StallVerdict {
-  const { address, own, others, silentMs, rttMs, sentBytes } = evidence;
-  const excessMs = silentMs - 2 * rttMs - sentBytes / limits.uplinkBytesPerMs;
-  if (excessMs >= limits.deadMs) return 'dead';
+  if (isDead(evidence)) return 'dead';
+  const { address, own, others } = evidence;
   const leaders = others.flatMap((list) => leaderOf(list) ?? []);
   const isReplaced = leaders.some((leader) => leader !== address);
   const mayLead = leaders.length > 0 && !isReplaced;
-  if (excessMs >= limits.silenceMs && others.length > 0 && !mayLead) return 'unresponsive';
+  if (excessMs(evidence) >= limits.silenceMs && others.length > 0 && !mayLead)
+    return 'unresponsive';
   if (own === undefined) {
     return isReplaced && others.some((list) => shouldLead(evidence, list)) ? 'deposed' : 'wait';
   }
   const leader = leaderOf(own);
   if (leader === undefined) return isReplaced ? 'deposed' : 'wait';
   return leader !== address && shouldLead(evidence, own) ? 'deposed' : 'wait';
+}
+
+export function isDead(silence: Silence): boolean {
+  return excessMs(silence) >= limits.deadMs;
+}
+
+/** The part of a silence that neither the distance nor a slow uplink explains. */
+function excessMs({ silentMs, rttMs, sentBytes }: Silence): number {
+  return silentMs - 2 * rttMs - sentBytes / limits.uplinkBytesPerMs;
 }
 
 export function leaderOf(list: ServerList): string | undefined {

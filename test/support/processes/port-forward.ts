@@ -30,9 +30,9 @@ export class PortForward {
     return new PortForward(server, target);
   }
 
-  /** Lets the open connections pass nothing more, as a link that drops all packets. */
-  freeze(): void {
-    for (const socket of this.#sockets) socket.unpipe();
+  /** Lets the open connections, or the oldest `count`, pass nothing more, as a link that drops all packets. */
+  freeze(count = this.#sockets.size): void {
+    for (const socket of [...this.#sockets].slice(0, 2 * count)) socket.unpipe();
   }
 
   close(): void {
