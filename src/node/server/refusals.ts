@@ -25,7 +25,7 @@ export function compacted(node: LocalNode, revision: number): MokvError {
     'COMPACTED',
     `revision ${revision} is no longer known: this node remembers what came after ${compactedRevision}`,
     {
-      hint: 'ask another node, or read the present state and go on from its revision',
+      hint: 'read the current state and resume from its revision; unless the store was restored, another node may still have it',
       metadata: { compacted_revision: String(compactedRevision), revision: String(current) },
     },
   );

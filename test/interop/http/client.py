@@ -119,7 +119,7 @@ def watch_lines(prefix, after):
         address = f"{url}/v1/watch"
         with requests.get(address, query, headers=authorization, verify=ca, stream=True) as response:
             assert response.status_code in (200, 503), response
-            yield from (line.decode() for line in response.iter_lines(chunk_size=None))
+            yield from response.iter_lines(chunk_size=None, decode_unicode=True)
     else:
         client = AuthenticatedClient(url, token, verify_ssl=tls, timeout=httpx.Timeout(5))
         response = watch_keys.sync_detailed(client=client, once=True, **query)

@@ -56,7 +56,7 @@ export function expectDescribed(
     expect.arrayContaining(own),
   );
   if (body === '') return;
-  const content = response?.content?.[`${headers['content-type']}`];
+  const content = response?.content?.[`${headers['content-type']}`.replace(/;.*/, '')];
   expect(content).toBeDefined();
   const name = content?.schema?.$ref?.split('/').at(-1);
   if (name) expectSchema(name, JSON.parse(body));

@@ -30,8 +30,9 @@ async function outcome(run: Run, request: RequestId): Promise<void> {
   const found = await withClient(run, (client, call) => client.outcome(request, call));
   const name = `${request.client}/${request.sequence}`;
   if (!found.known) {
+    const quotes = request.client.startsWith('"') ? '; omit the quotes of an Idempotency-Key' : '';
     throw new MokvError('NOT_FOUND', `no write ${quoted(name)} is known`, {
-      hint: 'it was not applied, or so long ago that it is forgotten',
+      hint: `it was not applied, is forgotten, or was sent by another user${quotes}`,
     });
   }
   const { result, txn, lease } = found;

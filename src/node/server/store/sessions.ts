@@ -45,7 +45,7 @@ export function faultOfRequest({ client, sequence, firstOpen }: RequestKey): Mok
   const bytes = client.length - client.indexOf('\0') - 1;
   if (bytes === 0 || bytes > limits.clientNameBytesMax) {
     return invalid(
-      `the client of a request id has ${bytes} bytes, 1 to ${limits.clientNameBytesMax} are allowed`,
+      `the request ID or Idempotency-Key has ${bytes} bytes before its optional /NUMBER; 1 to ${limits.clientNameBytesMax} are allowed`,
     );
   }
   if (sequence === 0) return invalid('the sequence of a request id starts at 1');

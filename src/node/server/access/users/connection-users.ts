@@ -11,6 +11,10 @@ const noCredential = new MokvError(
   },
 );
 const unknownToken = invalidToken('the token is unknown to this cluster, or was revoked');
+const basicScheme = new MokvError('UNAUTHENTICATED', 'HTTP Basic authentication is not supported', {
+  hint: 'send "Authorization: Bearer TOKEN"; POST /v3/auth/authenticate exchanges a password for a token',
+  metadata: { reason: credentialReasons.invalid },
+});
 
 /** Who calls on one connection. Behind a proxy, each call may have the token of another user. */
 export class ConnectionUsers {
@@ -73,7 +77,8 @@ export class ConnectionUsers {
     if (doubt !== undefined) return unauthenticated(doubt);
     const known = this.#last?.header === header ? this.#last : undefined;
     const credential = known?.credential ?? this.#users.credentialOf(header);
-    if (credential === undefined) return unauthenticated(unknownToken);
+    if (credential === undefined)
+      return unauthenticated(/^basic /i.test(header) ? basicScheme : unknownToken);
     const lapse = this.#users.lapseOf(credential);
     if (lapse !== undefined) return unauthenticated(invalidToken(lapse));
     if (known !== undefined) return known.auth;

@@ -60,6 +60,17 @@ describe.each(httpVersions)('a watch over %s', (version) => {
     expect(await stream.whole).toMatch(/\n\nid: 3\ndata: {"type":"set".*\n\n$/);
   });
 
+  it('names its charset, except to an EventSource', async () => {
+    for (const [headers, type] of [
+      [{}, 'text/event-stream; charset=utf-8'],
+      [eventSource, 'text/event-stream'],
+    ] as const) {
+      const { request, response } = client.open('GET', '/v1/keys/a?watch&once&after=0', headers);
+      request.end();
+      expect((await response).headers['content-type']).toBe(type);
+    }
+  });
+
   it('sends progress events only if Accept names text/event-stream', async () => {
     for (const [accept, hasProgress] of [
       ['text/html, Text/Event-Stream; q=0.5', true],

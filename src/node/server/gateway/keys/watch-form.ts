@@ -10,7 +10,6 @@ import { errorJson, errorReply, formOf, itemFields, reply } from './replies.ts';
 import type { Target } from './target.ts';
 
 /** nginx would hold the events back without the second. */
-const headers = { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' } as const;
 
 /** The changes of a key or a prefix as server-sent events. */
 export function watchForm(target: Target, head: RequestHead): HttpForm {
@@ -70,14 +69,14 @@ class EventStream {
       const endsRevision = next ? next.item?.modRevision !== event.item?.modRevision : !partial;
       if (!this.#isOver) texts.push(this.#change(event, endsRevision));
     }
-    return { ...reply(200, headers, texts), isLast: this.#isOver };
+    return { ...this.#reply(texts), isLast: this.#isOver };
   }
 
   replyOfError(error: MokvError): Reply {
     const rejection = errorReply(error);
     const isRetryable = 'retry-after' in rejection.headers;
     const isEvent = this.#hasBegun || (this.#isEventSource && isRetryable);
-    return isEvent ? reply(200, headers, [errorEvent(error)]) : rejection;
+    return isEvent ? this.#reply([errorEvent(error)]) : rejection;
   }
 
   /** Before the watch opens, a keep-alive commits to status 200. Other callers wait for the real status. */
@@ -85,7 +84,13 @@ class EventStream {
     if (!this.#hasBegun && !this.#isEventSource) return undefined;
     this.#hasBegun = true;
     const text = this.#lastId === undefined ? ': keep-alive\n\n' : this.#position(this.#lastId);
-    return reply(200, headers, [text]);
+    return this.#reply([text]);
+  }
+
+  /** Python's requests assumes Latin-1 without a charset. SSE libraries assume UTF-8, and some compare the whole type. */
+  #reply(body: Reply['body']): Reply {
+    const type = this.#isEventSource ? 'text/event-stream' : 'text/event-stream; charset=utf-8';
+    return reply(200, { 'content-type': type, 'x-accel-buffering': 'no' }, body);
   }
 
   /** Keeps the resume point of a quiet watch inside the history. */
