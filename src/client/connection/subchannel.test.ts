@@ -44,7 +44,7 @@ it('dials again while a handshake hangs, and takes the session that is ready fir
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const subchannel = new Subchannel({ host: '127.0.0.1', port }, 'insecure');
   const attempt = subchannel.connect();
-  vi.advanceTimersByTime(3000);
+  vi.advanceTimersByTime(2000);
   expect([await attempt, subchannel.state]).toEqual(['ready', 'ready']);
   vi.useRealTimers();
   await expect.poll(() => sockets.filter(({ destroyed }) => !destroyed).length).toBe(1);

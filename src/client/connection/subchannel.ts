@@ -10,10 +10,11 @@ const limits = {
    */
   connectMs: 10_000,
   /**
-   * After this time a second attempt runs alongside the first, and after twice as long a third. A load balancer may
-   * have routed the first one to a frozen server, while aborting it would never connect on a slow line.
+   * While no attempt has completed, another one starts at this interval. A load balancer may have routed the earlier
+   * ones to a frozen server, but aborting them would never connect on a slow line.
    */
   nextAttemptMs: 1000,
+  attemptsMax: 5,
   /** How long a further session may take to connect after its predecessor went silent. */
   connectAfterSilenceMs: 2000,
   /** How often, at most, calls look whether the certificates were renewed. */
@@ -112,9 +113,9 @@ export class Subchannel {
     const { promise, resolve } = Promise.withResolvers<Attempt>();
     void first.attempt.then(resolve);
     const dialAgain = (): void => {
-      timer = setTimeout(dialAgain, limits.nextAttemptMs * 2 ** sessions.length).unref();
       const next = new Http2Session(this.#endpoint, this.#security, limits.connectMs);
-      sessions.push(next);
+      if (sessions.push(next) < limits.attemptsMax)
+        timer = setTimeout(dialAgain, limits.nextAttemptMs).unref();
       void next.attempt.then((attempt) => {
         if (attempt !== 'ready' || this.#main !== first || first.state !== 'connecting') return;
         this.#main = next;
