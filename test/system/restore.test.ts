@@ -134,7 +134,14 @@ describe('a snapshot that is restored', () => {
       const size = await snapshotBytes();
       const { index: before } = await client.cluster.hash();
       const { halfway, goOn, read } = halting(saved);
-      const restoring = codeOf(client.cluster.restoreSnapshot({ read }));
+      // The client starts over after the kill. That fails here, so only the interrupted attempt could have an effect.
+      const reads = [read()];
+      const readOnce = () => {
+        const data = reads.pop();
+        if (data === undefined) throw new MokvError('DISK', 'the backup is gone');
+        return data;
+      };
+      const restoring = codeOf(client.cluster.restoreSnapshot({ read: readOnce }));
       await halfway;
       await untilStaged(before);
       if (who === 'the leader') await cluster.changeLeader();
