@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { budgetOf, fleetCosts } from '../memory/budget.ts';
-import { fleetBytesOf, fleetLimitsOf } from './fleet-limits.ts';
+import { budgetOf, clientCosts } from '../memory/budget.ts';
+import { clientBytesOf, fleetLimitsOf } from './fleet-limits.ts';
 
 const memoryOf = (gibibytes: number) =>
   budgetOf({ bytes: gibibytes * 2 ** 30, heapBytes: 2 ** 30 });
@@ -30,9 +30,9 @@ it.each([
 });
 
 it('has room for all connections and watches of 0.2.0 together in 2 GiB', () => {
-  const { connectionBytes, streamBytes, watchBytes } = fleetCosts;
+  const { connectionBytes, streamBytes, watchBytes } = clientCosts;
   const bytes = 2048 * connectionBytes + 20_000 * (streamBytes + watchBytes);
-  expect(memoryOf(2).fleetBytes).toBeGreaterThan(bytes);
+  expect(memoryOf(2).clientBytes).toBeGreaterThan(bytes);
 });
 
 it.each([
@@ -41,5 +41,5 @@ it.each([
   [2048 + 1024, 20_000, 128 + 96],
   [2048, 20_000 + 1024, 128 + 9],
 ])('gives %i connections and %i watches %i of 512 MiB', (connectionsMax, watchesMax, mebibytes) => {
-  expect(fleetBytesOf(memoryOf(0.5), { connectionsMax, watchesMax })).toBe(mebibytes * 2 ** 20);
+  expect(clientBytesOf(memoryOf(0.5), { connectionsMax, watchesMax })).toBe(mebibytes * 2 ** 20);
 });

@@ -1,11 +1,11 @@
-import { fleetCosts, type MemoryBudget } from '../memory/budget.ts';
+import { clientCosts, type MemoryBudget } from '../memory/budget.ts';
 
 const costs = {
   /** A connection, and room for a few lasting calls. */
-  clientBytes: 1.5 * fleetCosts.connectionBytes,
+  clientBytes: 1.5 * clientCosts.connectionBytes,
   /** A watch with a stream of its own. */
-  watchBytes: fleetCosts.watchBytes + fleetCosts.streamBytes,
-  /** What a list may hold unread with values of the largest size, and a copy of that. */
+  watchBytes: clientCosts.watchBytes + clientCosts.streamBytes,
+  /** What a list may pin of the store, about. */
   listBytes: 4 * 1024 * 1024,
 } as const;
 
@@ -26,10 +26,10 @@ export function fleetLimitsOf(
   connectionFiles: number,
   connectionsSet: number | undefined,
 ) {
-  const fitting = Math.min(memory.fleetBytes / costs.clientBytes, connectionFiles);
+  const fitting = Math.min(memory.clientBytes / costs.clientBytes, connectionFiles);
   // With too few files for the least, the listener warns and lowers the limit itself.
   const connections = connectionsSet ?? Math.floor(Math.max(fitting, least.connections));
-  const watches = between(least.watches, memory.fleetBytes / costs.watchBytes, 100_000);
+  const watches = between(least.watches, memory.clientBytes / costs.watchBytes, 100_000);
   return {
     connections,
     // Programs for etcd open many: `etcdctl check perf` up to 1,000.
@@ -37,20 +37,20 @@ export function fleetLimitsOf(
     watches,
     watchesPerUser: Math.floor(watches / 2),
     // Each list has a slice in every turn of the event loop, so more would only slow other calls down.
-    listsPerUser: between(4, memory.responseBytes / costs.listBytes, 32),
+    listsPerUser: between(4, memory.floors.pinned / costs.listBytes, 32),
     // Each client may renew a lease beside a write.
     writesPerUser: between(4096, 2 * connections, 32_768),
   };
 }
 
-/** The share of the fleet, and what it takes to honour limits that are set higher than the memory would allow. */
-export function fleetBytesOf(
+/** What clients can always have, and what it takes to honor limits that are set above their defaults. */
+export function clientBytesOf(
   memory: MemoryBudget,
   limits: { readonly connectionsMax: number; readonly watchesMax: number },
 ): number {
   const { connections, watches } = fleetLimitsOf(memory, Number.POSITIVE_INFINITY, undefined);
   return (
-    memory.fleetBytes +
+    memory.clientBytes +
     Math.max(limits.connectionsMax - connections, 0) * costs.clientBytes +
     Math.max(limits.watchesMax - watches, 0) * costs.watchBytes
   );

@@ -1,7 +1,7 @@
 import { formatHostPort, isLoopback } from '../../shared/host-port.ts';
 import { formatBytes } from '../../shared/quantity.ts';
 import { stateBytesMin } from '../kv/state-limits.ts';
-import { storeBudgetOf, storeRoomOf } from '../memory/budget.ts';
+import { longLivedBytesOf, storeBudgetOf, storeBytesMin } from '../memory/budget.ts';
 import { wayToMoreMemory } from '../memory/check-fit.ts';
 import type { NodeConfig } from './node-config.ts';
 
@@ -24,10 +24,11 @@ export function memoryWarnings({
   const keptBytes = stateLimits.historyBytes + stateLimits.sessionsBytes;
   const budget = storeBudgetOf(memory, stateLimits);
   const warnings: string[] = [];
-  if (storeRoomOf(memory, stateLimits) < budget.bytes) {
+  const neededBytes = memory.clientBytes + storeBytesMin;
+  if (longLivedBytesOf(memory, stateLimits) < neededBytes) {
     const least = { historyBytes: stateBytesMin, sessionsBytes: stateBytesMin };
     warnings.push(
-      storeRoomOf(memory, least) < budget.bytes
+      longLivedBytesOf(memory, least) < neededBytes
         ? `${has} are too little for a node under full load: ${wayToMoreMemory(memory)}`
         : `history and sessions may take ${formatBytes(keptBytes)}, too much for ${has}: lower history-bytes-max and sessions-bytes-max`,
     );

@@ -4,7 +4,8 @@ import { listed } from '../../../test/support/kv/store-model.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import type { Command } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
-import { type AppliedEntry, Store } from './store.ts';
+import { Store } from './store.ts';
+import type { AppliedEntry } from './store-state.ts';
 
 const [a, b, c] = [byteStringOfText('a'), byteStringOfText('b'), byteStringOfText('c')];
 const value = Buffer.from('v');

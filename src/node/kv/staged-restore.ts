@@ -1,6 +1,7 @@
 import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
 import type { Command, LoggedOf, StagedLease } from './commands/command.ts';
 import { readStagedRecords } from './commands/staged-records.ts';
+import { type Footprint, together, withLeases } from './footprint.ts';
 import { type LeaseTerms, leaseBytes, noLeases, noOwner } from './leases.ts';
 import { numberOrder, type OrderedMap, orderedMap } from './ordered-map.ts';
 import { Retention } from './retention/retention.ts';
@@ -49,6 +50,13 @@ export class StagedRestore {
   /** The size of all keys, values, leases and kept versions. */
   get bytes(): number {
     return this.items.bytes + this.leases.size * leaseBytes + this.retention.kept.bytes;
+  }
+
+  get footprint(): Footprint {
+    return together(
+      withLeases(this.items.footprint, this.leases.size),
+      this.retention.kept.footprint,
+    );
   }
 
   add({

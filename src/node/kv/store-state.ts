@@ -1,6 +1,7 @@
 import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
 import { ClientSessions, type SessionsView } from './client-sessions.ts';
-import { type HistoryState, noHistory } from './history/history.ts';
+import type { CommandOutcome } from './commands/command.ts';
+import { type HistoryState, noHistory, type RevisionChange } from './history/history.ts';
 import { type LeaseTerms, noLeases } from './leases.ts';
 import { Retention } from './retention/retention.ts';
 import { emptyHash } from './running-hash.ts';
@@ -37,6 +38,16 @@ export interface StoreState {
 /** The whole state at one moment, as a snapshot holds it. */
 export interface StateView extends Omit<StoreState, 'sessions'> {
   readonly sessions: SessionsView;
+}
+
+/** What one entry of the log did. */
+export interface AppliedEntry {
+  /** One for each command. */
+  readonly outcomes: readonly CommandOutcome[];
+  /** One for each revision. An entry with a restore has only the changes after it. */
+  readonly changes: readonly RevisionChange[];
+  /** A restore replaced all keys, and is not among the changes. */
+  readonly restored: boolean;
 }
 
 interface KeyReads extends Omit<ItemsView, 'size'> {

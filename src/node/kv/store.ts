@@ -31,6 +31,7 @@ import { StagedRestore } from './staged-restore.ts';
 import { type Signature, Stamper } from './stamp.ts';
 import type { StateLimits } from './state-limits.ts';
 import {
+  type AppliedEntry,
   emptyState,
   readsOf,
   type StateView,
@@ -47,16 +48,6 @@ import {
 } from './time/timeline.ts';
 import { type Past, transact } from './transaction.ts';
 import type { Item, Items } from './tree/items.ts';
-
-/** What one entry of the log did. */
-export interface AppliedEntry {
-  /** One for each command. */
-  readonly outcomes: readonly CommandOutcome[];
-  /** One for each revision. An entry with a restore has only the changes after it. */
-  readonly changes: readonly RevisionChange[];
-  /** A restore replaced all keys, and is not among the changes. */
-  readonly restored: boolean;
-}
 
 /**
  * The replicated state machine: the same log makes the same store on every node. Each command that changes something
@@ -120,6 +111,10 @@ export class Store {
     return this.#staged.bytes;
   }
 
+  get stagedFootprint(): Footprint {
+    return this.#staged.footprint;
+  }
+
   /** The clock of the state machine, Unix milliseconds. */
   get timeMs(): number {
     return this.#keys.timeMs;
@@ -179,6 +174,11 @@ export class Store {
   /** What the history takes in a snapshot, about. */
   get historyBytes(): number {
     return this.#history.storedBytes;
+  }
+
+  /** What the history counts against its limit. It uses at most that much memory. */
+  get historyMemoryBytes(): number {
+    return this.#history.bytes;
   }
 
   /** The time of the first batch at which something has expired, Unix milliseconds; undefined when nothing will. */

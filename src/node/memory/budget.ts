@@ -5,99 +5,102 @@ import { defaultStateLimits, stateBytesMin } from '../kv/state-limits.ts';
 const mebibyte = 1024 * 1024;
 const gibibyte = 1024 * mebibyte;
 
-/** What a node may take. */
+/** What a node may use. */
 export interface Memory {
   readonly bytes: number;
-  /** V8 ends a process whose heap grows beyond this. It is a part of `bytes`. */
+  /** V8 aborts a process whose heap grows beyond this. It is a part of `bytes`. */
   readonly heapBytes: number;
 }
 
-/** How a node divides its memory. Each share includes copies and overhead, and its part derives its limits from it. */
+/** What the short-lived consumers of the pool can always have, however full it is. */
+export interface Floors {
+  readonly log: number;
+  readonly calls: number;
+  readonly pinned: number;
+}
+
+/** The fixed sizes of a node's memory. How the pool is shared at run time is up to `MemoryPool`. */
 export interface MemoryBudget extends Memory {
-  /** What waits for a garbage collection. */
+  /** Garbage that waits for a collection. */
   readonly garbageBytes: number;
-  /** Connections, with their lasting calls and watches. Brief calls use what those leave free. */
-  readonly fleetBytes: number;
-  /** Requests, from their first byte until they are answered. */
-  readonly requestBytes: number;
-  /** Responses, until they are read. */
-  readonly responseBytes: number;
-  /** The entries of the log, also on their way to the disk and to peers. */
-  readonly logBytes: number;
-  /** The rest: history, sessions and twice the store. */
-  readonly stateBytes: number;
+  /** What the runtime and the garbage leave. */
+  readonly poolBytes: number;
+  readonly floors: Floors;
+  /** What connections and watches can have next to a small store. The defaults of their limits follow from it. */
+  readonly clientBytes: number;
 }
 
 const costs = {
-  /** A node that has worked, with the space for new objects and what its compilers keep. */
+  /** A node that has been under load, with the space for new objects and the caches of the compilers. */
   runtimeBytes: 144 * mebibyte,
   /**
-   * Buffers that come and go leave gaps of nearly half their size, which the allocator does not give back. A small node
-   * has no slack for those, so the shares of such buffers are taken of this much less memory.
+   * Short-lived buffers fragment the allocator's memory, and a small node has no slack for that. So sizes are fractions
+   * of the memory above this.
    */
-  gapBytes: 256 * mebibyte,
+  baseBytes: 256 * mebibyte,
   /** Enough for the 2,048 connections that every node allows. */
-  fleetBytesMin: 128 * mebibyte,
-  /** A snapshot that is being written keeps old values alive, and one that arrives is loaded beside the store. */
-  storesAtOnce: 2,
-  /**
-   * History and sessions count as no less. A history of this size holds the old values that slow lists keep alive
-   * anyway, so a shorter one frees little.
-   */
-  keptBytesMin: 48 * mebibyte,
-  /** The store gets so much even if history and sessions leave less. */
-  storeBytesMin: 32 * mebibyte,
-  /** Sessions get this share of the memory unless they are set, and no more than their default. */
-  sessionsShare: 1 / 16,
-  /** The share of the heap that one store may take. */
+  clientBytesMin: 128 * mebibyte,
+  /** The share of the heap that the store may use. */
   storeHeapShare: 1 / 4,
 } as const;
 
-/** What clients take while they are idle, about. */
-export const fleetCosts = {
+/** The store gets this much even if history and sessions leave less. */
+export const storeBytesMin = 32 * mebibyte;
+
+/** The approximate memory of idle clients. */
+export const clientCosts = {
   /** Most of it belongs to TLS. */
   connectionBytes: 64 * 1024,
-  /** A call that streams or lasts. */
+  /** A streaming or long-lived call. */
   streamBytes: 7 * 1024,
-  /** A watch, beside the stream that it may share with others. */
+  /** A watch, without the stream that it may share with others. */
   watchBytes: 2 * 1024,
 } as const;
 
 export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
-  const share = (part: number, ceiling: number): number => Math.floor(Math.min(part, ceiling));
-  const passing = withoutGaps(bytes);
-  const own = {
-    garbageBytes: share(passing / 8, 1.5 * gibibyte),
-    fleetBytes: share(Math.max((bytes * 3) / 16, costs.fleetBytesMin), 1.5 * gibibyte),
-    requestBytes: share(passing / 10, 1.5 * gibibyte),
-    responseBytes: share(passing / 20, gibibyte),
-    logBytes: share(passing / 10, 2 * gibibyte),
-  };
-  const left = Object.values(own).reduce((rest, taken) => rest - taken, bytes - costs.runtimeBytes);
-  const stateBytes = Math.max(left, costs.storesAtOnce * costs.storeBytesMin);
-  return { bytes, heapBytes, ...own, stateBytes };
-}
-
-function withoutGaps(bytes: number): number {
-  return Math.max(bytes - costs.gapBytes, bytes / 2);
-}
-
-/** What history and sessions leave to the store. It may be negative. */
-export function storeRoomOf({ stateBytes }: MemoryBudget, limits: StateLimits): number {
-  const keptBytes = Math.max(limits.historyBytes + limits.sessionsBytes, costs.keptBytesMin);
-  return Math.floor((stateBytes - keptBytes) / costs.storesAtOnce);
-}
-
-/** What keys, values and leases may take. */
-export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footprint {
+  const share = (fraction: number, ceiling: number): number =>
+    Math.floor(Math.min(fraction * scalingBytes(bytes), ceiling));
+  const garbageBytes = share(1 / 8, 1.5 * gibibyte);
   return {
-    bytes: Math.max(storeRoomOf(memory, limits), costs.storeBytesMin),
+    bytes,
+    heapBytes,
+    garbageBytes,
+    poolBytes: bytes - costs.runtimeBytes - garbageBytes,
+    floors: {
+      log: share(1 / 10, 2 * gibibyte),
+      calls: share(3 / 32, 1.5 * gibibyte),
+      pinned: share(1 / 20, gibibyte),
+    },
+    clientBytes: Math.floor(
+      Math.min(Math.max((bytes * 3) / 16, costs.clientBytesMin), 1.5 * gibibyte),
+    ),
+  };
+}
+
+function scalingBytes(bytes: number): number {
+  return Math.max(bytes - costs.baseBytes, bytes / 2);
+}
+
+/** What the floors, and history and sessions at their limits, leave to the store and the clients. It may be negative. */
+export function longLivedBytesOf({ poolBytes, floors }: MemoryBudget, limits: StateLimits): number {
+  const floorBytes = floors.log + floors.calls + floors.pinned;
+  return poolBytes - floorBytes - limits.historyBytes - limits.sessionsBytes;
+}
+
+/** The most that keys, values and leases may use. A full store leaves the clients half of `clientBytes`. */
+export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footprint {
+  const bytes = Math.min(
+    (memory.bytes - costs.baseBytes) / 2,
+    longLivedBytesOf(memory, limits) - memory.clientBytes / 2,
+  );
+  return {
+    bytes: Math.floor(Math.max(bytes, storeBytesMin)),
     heapBytes: Math.floor(costs.storeHeapShare * memory.heapBytes),
   };
 }
 
-/** What a node has room for if neither `history-bytes-max` nor `sessions-bytes-max` is set. */
+/** The limits of a node on which neither `history-bytes-max` nor `sessions-bytes-max` is set. */
 export function stateLimitsOf({ bytes }: Memory): StateLimits {
-  const room = Math.max(Math.floor(costs.sessionsShare * withoutGaps(bytes)), stateBytesMin);
+  const room = Math.max(Math.floor(scalingBytes(bytes) / 16), stateBytesMin);
   return { ...defaultStateLimits, sessionsBytes: Math.min(defaultStateLimits.sessionsBytes, room) };
 }

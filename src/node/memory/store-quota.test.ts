@@ -90,7 +90,7 @@ it.each([512, 1024, 4096, 32_768])(
     const budget = budgetOf(found);
     const store = storeBudgetOf(budget, defaultStateLimits);
     const { historyBytes, sessionsBytes } = defaultStateLimits;
-    const bytes = 1.25 * store.bytes + historyBytes + sessionsBytes + budget.logBytes;
+    const bytes = 1.25 * store.bytes + historyBytes + sessionsBytes + budget.floors.log;
     expect(() => checkFit(found, { ...store, bytes })).not.toThrow();
     expect(() => checkFit(found, { ...store, bytes: found.bytes })).toThrow(
       'of memory, and this node has',

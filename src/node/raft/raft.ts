@@ -267,6 +267,10 @@ export class Raft {
     return logRoomOf(this.#state);
   }
 
+  get logMemoryBytes(): number {
+    return this.#state.log.memoryBytes;
+  }
+
   /**
    * Whether a peer can continue only from a newer snapshot, and a snapshot of the state at
    * `appliedIndex` would be new enough. Such a snapshot is due even if the log is short.

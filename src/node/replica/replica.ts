@@ -2,6 +2,7 @@ import type { Command, CommandOutcome } from '../kv/commands/command.ts';
 import { type CommandFormat, encodeCommands } from '../kv/commands/command-codec.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import type { Store } from '../kv/store.ts';
+import type { MemoryPool } from '../memory/pool.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import { type Configuration, type ServerId, serverOf } from '../raft/membership/configuration.ts';
@@ -40,8 +41,7 @@ export interface ReplicaOptions {
   readonly store: Store;
   readonly ports: ReplicaPorts;
   readonly snapshotLimits: SnapshotLimits;
-  /** The size of the commands that may wait to be proposed. */
-  readonly waitingBytesMax?: number;
+  readonly memory: MemoryPool;
 }
 
 /**
@@ -50,6 +50,7 @@ export interface ReplicaOptions {
  * next entry, which is the group commit.
  */
 export class Replica {
+  readonly memory: MemoryPool;
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
   readonly #proposals: Proposals;
@@ -71,10 +72,11 @@ export class Replica {
   #hedgeDue = false;
   #stopped = false;
 
-  constructor({ id, raft, store, ports, snapshotLimits, waitingBytesMax }: ReplicaOptions) {
+  constructor({ id, raft, store, ports, snapshotLimits, memory }: ReplicaOptions) {
+    this.memory = memory;
     this.#raft = raft;
     this.#ports = ports;
-    this.#proposals = new Proposals(waitingBytesMax);
+    this.#proposals = new Proposals(memory.floors.calls);
     this.#largeWrites = new LargeWrites(ports.pacer);
     this.#formats = new CommandFormats(
       raft,
@@ -285,7 +287,17 @@ export class Replica {
       if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.store.timeMs, now });
       this.#expire();
       this.#pump();
+      this.#reportMemory();
     });
+  }
+
+  #reportMemory(): void {
+    const { used } = this.memory;
+    const { store } = this;
+    used.store = store.footprint.bytes + store.stagedFootprint.bytes;
+    used.history = store.historyMemoryBytes;
+    used.sessions = store.sessionsBytes;
+    used.log = this.#raft.logMemoryBytes;
   }
 
   stop(): void {

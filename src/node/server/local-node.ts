@@ -7,6 +7,7 @@ import type { Retention } from '../kv/retention/retention.ts';
 import type { StoreView } from '../kv/store-state.ts';
 import type { Subjects } from '../kv/subjects.ts';
 import type { Item } from '../kv/tree/items.ts';
+import type { MemoryPool } from '../memory/pool.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
@@ -71,6 +72,7 @@ export interface LocalNode extends StoreClock {
   /** Bytes of the keys and values in the store. */
   readonly storeBytes: number;
   readonly quota: StoreQuota;
+  readonly memory: MemoryPool;
   get(key: ByteString): Item | undefined;
   /** Whether the store has a key from `start` to before `end` whose time to live is over at `timeMs`. */
   hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean;

@@ -31,6 +31,7 @@ export function localNodeOf(
     id,
     pacer: replica.pacer,
     quota,
+    memory: replica.memory,
     clientAddressOf,
     get isOutvoted() {
       return isOutvoted();

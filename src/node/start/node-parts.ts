@@ -3,6 +3,7 @@ import type { AuditLog } from '../audit/audit-log.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { MemberChanges } from '../membership/member-changes.ts';
+import type { MemoryPool } from '../memory/pool.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { NodeLogger } from '../observability/logger.ts';
@@ -40,6 +41,7 @@ export interface StartNodeOptions {
 export interface BaseParts extends StartNodeOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
+  readonly memory: MemoryPool;
   readonly storage: Storage;
   readonly audit: AuditLog;
   readonly journal: Journal;

@@ -8,6 +8,7 @@ import { sha256Of } from '../../shared/sha256.ts';
 import { Shutdown } from '../../shared/shutdown.ts';
 import { buildText } from '../../shared/version.ts';
 import { openAudit } from '../audit/open-audit.ts';
+import { clientBytesOf } from '../config/fleet-limits.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { memoryWarnings } from '../config/warnings.ts';
 import { Forwarding } from '../forwarding/forwarding.ts';
@@ -15,6 +16,7 @@ import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
 import { storeBudgetOf } from '../memory/budget.ts';
+import { MemoryPool } from '../memory/pool.ts';
 import { StoreQuota } from '../memory/store-quota.ts';
 import { pollAlarms } from '../observability/alarms.ts';
 import { watchFilesBeside } from '../observability/file-alarms.ts';
@@ -194,7 +196,9 @@ async function openBase(
   options: StartNodeOptions,
 ): Promise<{ readonly base: BaseParts; readonly durable: DurableState }> {
   const { config, logger } = options;
-  const first = { ...options, log: logger.log, metrics: createMetrics(), reloads: [] };
+  const clientBytes = clientBytesOf(config.memory, config.limits);
+  const memory = new MemoryPool({ ...config.memory, clientBytes }, config.stateLimits);
+  const first = { ...options, log: logger.log, metrics: createMetrics(), memory, reloads: [] };
   logMemory(config, logger.log);
   await checkGossipKey(config);
   const { storage, durable } = await openData(options);
@@ -227,8 +231,8 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
     store: await loadFittingStore(parts, durable),
     // The clock of the core starts after the load, or its first write would seem to have hung for that long.
     raft: raftOf(config, durable),
-    waitingBytesMax: config.memory.requestBytes,
-    snapshotLimits: snapshotLimitsOf(config.memory.logBytes),
+    memory: parts.memory,
+    snapshotLimits: snapshotLimitsOf(config.memory.floors.log),
     ports: {
       now: monotonicMs,
       wallClock: Date.now,
@@ -338,7 +342,7 @@ function raftOf(config: NodeConfig, durable: DurableState): Raft {
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
     settings: withElectionTimeout(
-      withLogBytes(defaultRaftSettings, config.memory.logBytes),
+      withLogBytes(defaultRaftSettings, config.memory.floors.log),
       config.electionTimeoutMs,
     ),
     random: Math.random,

@@ -5,7 +5,6 @@ import type { Logger } from '../../shared/logger.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Backups } from '../backup/backups.ts';
-import { fleetBytesOf } from '../config/fleet-limits.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
 import type { Alarms } from '../observability/alarms.ts';
@@ -100,8 +99,12 @@ export async function startServices(
     config.security && new ClusterUsers(node, authorization, config.security.takesTokens);
   // Clients have the rules of the cluster, too. Peers have only those of the file.
   const access = { users, authorization: users ?? authorization };
-  const fleetBytes = fleetBytesOf(config.memory, config.limits);
-  const memory = new CallMemory({ ...config.memory, fleetBytes }, node);
+  const { floors, clientBytes: fleetBytes } = config.memory;
+  const stateBytes = node.memory.storeMax.bytes;
+  const memory = new CallMemory(
+    { fleetBytes, requestBytes: floors.log, responseBytes: floors.pinned, stateBytes },
+    node,
+  );
   const store = new StoreService({
     memory,
     node,

@@ -25,6 +25,7 @@ import { byteStringOfText, bytesOf } from '../../../src/shared/byte-string.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { bootstrapWrite } from '../../support/raft/raft-disk.ts';
+import { memoryPool } from '../../support/server/memory-pool.ts';
 import { fixedQuota } from '../../support/server/quota.ts';
 import { peersOnly } from '../../support/transport/test-transport.ts';
 import type { Contents, ControlRequest, NodeState } from './control-protocol.ts';
@@ -121,6 +122,7 @@ async function startNode(options: Options) {
     id,
     raft,
     store: await loadStore(storage, durable.snapshot),
+    memory: memoryPool(),
     snapshotLimits: {
       logBytesMin: Number.MAX_SAFE_INTEGER,
       logBytesMax: Number.MAX_SAFE_INTEGER,

@@ -1,6 +1,7 @@
 import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/commands/command.ts';
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
-import type { AppliedEntry, Store } from '../../../src/node/kv/store.ts';
+import type { Store } from '../../../src/node/kv/store.ts';
+import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
 import { changesByCommand } from '../../support/kv/command-changes.ts';

@@ -20,6 +20,7 @@ import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
+import { memoryPool } from '../../support/server/memory-pool.ts';
 import { fixedQuota } from '../../support/server/quota.ts';
 import { check } from '../checkers/violation.ts';
 import type { Found, RunningProcess, SimMachine, World } from '../world.ts';
@@ -80,6 +81,7 @@ export class SimProcess implements RunningProcess {
       raft: this.raft,
       store: opened.store,
       ports: this.#ports(),
+      memory: memoryPool(),
       snapshotLimits: {
         logBytesMin: 64 * 1024,
         logBytesMax: Math.min(

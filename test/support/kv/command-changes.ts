@@ -1,6 +1,6 @@
 import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/commands/command.ts';
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
-import type { AppliedEntry } from '../../../src/node/kv/store.ts';
+import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 
 /** What one command of an entry did. */
 export interface CommandChanges {

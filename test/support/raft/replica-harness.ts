@@ -12,6 +12,7 @@ import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import type { SnapshotLimits } from '../../../src/node/replica/snapshots.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { memoryPool } from '../server/memory-pool.ts';
 import { bootstrapWrite, RaftDisk } from './raft-disk.ts';
 
 const manyEntries = Number.MAX_SAFE_INTEGER;
@@ -62,7 +63,7 @@ export class ReplicaHarness {
         now: 0,
       }),
       store: new Store(),
-      waitingBytesMax: 256 * 1024 * 1024,
+      memory: memoryPool({ floors: { log: 2 ** 30, calls: 2 ** 28, pinned: 2 ** 30 } }),
       snapshotLimits: {
         logBytesMin: manyEntries,
         logBytesMax: manyEntries,

@@ -20,6 +20,7 @@ import { type ByteString, byteStringOfText } from '../../../src/shared/byte-stri
 import { MokvError } from '../../../src/shared/errors.ts';
 import { raiseVersion } from '../kv/store-model.ts';
 import { nodeInOrder } from '../raft/leader-status.ts';
+import { memoryPool } from './memory-pool.ts';
 import { fixedQuota } from './quota.ts';
 
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
@@ -27,6 +28,7 @@ export class FakeNode implements LocalNode {
   readonly id = 'n1';
   readonly pacer = new Pacer();
   quota = fixedQuota(() => this.#store);
+  memory = memoryPool();
   term = 3;
   electionTimeoutMs = 1000;
   clusterId: string | undefined;

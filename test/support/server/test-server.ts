@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
-import type { MemoryBudget } from '../../../src/node/memory/budget.ts';
 import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
@@ -34,7 +33,7 @@ import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/
 import { healthRpcs } from '../../../src/node/server/grpc/health.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import { listenRpc, type RpcListener } from '../../../src/node/server/grpc/rpc-listener.ts';
-import type { CallMemory } from '../../../src/node/server/memory/call-memory.ts';
+import type { Budget, CallMemory } from '../../../src/node/server/memory/call-memory.ts';
 import { keysRpcs } from '../../../src/node/server/mokv/keys-service.ts';
 import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
 import type { ServiceLimits } from '../../../src/node/server/store/store-limits.ts';
@@ -63,7 +62,7 @@ export interface TestServerOptions {
   /** Where they are to differ from the defaults of the configuration. */
   readonly limits?: Partial<ServiceLimits>;
   /** The shares of the memory that are to be scarce. */
-  readonly shares?: Partial<MemoryBudget>;
+  readonly shares?: Partial<Budget>;
   readonly host?: string;
   /** Whether the node behind it knows a leader from the start. */
   readonly hasLeader?: boolean;

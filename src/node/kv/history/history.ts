@@ -78,6 +78,10 @@ export class RecentChanges implements History {
     return this.#compaction;
   }
 
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** What the events take in a snapshot, about: it holds one of the two values of each. */
   get storedBytes(): number {
     const revisions = this.#revision - this.#compactedRevision;

@@ -8,7 +8,7 @@ import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
-import { fleetCosts } from '../../memory/budget.ts';
+import { clientCosts } from '../../memory/budget.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
 import { ConnectionUsers } from '../access/users/connection-users.ts';
 import { type CallMemory, sizes } from '../memory/call-memory.ts';
@@ -135,7 +135,7 @@ export class CallServer {
   ): void {
     this.#methods.set(path, {
       dialect: codec.dialect,
-      callBytes: handler.type === 'unary' ? sizes.unaryCallBytes : fleetCosts.streamBytes,
+      callBytes: handler.type === 'unary' ? sizes.unaryCallBytes : clientCosts.streamBytes,
       isForAnybody: handler.type === 'unary' && handler.isForAnybody === true,
       isRefusedLate: handler.type === 'bidi' && handler.isEndless === true,
       accept: this.#acceptorOf(codec, handler),

@@ -2,7 +2,7 @@ import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
-import { fleetCosts } from '../../memory/budget.ts';
+import { clientCosts } from '../../memory/budget.ts';
 import type { AuthContext } from '../access/authentication.ts';
 import type { Transfer } from '../memory/account.ts';
 import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
@@ -212,7 +212,7 @@ export class TransportCall implements Transfer {
     fleet.checkRoom(kind);
     this.#connection.lastingCalls?.add(user, kind);
     this.#uncount();
-    fleet.count(fleetCosts.streamBytes);
+    fleet.count(clientCosts.streamBytes);
     this.#isLasting = true;
   }
 
@@ -323,7 +323,7 @@ export class TransportCall implements Transfer {
     this.#briefBytes = 0;
     if (!this.#isLasting) return;
     this.#connection.lastingCalls?.remove();
-    this.memory.node.fleet.count(-fleetCosts.streamBytes);
+    this.memory.node.fleet.count(-clientCosts.streamBytes);
   }
 
   #expire(): void {

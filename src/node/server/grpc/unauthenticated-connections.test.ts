@@ -18,7 +18,7 @@ import { frameOf } from '../../../api/message-frame.ts';
 import { accessService, keysService, kvService } from '../../../api/services.ts';
 import { policyText } from '../../../pki/default-acl.ts';
 import { flag, frameType } from '../../http2/protocol.ts';
-import { fleetCosts } from '../../memory/budget.ts';
+import { clientCosts } from '../../memory/budget.ts';
 import { authMethods } from '../etcd/auth-service.ts';
 import { unauthenticatedLimits as limits } from './unauthenticated-connection.ts';
 import { busyBytesMax } from './unauthenticated-connections.ts';
@@ -205,7 +205,7 @@ it('evicts the oldest connections with unfinished requests, and no idle or authe
 
 it('evicts the oldest idle connection for a watch or a user only when the memory is full', async () => {
   // 16 connections take the memory for watches, and 17 all of it. One address may have 16.
-  const shares = { fleetBytes: 16 * fleetCosts.connectionBytes };
+  const shares = { fleetBytes: 16 * clientCosts.connectionBytes };
   await using small = await TestServer.start({ policy: policyText, takesTokens: true, shares });
   await small.untilCaughtUp();
   const { ca } = await small.authority.client('root');

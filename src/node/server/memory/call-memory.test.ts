@@ -7,7 +7,7 @@ import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterHeader } from '../../../api/cluster-header.ts';
 import { frameOf } from '../../../api/message-frame.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
-import { fleetCosts } from '../../memory/budget.ts';
+import { clientCosts } from '../../memory/budget.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
 interface Request {
@@ -233,7 +233,7 @@ async function untilAllFree(): Promise<void> {
   const { accounts } = server.memory;
   const ofCalls = () =>
     Object.values(accounts).reduce((sum, { heldBytes }) => sum + heldBytes, 0) -
-    server.connections * fleetCosts.connectionBytes;
+    server.connections * clientCosts.connectionBytes;
   await expect.poll(ofCalls, { timeout: 10_000 }).toBe(0);
 }
 

@@ -1,6 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { overloaded } from '../../../shared/leader-errors.ts';
-import type { MemoryBudget } from '../../memory/budget.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { Account, type Claim, type Share } from './account.ts';
 import { FleetMemory, fleetLevels } from './fleet-memory.ts';
@@ -15,7 +14,9 @@ export const sizes = {
   unaryCallBytes: 4096,
 } as const;
 
-type Budget = Pick<MemoryBudget, 'fleetBytes' | 'requestBytes' | 'responseBytes' | 'stateBytes'>;
+export type Budget = Readonly<
+  Record<'fleetBytes' | 'requestBytes' | 'responseBytes' | 'stateBytes', number>
+>;
 
 /** Messages of different sizes wait in different lines, so that small ones pass. */
 function accountsOf({ fleetBytes, requestBytes, responseBytes }: Budget) {

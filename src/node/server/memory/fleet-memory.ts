@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { fleetCosts } from '../../memory/budget.ts';
+import { clientCosts } from '../../memory/budget.ts';
 import type { Claim } from './account.ts';
 
 /**
@@ -35,13 +35,13 @@ export class FleetMemory {
   /** How many more connections fit. The listener refuses others. */
   get freeConnections(): number {
     const freeBytes = fleetLevels.connection * this.#bytesMax - this.#held.bytes;
-    return Math.floor(freeBytes / fleetCosts.connectionBytes);
+    return Math.floor(freeBytes / clientCosts.connectionBytes);
   }
 
   /** Evictable connections do not count, and one is closed if the memory is full. @throws RESOURCE_EXHAUSTED */
   checkRoom(kind: LastingKind): void {
     const { size = 0, closing = 0 } = this.evictable ?? {};
-    const evictableBytes = (size + closing) * fleetCosts.connectionBytes;
+    const evictableBytes = (size + closing) * clientCosts.connectionBytes;
     const fits = this.#held.bytes - evictableBytes < fleetLevels[kind] * this.#bytesMax;
     if (fits && (this.freeConnections + closing >= 0 || this.evictable?.evictOne())) return;
     throw new MokvError(

@@ -8,7 +8,7 @@ import type {
   TransactionOperation,
   Write,
 } from '../../kv/commands/command.ts';
-import { fleetCosts } from '../../memory/budget.ts';
+import { clientCosts } from '../../memory/budget.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -232,11 +232,11 @@ export class StoreService {
       checkContents(this.node);
       this.#fleet.checkRoom('watch');
       const place = this.watches.take(caller.user);
-      this.#fleet.count(fleetCosts.watchBytes);
+      this.#fleet.count(clientCosts.watchBytes);
       record();
       const release = (): void => {
         place[Symbol.dispose]();
-        this.#fleet.count(-fleetCosts.watchBytes);
+        this.#fleet.count(-clientCosts.watchBytes);
       };
       return { right, failed: record, [Symbol.dispose]: release };
     } catch (error) {

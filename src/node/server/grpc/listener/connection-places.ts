@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { Logger } from '../../../../shared/logger.ts';
 import { openFilesMax } from '../../../../shared/open-files.ts';
-import { fleetCosts } from '../../../memory/budget.ts';
+import { clientCosts } from '../../../memory/budget.ts';
 import type { FleetMemory } from '../../memory/fleet-memory.ts';
 
 const limits = {
@@ -129,7 +129,7 @@ export class ConnectionPlaces {
   #count(address: string, change: 1 | -1): void {
     const open = (this.#openOf.get(address) ?? 0) + change;
     this.#open += change;
-    this.#limits.memory?.count(change * fleetCosts.connectionBytes);
+    this.#limits.memory?.count(change * clientCosts.connectionBytes);
     if (open > 0) this.#openOf.set(address, open);
     else this.#openOf.delete(address);
   }
