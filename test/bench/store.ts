@@ -51,11 +51,12 @@ function* batches(
   keys: () => number,
   batchSize: number,
   count: number,
+  nextValue: () => Buffer = () => value,
 ): Generator<Uint8Array> {
   for (let batch = 0; batch < count / batchSize; batch += 1) {
     const commands = Array.from({ length: batchSize }, () => {
       const key = keyAt(keys());
-      return type === 'set' ? { type, key, value } : { type, key };
+      return type === 'set' ? { type, key, value: nextValue() } : { type, key };
     });
     yield encodeBatch(0, commands);
   }
@@ -101,6 +102,7 @@ const inserts = (): number => {
   return (next * 7_368_787) % keyCount;
 };
 const overwrites = (): number => Math.floor(random() * keyCount);
+const shorterValue = (): Buffer => value.subarray(Math.floor(random() * 32));
 
 report(
   'insert, batches of 100',
@@ -111,6 +113,8 @@ for (const batchSize of [1, 100, 500]) {
   const entries = [...batches('set', overwrites, batchSize, 200_000)];
   report(`overwrite, batches of ${batchSize}`, 200_000, timed(applied(store, entries)));
 }
+const resized = [...batches('set', overwrites, 100, keyCount, shorterValue)];
+report('overwrite with another length', keyCount, timed(applied(store, resized)));
 const held = store.state();
 const entries = [...batches('set', overwrites, 100, 200_000)];
 report('overwrite while a view is held', 200_000, timed(applied(store, entries)));
