@@ -51,10 +51,19 @@ it.each([
   [
     { 'memory-max': '1GiB', 'store-bytes-max': '1GiB' },
     [
-      'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 144.0 MiB: leave it out, or raise memory-max',
+      'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 384.0 MiB: leave it out, or raise memory-max',
     ],
   ],
 ])('warns of what the memory cannot hold with %o', async (flags, warnings) => {
   const { config } = await loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' });
   expect(memoryWarnings(config)).toEqual(warnings);
+});
+
+it('prints the option that corrects a heap sized for a soft limit', async () => {
+  const flags = { 'memory-max': '2GiB' };
+  const { config } = await loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' });
+  const memory = { ...config.memory, heapBytes: 259 * 2 ** 20, suitableHeapBytes: 2 ** 30 };
+  expect(memoryWarnings({ ...config, memory })).toEqual([
+    "Node.js sized its heap (259.0 MiB) for the cgroup's soft limit, so fewer keys fit: set NODE_OPTIONS=--max-old-space-size=1024",
+  ]);
 });

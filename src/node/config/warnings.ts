@@ -38,5 +38,11 @@ export function memoryWarnings({
       `store-bytes-max is ${formatBytes(storeBytesMax)}, and ${has} are enough for ${formatBytes(budget.bytes)}: leave it out, or ${wayToMoreMemory(memory)}`,
     );
   }
+  if (memory.suitableHeapBytes !== undefined) {
+    const mebibytes = Math.floor(memory.suitableHeapBytes / 2 ** 20);
+    warnings.push(
+      `Node.js sized its heap (${formatBytes(memory.heapBytes)}) for the cgroup's soft limit, so fewer keys fit: set NODE_OPTIONS=--max-old-space-size=${mebibytes}`,
+    );
+  }
   return warnings;
 }

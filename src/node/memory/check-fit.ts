@@ -12,6 +12,8 @@ const costs = {
 const remedies: Readonly<Record<FoundMemory['source'], string>> = {
   'memory-max': 'raise memory-max',
   container: 'raise the memory limit of its container or service',
+  'parent-cgroup': 'raise the memory limit of its parent cgroup (systemd slice, pod or ECS task)',
+  ulimit: 'raise its ulimit -d and ulimit -v (LimitDATA and LimitAS in systemd)',
   machine: 'start it on a machine with more memory',
   heap: 'give it a larger heap with NODE_OPTIONS=--max-old-space-size=MEBIBYTES',
 };

@@ -1,0 +1,105 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+export interface LinuxLimit {
+  /** `container` is the process's own cgroup, which may also be that of a systemd service. */
+  readonly source: 'container' | 'parent-cgroup' | 'ulimit';
+  /** Infinity if none is set. */
+  readonly bytes: number;
+}
+
+interface Mount {
+  /** The cgroup that is mounted, in the notation of /proc/self/cgroup. */
+  readonly group: string;
+  readonly directory: string;
+}
+
+/**
+ * The memory limits that Linux enforces on this process. `process.constrainedMemory()` is not enough: it misses the
+ * parent cgroups, and reports the soft limit of cgroup v1, which a process may exceed. Without /proc there are none.
+ * @param root the directory that contains `proc` and `sys`
+ */
+export function readLinuxLimits(root = '/'): LinuxLimit[] {
+  const ulimits = read(root, 'proc/self/limits').matchAll(
+    /^Max (?:data size|address space) +(\d+)/gm,
+  );
+  return [
+    ...readCgroupLimits(root),
+    ...[...ulimits].map(
+      ([, bytes]): LinuxLimit => ({ source: 'ulimit', bytes: parseLimit(bytes) }),
+    ),
+  ];
+}
+
+function readCgroupLimits(root: string): LinuxLimit[] {
+  const groups = read(root, 'proc/self/cgroup');
+  // A hybrid host lists both versions, and v2 lacks the controllers that v1 has.
+  const v1Group = /^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1];
+  const isV1 = v1Group !== undefined;
+  const group = v1Group ?? /^0::(.*)$/m.exec(groups)?.[1];
+  if (group === undefined) return [];
+  // Above memory.high the kernel throttles a process until it is useless, so that is a limit too.
+  const files = isV1 ? ['memory.limit_in_bytes'] : ['memory.max', 'memory.high'];
+  const lowestIn = (directories: readonly string[]): number =>
+    Math.min(...directories.flatMap((path) => files.map((file) => parseLimit(read(path, file)))));
+  for (const mount of readMounts(root, isV1)) {
+    const directories = listAncestors(group, mount).filter((path) => existsSync(path));
+    const [own, ...parents] = directories;
+    const hasFiles = directories.some((path) => files.some((file) => existsSync(join(path, file))));
+    if (own === undefined || !hasFiles) continue;
+    // This includes the parents that a container cannot see, and leaves out those without `use_hierarchy`.
+    const inherited = /^hierarchical_memory_limit (\d+)$/m.exec(read(own, 'memory.stat'))?.[1];
+    return [
+      { source: 'container', bytes: lowestIn([own]) },
+      { source: 'parent-cgroup', bytes: inherited ? parseLimit(inherited) : lowestIn(parents) },
+    ];
+  }
+  return [];
+}
+
+/** The usual place comes last, for sandboxes whose mountinfo is missing or incomplete. */
+function readMounts(root: string, isV1: boolean): Mount[] {
+  const type = isV1 ? / - cgroup \S* (\S*,)?memory(,|$)/ : / - cgroup2 /;
+  const listed = read(root, 'proc/self/mountinfo')
+    .split('\n')
+    .filter((line) => type.test(line))
+    .map((line) => {
+      const [, , , group = '', directory = ''] = line.split(' ').map(unescapeOctal);
+      return { group, directory: join(root, directory) };
+    });
+  const usual = { group: '/', directory: join(root, 'sys/fs/cgroup', isV1 ? 'memory' : '') };
+  // A later mount hides an earlier one in the same place.
+  return [...listed.reverse(), usual];
+}
+
+/** The directories of a cgroup and its ancestors, innermost first. There are none if the mount does not contain it. */
+function listAncestors(group: string, mount: Mount): string[] {
+  const names = group.split('/').filter(Boolean);
+  const mountNames = mount.group.split('/').filter(Boolean);
+  const below = names.slice(mountNames.length);
+  // A path with ".." lies outside of the process's cgroup namespace.
+  if (mountNames.some((name, at) => name !== names[at]) || below.includes('..')) return [];
+  const paths = below.map((_, at) => join(mount.directory, ...below.slice(0, at + 1)));
+  return [mount.directory, ...paths].reverse();
+}
+
+/** "No limit" is `max` in cgroup v2, and -1 or a number near 2^63 or 2^64 in v1. */
+function parseLimit(text: string | undefined): number {
+  const bytes = Number(text);
+  return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : Number.POSITIVE_INFINITY;
+}
+
+function unescapeOctal(field: string): string {
+  return field.replace(/\\([0-7]{3})/g, (_, code: string) =>
+    String.fromCharCode(Number.parseInt(code, 8)),
+  );
+}
+
+/** A file that is missing or unreadable sets no limit. */
+function read(directory: string, file: string): string {
+  try {
+    return readFileSync(join(directory, file), 'utf8');
+  } catch {
+    return '';
+  }
+}
