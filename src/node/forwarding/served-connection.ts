@@ -16,8 +16,8 @@ type Execute = (call: ForwardedCall, clusterId: string | undefined) => Promise<C
 /** Executes the calls that another node passes on, until the connection closes. */
 export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Execute): void {
   // A node with as much memory as this one sends no more, so its small calls are always read.
-  const { requests, smallRequests } = memory.node.accounts;
-  const openBytesMax = requests.bytesMax + smallRequests.bytesMax;
+  const { requests, smallRequests } = memory.node.queues;
+  const openBytesMax = requests.ceilingBytes + smallRequests.ceilingBytes;
   let open = 0;
   let openBytes = 0;
   const regulate = (): void => {
@@ -27,20 +27,21 @@ export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Ex
   };
   const serve = async (call: ReceivedCall): Promise<void> => {
     const bytes = call.request.length;
-    const claim = bytes > sizes.freeBytes ? memory.forRequest(bytes).claim(bytes) : undefined;
+    const reservation =
+      bytes > sizes.freeBytes ? memory.forRequest(bytes).reserve(bytes) : undefined;
     open += 1;
     openBytes += bytes;
-    if (claim?.turn !== undefined) await claim.turn;
+    if (reservation?.turn !== undefined) await reservation.turn;
     answer(encodeEnding(call.id, await execute(call, call.clusterId)));
-    claim?.[Symbol.dispose]();
+    reservation?.[Symbol.dispose]();
     open -= 1;
     openBytes -= bytes;
     regulate();
   };
   const answer = (message: Uint8Array): void => {
     const bytes = message.length;
-    const claim = bytes > sizes.freeBytes ? memory.forResponse(bytes).take(bytes) : undefined;
-    messages.send(message, claim && (() => claim[Symbol.dispose]()));
+    const reservation = bytes > sizes.freeBytes ? memory.forResponse(bytes).take(bytes) : undefined;
+    messages.send(message, reservation && (() => reservation[Symbol.dispose]()));
   };
   const messages = new MessageSocket(socket, limits.callBytesMax, (message) => {
     void serve(decodeCall(message, () => socket.destroyed));

@@ -44,6 +44,8 @@ const farewellPayload = Buffer.from('mokvbye!', 'latin1');
  *        └───────────┴──────────┴──a rule is broken─┴─────────────────┴──────────────────────▲
  */
 export class ServerConnection {
+  /** How many of its own PINGs the peer has acknowledged. */
+  answeredPings = 0;
   readonly #events: ConnectionEvents;
   readonly #writer: FrameWriter;
   readonly #streams: Streams;
@@ -78,11 +80,6 @@ export class ServerConnection {
   get isFinished(): boolean {
     const isDrained = this.#state === 'closing' && this.#streams.size === 0;
     return isDrained || this.#state === 'finished';
-  }
-
-  /** The most streams that the peer has open, or can open by a limit that it may still go by. */
-  get streamsHeld(): number {
-    return Math.max(this.#streams.size, this.#streams.limit.max);
   }
 
   get openRequests(): number {
@@ -278,6 +275,7 @@ export class ServerConnection {
       else this.#writer.ping(flag.ack, payload);
       return;
     }
+    if (payload.equals(pingPayload)) this.answeredPings += 1;
     if (this.#state === 'leaving' && payload.equals(farewellPayload)) this.acceptNoMore();
   }
 

@@ -18,6 +18,10 @@ const limits = {
   pingMs: 25_000,
   /** A client that is merely held up answers no PING either. It has as long as at etcd. */
   silentMs: 2 * 60 * 60 * 1000,
+  /** A slow client needs several turns of its event loop to resume a transfer, so a probe takes as many round trips. */
+  probeRoundTrips: 3,
+  /** For how long the result of a probe is valid. */
+  probeValidMs: 2000,
 } as const;
 
 export const { silentMs } = limits;
@@ -49,6 +53,9 @@ export class Http2Socket {
   #lingerTimer: NodeJS.Timeout | undefined;
   #unansweredPings = 0;
   #isEnding = false;
+  /** While a probe is in progress: the value of `answeredPings` that completes it. */
+  #probeGoal: number | undefined;
+  #probedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(socket: Socket, turns: Turns, events: Http2SocketEvents) {
     this.#socket = socket;
@@ -74,11 +81,6 @@ export class Http2Socket {
   }
 
   /** The same as in ServerConnection. */
-  get streamsHeld(): number {
-    return this.#connection.streamsHeld;
-  }
-
-  /** The same as in ServerConnection. */
   get openRequests(): number {
     return this.#connection.openRequests;
   }
@@ -91,6 +93,15 @@ export class Http2Socket {
   /** The same as in ServerConnection. */
   limitStreams(max: number): void {
     this.#connection.limitStreams(max);
+  }
+
+  /** Whether the client has just answered a series of PINGs. If not, this starts one. */
+  probe(): boolean {
+    if (performance.now() - this.#probedAtMs < limits.probeValidMs) return true;
+    if (this.#probeGoal !== undefined) return false;
+    this.#probeGoal = this.#connection.answeredPings + limits.probeRoundTrips;
+    this.#connection.ping();
+    return false;
   }
 
   /** Asks the client to disconnect. Open calls may end normally. */
@@ -135,8 +146,19 @@ export class Http2Socket {
   #receive(chunk: Buffer): void {
     this.#unansweredPings = 0;
     this.#pingTimer.refresh();
+    const { answeredPings } = this.#connection;
     this.#connection.receive(chunk, performance.now());
+    if (this.#connection.answeredPings > answeredPings) this.#continueProbe();
     this.#endIfFinished();
+  }
+
+  #continueProbe(): void {
+    if (this.#probeGoal === undefined || this.#connection.isFinished) return;
+    if (this.#connection.answeredPings < this.#probeGoal) this.#connection.ping();
+    else {
+      this.#probeGoal = undefined;
+      this.#probedAtMs = performance.now();
+    }
   }
 
   #receiveLater(chunk: Buffer, turns: Turns): void {

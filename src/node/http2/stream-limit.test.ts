@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { TestConnection } from '../../../test/support/transport/http2-connection.ts';
-import { frame, number, requestHeaders } from '../../../test/support/transport/http2-frames.ts';
+import { frame, requestHeaders } from '../../../test/support/transport/http2-frames.ts';
 import { flag, frameType } from './protocol.ts';
 
 const ack = frame(frameType.settings, flag.ack, 0);
@@ -16,18 +16,14 @@ it('announces one limit of streams at a time, and then the latest', () => {
   expect(connection.take()).toEqual(['SETTINGS 0 000300000280']);
 });
 
-it('holds streams until the client knows the lower limit and has closed them', () => {
+it('accepts streams up to the higher limit until the client has acknowledged the lower one', () => {
   const connection = TestConnection.settled();
   connection.core.limitStreams(300);
   connection.receive(ack, ack);
   connection.core.limitStreams(256);
   connection.take();
   for (let index = 0; index < 290; index += 1) connection.receive(requestHeaders(2 * index + 1));
-  expect([connection.take(), connection.core.streamsHeld]).toEqual([[], 300]);
+  expect(connection.take()).toEqual([]);
   connection.receive(ack, requestHeaders(581));
-  expect([connection.take(), connection.core.streamsHeld]).toEqual([['RST_STREAM 581 7'], 290]);
-  for (const id of connection.streams.keys()) {
-    connection.receive(frame(frameType.rstStream, 0, id, number(8)));
-  }
-  expect(connection.core.streamsHeld).toBe(256);
+  expect(connection.take()).toEqual(['RST_STREAM 581 7']);
 });

@@ -15,6 +15,9 @@ const limits = {
   storeShareMin: 1 / 3,
   /** The log frees memory only after a snapshot, so it leaves part of the spare memory to calls and views. */
   logSpareShare: 1 / 2,
+  /** The allocator keeps what the log has used, so the log grows to at most this multiple of its floor. */
+  logGrowthMax: 4,
+  clientHeapShare: 1 / 2,
 } as const;
 
 /** Connections may exceed the limit of the clients by this factor, so that watches cannot lock an operator out. */
@@ -62,6 +65,8 @@ export class MemoryPool {
   readonly floors: Floors;
   /** The store's budget while clients leave it enough memory. */
   readonly storeMax: Footprint;
+  /** The part of the clients' memory that may be on V8's heap. */
+  readonly clientHeapBytesMax: number;
   readonly #stateLimits: StateLimits;
   /** What the store and the clients share. */
   readonly #longLivedBytes: number;
@@ -75,6 +80,10 @@ export class MemoryPool {
     this.bytes = budget.poolBytes + this.#longLivedBytes - fittingBytes;
     this.floors = budget.floors;
     this.storeMax = storeBudgetOf(budget, stateLimits);
+    this.clientHeapBytesMax = Math.max(
+      limits.clientHeapShare * budget.heapBytes,
+      budget.clientBytes,
+    );
     this.#stateLimits = stateLimits;
     this.#storeBytesMin = Math.min(
       limits.storeShareMin * this.storeMax.bytes,
@@ -113,7 +122,10 @@ export class MemoryPool {
       case 'clients':
         return Math.floor(this.#longLivedBytes - this.#storeReserveBytes);
       case 'log':
-        return floors.log + Math.floor(limits.logSpareShare * Math.max(this.#spareBytes, 0));
+        return Math.min(
+          floors.log + Math.floor(limits.logSpareShare * Math.max(this.#spareBytes, 0)),
+          limits.logGrowthMax * floors.log,
+        );
       case 'calls':
       case 'pinned': {
         const floor = floors[consumer];

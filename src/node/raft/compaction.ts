@@ -24,6 +24,16 @@ export function logRoomOf({ log, settings, commitIndex, snapshot }: RaftState): 
   return share < 1 ? 'reserve' : 'none';
 }
 
+/** The log shrinks only with a snapshot. Until then, a lower limit leaves small commands their reserve. */
+export function limitLog(state: RaftState, wantedBytes: number): void {
+  const { log, settings, ownSettings } = state;
+  const neededBytes = Math.min(log.memoryBytes / limits.reserveShare, settings.logBytesMax);
+  const logBytesMax = Math.max(wantedBytes, Math.floor(neededBytes));
+  if (logBytesMax === settings.logBytesMax) return;
+  state.settings = { ...settings, logBytesMax };
+  state.ownSettings = { ...ownSettings, logBytesMax };
+}
+
 /**
  * Deletes the entries that a new snapshot covers, except for the last ones and those that a peer still needs. Under
  * steady writes that peer would else get one snapshot after the other.

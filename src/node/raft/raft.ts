@@ -3,7 +3,7 @@ import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { advanceClock, tickClock } from './clock.ts';
 import { takeCommitted, takeRestore } from './commit.ts';
-import { type LogRoom, logRoomOf, makeRoom } from './compaction.ts';
+import { type LogRoom, limitLog, logRoomOf, makeRoom } from './compaction.ts';
 import { isHeldUp } from './current.ts';
 import { leaderDisconnected, onWritten, tickElection } from './election.ts';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
@@ -265,6 +265,11 @@ export class Raft {
   /** The driver proposes no more than this allows, and saves a snapshot when there is none. */
   get logRoom(): LogRoom {
     return logRoomOf(this.#state);
+  }
+
+  /** Changes `logBytesMax` of the settings. */
+  limitLog(bytes: number): void {
+    limitLog(this.#state, bytes);
   }
 
   get logMemoryBytes(): number {

@@ -31,7 +31,7 @@ export interface RaftState {
   /** Since when this node has probed for another node of its name, without finding one. */
   probingSince: number | undefined;
   /** As this node is configured, and as they are in force (timeouts.ts). */
-  readonly ownSettings: RaftSettings;
+  ownSettings: RaftSettings;
   settings: RaftSettings;
   readonly random: Random;
   /** The newest cluster version that this program can follow. */

@@ -21,6 +21,7 @@ import type { Done, ReplicaPorts } from './ports.ts';
 import { Proposals, stopping } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type SnapshotLimits, Snapshots } from './snapshots.ts';
+import { syncMemory } from './sync-memory.ts';
 
 const limits = {
   /**
@@ -287,17 +288,8 @@ export class Replica {
       if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.store.timeMs, now });
       this.#expire();
       this.#pump();
-      this.#reportMemory();
+      syncMemory(this.memory, this.store, this.#raft);
     });
-  }
-
-  #reportMemory(): void {
-    const { used } = this.memory;
-    const { store } = this;
-    used.store = store.footprint.bytes + store.stagedFootprint.bytes;
-    used.history = store.historyMemoryBytes;
-    used.sessions = store.sessionsBytes;
-    used.log = this.#raft.logMemoryBytes;
   }
 
   stop(): void {

@@ -1,6 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { alternatingBuffers, encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../kv/store.ts';
+import type { MemoryPool } from '../memory/pool.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { entryOverheadBytes } from '../raft/log.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -17,9 +18,15 @@ export interface SnapshotLimits {
   readonly logEntriesMax: number;
 }
 
-/** The log has `logBytes` of memory. As much as is due is left for the writes during the snapshot. */
-export function snapshotLimitsOf(logBytes: number): SnapshotLimits {
-  return { logBytesMin: 8 * 1024 * 1024, logBytesMax: (3 / 8) * logBytes, logEntriesMax: 100_000 };
+/** A snapshot is due early enough to leave as much room in the log for the writes that arrive while it is saved. */
+export function snapshotLimitsOf(memory: MemoryPool): SnapshotLimits {
+  return {
+    logBytesMin: 8 * 1024 * 1024,
+    get logBytesMax() {
+      return (3 / 8) * memory.limitOf('log');
+    },
+    logEntriesMax: 100_000,
+  };
 }
 
 /** The range of the time for which large writes may wait for a lagging peer. */

@@ -232,7 +232,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
     // The clock of the core starts after the load, or its first write would seem to have hung for that long.
     raft: raftOf(config, durable),
     memory: parts.memory,
-    snapshotLimits: snapshotLimitsOf(config.memory.floors.log),
+    snapshotLimits: snapshotLimitsOf(parts.memory),
     ports: {
       now: monotonicMs,
       wallClock: Date.now,

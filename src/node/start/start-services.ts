@@ -99,14 +99,9 @@ export async function startServices(
     config.security && new ClusterUsers(node, authorization, config.security.takesTokens);
   // Clients have the rules of the cluster, too. Peers have only those of the file.
   const access = { users, authorization: users ?? authorization };
-  const { floors, clientBytes: fleetBytes } = config.memory;
-  const stateBytes = node.memory.storeMax.bytes;
-  const memory = new CallMemory(
-    { fleetBytes, requestBytes: floors.log, responseBytes: floors.pinned, stateBytes },
-    node,
-  );
+  const memory = new CallMemory(node, config.limits);
   const store = new StoreService({
-    memory,
+    clients: memory.clients,
     node,
     authorization: access.authorization,
     hasCaughtUp: () => readiness.hasCaughtUp,
@@ -145,7 +140,6 @@ export async function startServices(
     probes: probeRpcs({ ...options, store }),
     gateway: lazyGateway(log),
     gate: gates.ofClients,
-    limits: config.limits,
     log,
   };
   served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
@@ -256,14 +250,14 @@ async function serveMetrics(
 async function listen(
   shutdown: Shutdown,
   handlers: Pick<RpcListenerOptions, 'tls' | 'http'>,
-  { fleet }: CallMemory,
+  { clients }: CallMemory,
   options: StartServicesOptions,
 ): Promise<void> {
   const { config, log, metrics, acceptPeer } = options;
   const listener = await listenRpc({
     ...config.rpcAddress,
     log,
-    limits: { ...config.limits, memory: fleet },
+    limits: { ...config.limits, memory: clients },
     crowd: options.node.pacer.crowd,
     ...handlers,
     // The transport has its own deadline for the handshake.

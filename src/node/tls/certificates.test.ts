@@ -170,7 +170,6 @@ it('ends the connection of a client when an intermediate CA that it has sent exp
       rpcs: [],
       gateway: lazyGateway(new CapturedLog()),
       gate: parts.gate,
-      limits: parts.limits,
       log,
     },
     server,

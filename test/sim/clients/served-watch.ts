@@ -246,19 +246,20 @@ class Connection extends EventEmitter {
     super();
     this.#send = send;
     const hasRoom = (): boolean => this.#unread < unreadMax;
+    const isStalled = (): boolean => this.#unread > 0 && performance.now() - this.#readAt >= 30_000;
     // Most values here are too small to fill the bytes that a stream lets wait, so it also counts responses.
     this.stream = new (class extends ResponseStream<Buffer> {
       override get isReady(): boolean {
         return super.isReady && hasRoom();
       }
+
+      override isStalled(): boolean {
+        return isStalled();
+      }
     })(this);
   }
 
   sendHead(): void {}
-
-  stalledMs(): number {
-    return this.#unread === 0 ? 0 : performance.now() - this.#readAt;
-  }
 
   write(response: Buffer, read: () => void): void {
     if (this.cancelled) return;

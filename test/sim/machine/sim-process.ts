@@ -76,18 +76,20 @@ export class SimProcess implements RunningProcess {
       durable: opened.durable,
       now: machine.clock.now(),
     });
+    const memory = memoryPool({
+      floors: { ...memoryPool().floors, log: profile.settings.logBytesMax },
+    });
     this.replica = new Replica({
       id: machine.id,
       raft: this.raft,
       store: opened.store,
       ports: this.#ports(),
-      memory: memoryPool(),
+      memory,
       snapshotLimits: {
         logBytesMin: 64 * 1024,
-        logBytesMax: Math.min(
-          256 * 1024,
-          snapshotLimitsOf(profile.settings.logBytesMax).logBytesMax,
-        ),
+        get logBytesMax() {
+          return Math.min(256 * 1024, snapshotLimitsOf(memory).logBytesMax);
+        },
         logEntriesMax: profile.snapshotEntriesMax,
       },
     });
@@ -262,6 +264,9 @@ export class SimProcess implements RunningProcess {
 
   #tick(): void {
     this.#tickDue = false;
+    // Clients fill the pool most of the time. In between, the log borrows memory that it then has to give back.
+    const { memory } = this.replica;
+    memory.used.clients = this.machine.clock.now() % 10_000 < 7000 ? memory.bytes : 0;
     this.replica.tick();
     this.#scheduleTick();
   }

@@ -12,7 +12,7 @@ import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import type { SnapshotLimits } from '../../../src/node/replica/snapshots.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
-import { memoryPool } from '../server/memory-pool.ts';
+import { poolWithLimits } from '../server/memory-pool.ts';
 import { bootstrapWrite, RaftDisk } from './raft-disk.ts';
 
 const manyEntries = Number.MAX_SAFE_INTEGER;
@@ -63,7 +63,7 @@ export class ReplicaHarness {
         now: 0,
       }),
       store: new Store(),
-      memory: memoryPool({ floors: { log: 2 ** 30, calls: 2 ** 28, pinned: 2 ** 30 } }),
+      memory: poolWithLimits({ log: settings.logBytesMax }, { calls: 2 ** 28 }),
       snapshotLimits: {
         logBytesMin: manyEntries,
         logBytesMax: manyEntries,

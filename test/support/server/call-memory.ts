@@ -1,22 +1,9 @@
-import { type Budget, CallMemory } from '../../../src/node/server/memory/call-memory.ts';
-import type { ViewedStore } from '../../../src/node/server/memory/held-views.ts';
+import { CallMemory } from '../../../src/node/server/memory/call-memory.ts';
 import { FakeNode } from './fake-node.ts';
 
-/** The memory for the calls of a node, by default of one that has plenty. */
-export function callMemory(
-  store: ViewedStore = new FakeNode(),
-  shares: Partial<Budget> = {},
-): CallMemory {
-  return new CallMemory(
-    {
-      fleetBytes: 2 ** 30,
-      requestBytes: 2 ** 30,
-      responseBytes: 2 ** 30,
-      stateBytes: 2 ** 34,
-      ...shares,
-    },
-    store,
-  );
+/** The memory for the calls of a node that has plenty. */
+export function callMemory(): CallMemory {
+  return new CallMemory(new FakeNode(), { watchesPerUserMax: 1000, watchesMax: 1000 });
 }
 
 /** Reads from a store without ever waiting for memory. */

@@ -168,7 +168,7 @@ export class FakeServer extends CannedServices {
         hasCaughtUp,
         audit,
         limits,
-        memory: callMemory(),
+        clients: callMemory().clients,
       });
       return [...kvRpcs(store), ...keysRpcs({ store, statistics })];
     };
@@ -181,7 +181,6 @@ export class FakeServer extends CannedServices {
     ];
     const options: PlainGrpcServerOptions = {
       rpcs: rpcs.map((rpc) => this.#withFate(rpc)),
-      limits,
       gateway: lazyGateway(log),
       gate: {
         startedMs: 0,

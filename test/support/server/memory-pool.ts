@@ -1,9 +1,20 @@
 import { defaultStateLimits } from '../../../src/node/kv/state-limits.ts';
-import { budgetOf, type MemoryBudget } from '../../../src/node/memory/budget.ts';
-import { MemoryPool } from '../../../src/node/memory/pool.ts';
+import { budgetOf, type Floors, type MemoryBudget } from '../../../src/node/memory/budget.ts';
+import { type Consumer, MemoryPool } from '../../../src/node/memory/pool.ts';
 
 /** The pool of a node with plenty of memory, except for the given sizes. */
 export function memoryPool(sizes: Partial<MemoryBudget> = {}): MemoryPool {
   const budget = budgetOf({ bytes: 2 ** 35, heapBytes: 2 ** 35 });
   return new MemoryPool({ ...budget, ...sizes }, defaultStateLimits);
+}
+
+/** A pool in which the given consumers have fixed limits, whatever the others use. */
+export function poolWithLimits(
+  limits: Partial<Record<Consumer, number>>,
+  floors: Partial<Floors> = {},
+): MemoryPool {
+  const pool = memoryPool({ floors: { ...memoryPool().floors, ...floors } });
+  const limitOf = pool.limitOf.bind(pool);
+  pool.limitOf = (consumer) => limits[consumer] ?? limitOf(consumer);
+  return pool;
 }

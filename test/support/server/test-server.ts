@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
+import type { MemoryPool } from '../../../src/node/memory/pool.ts';
 import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
@@ -33,7 +34,7 @@ import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/
 import { healthRpcs } from '../../../src/node/server/grpc/health.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import { listenRpc, type RpcListener } from '../../../src/node/server/grpc/rpc-listener.ts';
-import type { Budget, CallMemory } from '../../../src/node/server/memory/call-memory.ts';
+import { CallMemory } from '../../../src/node/server/memory/call-memory.ts';
 import { keysRpcs } from '../../../src/node/server/mokv/keys-service.ts';
 import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
 import type { ServiceLimits } from '../../../src/node/server/store/store-limits.ts';
@@ -41,7 +42,6 @@ import { StoreService } from '../../../src/node/server/store/store-service.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { until } from '../poll.ts';
-import { callMemory } from './call-memory.ts';
 import { FakeNode } from './fake-node.ts';
 import {
   FakeAdministration,
@@ -61,8 +61,8 @@ export interface TestServerOptions {
   readonly node?: FakeNode;
   /** Where they are to differ from the defaults of the configuration. */
   readonly limits?: Partial<ServiceLimits>;
-  /** The shares of the memory that are to be scarce. */
-  readonly shares?: Partial<Budget>;
+  /** By default it has plenty of memory. */
+  readonly pool?: MemoryPool;
   readonly host?: string;
   /** Whether the node behind it knows a leader from the start. */
   readonly hasLeader?: boolean;
@@ -117,7 +117,7 @@ export class TestServer {
       node: fakeNode = new FakeNode(),
       limits = {},
       audit,
-      shares,
+      pool,
       takesTokens = false,
     }: TestServerOptions,
   ) {
@@ -129,9 +129,10 @@ export class TestServer {
     this.readiness = new Readiness(this.node, 10);
     this.statistics = new Statistics(() => this.node.status());
     this.limits = { ...serviceLimits, ...limits };
-    this.memory = callMemory(this.node, shares);
+    if (pool) fakeNode.memory = pool;
+    this.memory = new CallMemory(this.node, this.limits);
     const store = new StoreService({
-      memory: this.memory,
+      clients: this.memory.clients,
       node: this.node,
       authorization: this.users,
       hasCaughtUp: () => this.readiness.hasCaughtUp,
@@ -317,7 +318,6 @@ export class TestServer {
       probes: this.probes,
       gateway: lazyGateway(log),
       gate,
-      limits: this.limits,
       log,
     });
     this.#listener = await listenRpc({
@@ -328,7 +328,7 @@ export class TestServer {
       limits: {
         connectionsMax: 1024,
         connectionsPerAddressMax: 960,
-        memory: this.memory.fleet,
+        memory: this.memory.clients,
       },
       tls: this.#server.accept,
     });

@@ -156,7 +156,7 @@ class Contender {
     request: lock.LockRequest & Pick<election.ICampaignRequest, 'value'>,
   ): Promise<{ header: pb.IResponseHeader; leader: election.LeaderKey }> {
     const { leaderCalls, store } = this.#context;
-    using _place = store.watches.take(this.#call.user);
+    using _watch = store.clients.addWatch(this.#call.user);
     this.#call.countAsLasting('watch');
     const { name, value = null } = request;
     const lease =
@@ -184,7 +184,7 @@ class Contender {
 
   /** Sends the oldest key whenever it is another one, or has another value. */
   async observe(name: Uint8Array, stream: ResponseStream<election.ILeaderResponse>): Promise<void> {
-    using _place = this.#context.store.watches.take(this.#call.user);
+    using _watch = this.#context.store.clients.addWatch(this.#call.user);
     void stream.whenCancelled();
     let sent: number | null | undefined;
     while (!stream.cancelled) {

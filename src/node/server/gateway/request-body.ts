@@ -1,8 +1,9 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { StreamReader } from '../../http2/server-stream.ts';
 import type { HttpExchange } from '../grpc/http-exchange.ts';
-import type { Claim, Transfer } from '../memory/account.ts';
 import { type ConnectionMemory, sizes, stalledRequest } from '../memory/call-memory.ts';
+import type { Reservation } from '../memory/memory-queue.ts';
+import type { Transfer } from '../memory/stall-detector.ts';
 import { ObjectSplitter, objectBytesMax } from './object-splitter.ts';
 
 const limits = {
@@ -23,8 +24,8 @@ export class RequestBody implements StreamReader, Transfer {
   #objects: ObjectSplitter | undefined = new ObjectSplitter();
   #unreadBytes = 0;
   /** The memory of the object that is arriving, and what has arrived before its turn. */
-  #claim: Claim | undefined;
-  #backlog: Claim | undefined;
+  #reservation: Reservation | undefined;
+  #backlog: Reservation | undefined;
   #bytesMax: number = objectBytesMax;
   #awaitsContinue: boolean;
   #hasStalled = false;
@@ -66,17 +67,17 @@ export class RequestBody implements StreamReader, Transfer {
   }
 
   /** Hands over the memory of the object that was yielded last. */
-  takeClaim(): Claim | undefined {
-    const claim = this.#claim?.dependOn(undefined);
-    this.#claim = undefined;
+  takeReservation(): Reservation | undefined {
+    const reservation = this.#reservation?.dependOn(undefined);
+    this.#reservation = undefined;
     this.#backlog?.resize(0);
-    return claim;
+    return reservation;
   }
 
   /** Drops what has arrived and what is still to come. Whoever waits for it gets no more. */
   drop(): void {
     this.#objects = undefined;
-    this.takeClaim()?.[Symbol.dispose]();
+    this.takeReservation()?.[Symbol.dispose]();
     this.#askForMore();
     this.#wake?.();
   }
@@ -152,17 +153,17 @@ export class RequestBody implements StreamReader, Transfer {
     clearTimeout(timer);
   }
 
-  /** Without a content length, the largest size is claimed. @throws RESOURCE_EXHAUSTED */
+  /** Without a content length, the largest size is reserved. @throws RESOURCE_EXHAUSTED */
   #askInTurn(heldBytes: number): void {
     const bytes = Math.min(
       Number(this.#exchange.head.contentLength) || this.#bytesMax,
       this.#bytesMax,
     );
-    if (this.#claim === undefined) {
-      this.#claim = this.#memory.forRequest(bytes).claim(bytes);
-      void this.#claim.turn?.then(() => this.#wake?.());
+    if (this.#reservation === undefined) {
+      this.#reservation = this.#memory.forRequest(bytes).reserve(bytes);
+      void this.#reservation.turn?.then(() => this.#wake?.());
     }
-    if (this.#claim.turn !== undefined) {
+    if (this.#reservation.turn !== undefined) {
       this.#backlog = this.#memory.addBacklog(
         heldBytes - (this.#backlog?.bytes ?? 0),
         this.#backlog,
@@ -170,7 +171,7 @@ export class RequestBody implements StreamReader, Transfer {
       return;
     }
     this.#backlog?.resize(0);
-    this.#claim.dependOn(this);
+    this.#reservation.dependOn(this);
     this.#askForMore(limits.aheadBytes);
   }
 

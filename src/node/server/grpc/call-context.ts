@@ -19,7 +19,7 @@ import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
-import type { LastingKind } from '../memory/fleet-memory.ts';
+import type { LastingKind } from '../memory/client-memory.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
 
@@ -98,7 +98,7 @@ interface Call {
   /** Undefined for a call that came from another node. */
   keepRequest?(): Disposable | undefined;
   /** Undefined for such a call, too. */
-  countAsLasting?(user: string, kind: LastingKind): void;
+  countAsLasting?(kind: LastingKind): void;
   trackLogin?(login: Promise<string | undefined>): void;
   sendClusterId(id: string): void;
   getDeadline(): number;
@@ -195,7 +195,7 @@ export class CallContext {
 
   /** Marks a call that may last for any time, so that others do not wait for its stream. @throws RESOURCE_EXHAUSTED */
   countAsLasting(kind: LastingKind): void {
-    this.#call.countAsLasting?.(this.user, kind);
+    this.#call.countAsLasting?.(kind);
   }
 
   /** See AccessChecks.trackLogin. */

@@ -17,7 +17,7 @@ import { type CallStream, GrpcStream } from './call-stream.ts';
 import { ConnectionAccess, closeIn, noUser } from './connection-access.ts';
 import { type HttpExchange, http2Exchange } from './http-exchange.ts';
 import { Http1Socket } from './http1-socket.ts';
-import { LastingCalls, StreamPool, type WatchLimits } from './lasting-calls.ts';
+import { LastingCalls } from './lasting-calls.ts';
 import { errorOf } from './request-reader.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
 import { type Connection, type Dialect, TransportCall } from './transport-call.ts';
@@ -108,7 +108,6 @@ export class CallServer {
   readonly pacer: Pacer;
   readonly #refuse: Refuse;
   readonly #serveHttp: ServeHttp;
-  readonly #streamPool: StreamPool;
   readonly #methods = new Map<string, Method>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
   readonly #unauthenticated: UnauthenticatedConnections;
@@ -117,13 +116,15 @@ export class CallServer {
   readonly #accessTimer = new Interval(() => this.#pollAccess(), limits.accessPollMs).unref();
   #isClosed = false;
 
-  constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits, gate: Gate) {
+  constructor(refuse: Refuse, serveHttp: ServeHttp, gate: Gate) {
     this.pacer = gate.node.pacer;
-    this.#unauthenticated = new UnauthenticatedConnections(this.pacer.crowd);
-    gate.memory.fleet.evictable = this.#unauthenticated;
+    this.#unauthenticated = new UnauthenticatedConnections(
+      this.pacer.crowd,
+      gate.memory.openBacklog(),
+    );
+    gate.memory.clients.evictable = this.#unauthenticated;
     this.#memory = gate.memory;
     this.#users = gate.users;
-    this.#streamPool = new StreamPool(watchLimits);
     this.#serveHttp = serveHttp;
     this.#refuse = refuse;
   }
@@ -158,18 +159,20 @@ export class CallServer {
     }
     if (auth.refusal !== undefined) closeIn(socket, limits.refusedMs);
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
+    // HTTP/1.1 has no PING, so its clients count as running.
+    const probe = (): boolean => served instanceof Http1Socket || served.probe();
     const connection: Connection = {
       peer,
       auth,
       access: undefined,
-      memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN ?? noUser}`),
+      memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN ?? noUser}`, probe),
       unauthenticated: undefined,
       tokenCalls: undefined,
       lastingCalls: undefined,
       abandonedCalls: 0,
       endless: new Map(),
     };
-    const served =
+    const served: Http1Socket | Http2Socket =
       protocol === 'h2'
         ? this.#serveHttp2(socket, connection, settled)
         : new Http1Socket(socket, connection, (exchange) => {
@@ -209,8 +212,7 @@ export class CallServer {
       unaskedBytesMax: this.#memory.unaskedBytesMax,
       settingsReceived: () => settled?.(),
     });
-    connection.lastingCalls = new LastingCalls(served, this.#streamPool);
-    socket.on('close', () => this.#streamPool.forget(served));
+    connection.lastingCalls = new LastingCalls(served, this.#memory.clients);
     return served;
   }
 

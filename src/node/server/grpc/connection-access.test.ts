@@ -145,7 +145,7 @@ it('limits a connection again when its last token is revoked', async () => {
   const eve = await tokenOf('eve');
   const client = await server.connectWith(eve.secret);
   await call(client, kvService.get, { key: 'a' });
-  const { evictable } = server.memory.fleet;
+  const { evictable } = server.memory.clients;
   expect(evictable?.size).toBe(0);
   await eve.revoke();
   await expect.poll(() => evictable?.size).toBe(1);

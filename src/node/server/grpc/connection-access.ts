@@ -116,9 +116,9 @@ export class ConnectionAccess implements AccessChecks {
 
   #moveMemoryTo(user: string): void {
     const connection = this.#connection;
-    const { node } = connection.memory;
+    const { node, probe } = connection.memory;
     node.disconnect(connection.memory);
-    connection.memory = node.connect(user);
+    connection.memory = node.connect(user, probe);
   }
 }
 

@@ -9,7 +9,6 @@ import type { TlsCredentials } from '../access/tls-credentials.ts';
 import type { Gate } from './call-context.ts';
 import { CallServer, type ServeHttp } from './call-server.ts';
 import { drain, type Grace } from './drain.ts';
-import type { WatchLimits } from './lasting-calls.ts';
 import { type Shown, ShownCertificates } from './listener/shown-certificates.ts';
 import { type Rpc, refuseBy } from './rpc.ts';
 import type { ConnectionHandler } from './rpc-listener.ts';
@@ -26,7 +25,6 @@ export interface PlainGrpcServerOptions {
   /** Serves the requests that are not gRPC. */
   readonly gateway: ServeHttp;
   readonly gate: Gate;
-  readonly limits: WatchLimits;
   readonly log: Logger;
 }
 
@@ -191,7 +189,7 @@ function whenProtocolKnown(socket: Socket, known: (protocol: 'h2' | 'http/1.1') 
 
 function callServerOf(options: PlainGrpcServerOptions): CallServer {
   const { rpcs, probes = [], gate, gateway } = options;
-  const server = new CallServer(refuseBy(gate), gateway, options.limits, gate);
+  const server = new CallServer(refuseBy(gate), gateway, gate);
   for (const rpc of [...rpcs, ...probes]) rpc.register(server, gate);
   return server;
 }

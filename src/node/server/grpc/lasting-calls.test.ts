@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
+import { poolWithLimits } from '../../../../test/support/server/memory-pool.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { frameOf } from '../../../api/message-frame.ts';
 import { keysService } from '../../../api/services.ts';
@@ -137,7 +138,7 @@ describe('a connection with a stream for each', () => {
   });
 });
 
-describe('a user at the limit of streams', () => {
+describe('a connection at the limit of streams', () => {
   const refusal = (key: string) => expect.stringContaining(`keep-alives as ${key} allows`);
 
   it('is told so, and can still write and keep leases alive', async () => {
@@ -155,16 +156,6 @@ describe('a user at the limit of streams', () => {
     expect(await counted(times(129, () => watch(other)))).toEqual({ answered: 129 });
   });
 
-  it('of the node gets those of a connection that has closed', async () => {
-    const session = await start({ watchesMax: 64 });
-    const other = await connectAs('other');
-    await counted(times(129, () => watch(other)));
-    expect(await counted(times(128, () => watch(session)))).toEqual({ answered: 128 });
-    expect(await outcomeOf(watch(session))).toEqual(refusal('watches-max'));
-    other.destroy();
-    await expect.poll(() => outcomeOf(watch(session))).toBe('answered');
-  });
-
   it('gets no more by leaving the streams unread that the server has ended', async () => {
     const session = await start({ watchesPerUserMax: 64 });
     await new Promise((resolve) => session.settings({ initialWindowSize: 0 }, resolve));
@@ -178,7 +169,7 @@ describe('a fleet that fills its memory', () => {
   const refusal = expect.stringMatching(/take all memory that this node has .* memory-max/);
 
   async function startSmall(): Promise<ClientHttp2Session> {
-    server = await TestServer.start({ policy, shares: { fleetBytes: 4 * 2 ** 20 } });
+    server = await TestServer.start({ policy, pool: poolWithLimits({ clients: 4 * 2 ** 20 }) });
     return connectAs('app');
   }
 

@@ -1,105 +1,53 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { Http2Socket } from '../../http2/http2-socket.ts';
 import { initialStreamsMax } from '../../http2/stream-limit.ts';
-import type { LastingKind } from '../memory/fleet-memory.ts';
-import type { ServiceLimits } from '../store/store-limits.ts';
+import type { ClientMemory, LastingKind } from '../memory/client-memory.ts';
 
 const limits = {
-  /** The streams of a connection that lasting calls leave to brief ones. */
-  briefStreamsMin: 128,
-  /** Keep-alives may take some of those when the pool is empty, so that no number of watches costs a lease. */
-  briefStreamsBesideKeepAlivesMin: 64,
-  /** A connection borrows so many streams at a time. */
+  /** The streams of a connection that long-lived calls leave to short ones. */
+  shortStreamsMin: 128,
+  /** The limit of streams changes by this many at a time. */
   stepStreams: 128,
-  /** The pool has so many streams for each watch: a client with a stream for each meets the limit of watches first. */
+  /** A connection may have this many streams per watch of its user, so that it meets the limit of watches first. */
   streamsPerWatch: 2,
+  /** ... and this many more. Keep-alives have extra ones, so that no number of watches costs a lease. */
+  extraStreams: { watch: 128, keepAlive: 192 },
 } as const;
 
-export type WatchLimits = Pick<ServiceLimits, 'watchesPerUserMax' | 'watchesMax'>;
-
-type Borrower = Pick<Http2Socket, 'streamsHeld' | 'limitStreams'>;
+type Connection = Pick<Http2Socket, 'limitStreams'>;
 
 /**
- * The streams that the connections of a node may have beyond those that each begins with. So what streams can hold is
- * bounded as if a few more connections were open (docs/internals/decisions.md, "Lasting calls borrow streams").
- */
-export class StreamPool {
-  readonly #limits: WatchLimits;
-  /** Each with its user. */
-  readonly #borrowers = new Map<Borrower, string>();
-
-  constructor(watchLimits: WatchLimits) {
-    this.#limits = watchLimits;
-  }
-
-  /** Lets the connection have more streams. @returns why it may not. */
-  lend(borrower: Borrower, user: string): MokvError | undefined {
-    let lent = 0;
-    let lentToUser = 0;
-    for (const [one, itsUser] of this.#borrowers) {
-      const borrowed = one.streamsHeld - initialStreamsMax;
-      if (borrowed === 0) this.forget(one);
-      lent += borrowed;
-      if (itsUser === user) lentToUser += borrowed;
-    }
-    if (lentToUser >= limits.streamsPerWatch * this.#limits.watchesPerUserMax) {
-      return noStream(`user "${user}" has`, 'watches-per-user-max');
-    }
-    if (lent >= limits.streamsPerWatch * this.#limits.watchesMax) {
-      return noStream('all users together have', 'watches-max');
-    }
-    this.#borrowers.set(borrower, user);
-    return undefined;
-  }
-
-  forget(borrower: Borrower): void {
-    this.#borrowers.delete(borrower);
-  }
-}
-
-function noStream(whoHas: string, key: string): MokvError {
-  return new MokvError(
-    'RESOURCE_EXHAUSTED',
-    `${whoHas} as many streams of watches, locks and keep-alives as ${key} allows`,
-    { hint: `close those that are not needed, or raise ${key}` },
-  );
-}
-
-/**
- * The lasting calls of one connection. A client at the limit of streams waits without a word until one ends, which
- * these never do. So the limit grows and shrinks with their number, and one for which it cannot grow is refused.
+ * The long-lived calls of one connection. A client at the limit of streams silently waits until one ends, which these
+ * never do. So the limit grows and shrinks with their number, and one for which it cannot grow is rejected.
  */
 export class LastingCalls {
-  readonly #connection: Borrower;
-  readonly #pool: StreamPool;
+  readonly #connection: Connection;
+  readonly #clients: ClientMemory;
   #streamsMax: number = initialStreamsMax;
   #calls = 0;
 
-  constructor(connection: Borrower, pool: StreamPool) {
+  constructor(connection: Connection, clients: ClientMemory) {
     this.#connection = connection;
-    this.#pool = pool;
+    this.#clients = clients;
   }
 
   /** Counts a call until `remove`. @throws RESOURCE_EXHAUSTED */
-  add(user: string, kind: LastingKind): void {
-    const briefStreams = this.#streamsMax - this.#calls;
-    if (briefStreams <= limits.briefStreamsMin) {
-      const wanted = this.#streamsMax + limits.stepStreams;
-      const isHeld = this.#connection.streamsHeld >= wanted;
-      const refusal = isHeld ? undefined : this.#pool.lend(this.#connection, user);
-      if (refusal === undefined) this.#limit(wanted);
-      else if (kind === 'watch' || briefStreams <= limits.briefStreamsBesideKeepAlivesMin) {
-        throw refusal;
-      }
-    }
+  add(kind: LastingKind): void {
+    const forWatches = limits.streamsPerWatch * this.#clients.limits.watchesPerUserMax;
+    const steps = Math.ceil(forWatches / limits.stepStreams);
+    if (this.#calls >= steps * limits.stepStreams + limits.extraStreams[kind]) throw tooMany();
+    this.#clients.addStream(kind);
+    if (this.#streamsMax - this.#calls <= limits.shortStreamsMin)
+      this.#limit(this.#streamsMax + limits.stepStreams);
     this.#calls += 1;
   }
 
   remove(): void {
+    this.#clients.removeStream();
     this.#calls -= 1;
     const lower = this.#streamsMax - limits.stepStreams;
     // Half a step later than it could, so that a call that comes and goes does not change the limit each time.
-    const isSpare = lower - this.#calls >= limits.briefStreamsMin + limits.stepStreams / 2;
+    const isSpare = lower - this.#calls >= limits.shortStreamsMin + limits.stepStreams / 2;
     if (isSpare && lower >= initialStreamsMax) this.#limit(lower);
   }
 
@@ -107,4 +55,12 @@ export class LastingCalls {
     this.#streamsMax = streamsMax;
     this.#connection.limitStreams(streamsMax);
   }
+}
+
+function tooMany(): MokvError {
+  return new MokvError(
+    'RESOURCE_EXHAUSTED',
+    'this connection has as many streams of watches, locks and keep-alives as watches-per-user-max allows',
+    { hint: 'close those that are not needed, or raise watches-per-user-max' },
+  );
 }

@@ -27,7 +27,6 @@ beforeEach(async () => {
   server = startPlainGrpcServer({
     rpcs,
     log,
-    limits: testServer.limits,
     gateway: lazyGateway(new CapturedLog()),
     gate: {
       startedMs: 0,

@@ -2,15 +2,16 @@ import { prefixBytes } from '../../../api/message-frame.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
-import type { Claim, Transfer } from '../memory/account.ts';
 import { type ConnectionMemory, sizes, stalledRequest } from '../memory/call-memory.ts';
+import type { Reservation } from '../memory/memory-queue.ts';
+import type { Transfer } from '../memory/stall-detector.ts';
 import { copyOf, decompressed, type Frame, FrameReader } from './message-frames.ts';
 
 /** What a piece takes in memory beside its bytes, about. */
 const pieceBytes = 128;
 
 /**
- * Reads the messages that the caller of one call sends. A message claims memory as soon as its prefix tells its size.
+ * Reads the messages that the caller of one call sends. A message reserves memory as soon as its prefix tells its size.
  * When that is granted, the caller may send all of it. So whatever has begun to arrive in earnest can be finished.
  */
 export class RequestReader implements StreamReader, Transfer {
@@ -25,13 +26,13 @@ export class RequestReader implements StreamReader, Transfer {
   /** Who waits for the next message. Undefined stands for the end of the requests. */
   #wanted: ((message: Buffer | MokvError | undefined) => void) | undefined;
   /** The memory of the message that is arriving or being served, unless that is tiny. */
-  #claim: Claim | undefined;
+  #reservation: Reservation | undefined;
   /** Whether the caller was asked for all of the next message. */
   #isAsked = false;
   /** What has arrived before it was asked for, behind what `#frames` has. */
   #early: Buffer[] | undefined;
   #earlyBytes = 0;
-  #backlog: Claim | undefined;
+  #backlog: Reservation | undefined;
   #isSingle = false;
   #hasEnded = false;
   #isStopped = false;
@@ -53,7 +54,7 @@ export class RequestReader implements StreamReader, Transfer {
   }
 
   get mayHoldMemory(): boolean {
-    return !this.#isSingle || this.#claim !== undefined;
+    return !this.#isSingle || this.#reservation !== undefined;
   }
 
   received(bytes: Buffer): void {
@@ -62,7 +63,7 @@ export class RequestReader implements StreamReader, Transfer {
       this.#stream.read(bytes.length);
       return;
     }
-    const isEarly = this.#wanted === undefined || this.#claim?.turn !== undefined;
+    const isEarly = this.#wanted === undefined || this.#reservation?.turn !== undefined;
     if (isEarly || this.#early !== undefined) {
       this.#early ??= [];
       // A part of what the socket has read would keep all of that in memory.
@@ -72,12 +73,12 @@ export class RequestReader implements StreamReader, Transfer {
     this.#advance();
   }
 
-  /** Takes a whole message that may have claimed its memory already. */
-  receivedWith(frame: Buffer, claim: Claim | undefined): void {
-    if (this.#wanted !== undefined && claim?.turn === undefined) {
-      this.#claim = claim;
-      claim?.resize(frame.length);
-    } else claim?.[Symbol.dispose]();
+  /** Takes a whole message that may have reserved its memory already. */
+  receivedWith(frame: Buffer, reservation: Reservation | undefined): void {
+    if (this.#wanted !== undefined && reservation?.turn === undefined) {
+      this.#reservation = reservation;
+      reservation?.resize(frame.length);
+    } else reservation?.[Symbol.dispose]();
     this.received(frame);
   }
 
@@ -110,16 +111,16 @@ export class RequestReader implements StreamReader, Transfer {
   }
 
   /** Hands over the memory of the message that is being served. */
-  takeClaim(): Claim | undefined {
+  takeReservation(): Reservation | undefined {
     if (this.#wanted !== undefined) return undefined;
-    const claim = this.#claim;
-    this.#claim = undefined;
-    return claim;
+    const reservation = this.#reservation;
+    this.#reservation = undefined;
+    return reservation;
   }
 
   /** See TransportCall.nextMessage. */
   nextMessage(): Promise<Buffer | MokvError | undefined> {
-    this.takeClaim()?.[Symbol.dispose]();
+    this.takeReservation()?.[Symbol.dispose]();
     if (this.#isStopped || this.#failure !== undefined) return Promise.resolve(this.#failure);
     return new Promise((resolve) => {
       this.#wanted = resolve;
@@ -146,7 +147,7 @@ export class RequestReader implements StreamReader, Transfer {
     }
     if (frame?.isCompressed) void this.#inflate(frame.bytes);
     else if (frame !== undefined) this.#hand(frame.bytes);
-    else if (this.#hasEnded && this.#wanted && this.#claim?.turn === undefined) {
+    else if (this.#hasEnded && this.#wanted && this.#reservation?.turn === undefined) {
       if (this.#frames.isEmpty) this.#hand(undefined);
       else this.fail(cutOff());
     }
@@ -162,7 +163,7 @@ export class RequestReader implements StreamReader, Transfer {
     if (this.#isSingle && (frames.heldBytes > frameBytes || this.#early)) throw notOneMessage();
     if (frames.heldBytes < frameBytes || (this.#isSingle && !this.#hasEnded)) return undefined;
     this.#isAsked = false;
-    this.#claim?.dependOn(undefined);
+    this.#reservation?.dependOn(undefined);
     return frames.take();
   }
 
@@ -180,12 +181,12 @@ export class RequestReader implements StreamReader, Transfer {
   /** Lets the caller send the next message, unless that must wait for memory. */
   #ask(frameBytes: number): boolean {
     const bytes = this.#frames.contentBytesMax;
-    if (this.#claim === undefined && bytes > sizes.freeBytes) {
-      this.#claim = this.#memory.forRequest(bytes).claim(bytes);
-      void this.#claim.turn?.then(() => this.#advance());
+    if (this.#reservation === undefined && bytes > sizes.freeBytes) {
+      this.#reservation = this.#memory.forRequest(bytes).reserve(bytes);
+      void this.#reservation.turn?.then(() => this.#advance());
     }
-    if (this.#claim?.turn !== undefined) return false;
-    this.#claim?.dependOn(this);
+    if (this.#reservation?.turn !== undefined) return false;
+    this.#reservation?.dependOn(this);
     this.#isAsked = true;
     this.#stream.read(frameBytes);
     return true;
@@ -206,7 +207,7 @@ export class RequestReader implements StreamReader, Transfer {
     this.#wanted = undefined;
     const message = await decompressed(bytes, this.#encoding, this.bytesMax).catch(errorOf);
     const isServed = Buffer.isBuffer(message) && !this.#isStopped;
-    this.#claim?.resize(isServed ? message.length : 0);
+    this.#reservation?.resize(isServed ? message.length : 0);
     wanted?.(this.#isStopped ? undefined : message);
   }
 
@@ -218,7 +219,7 @@ export class RequestReader implements StreamReader, Transfer {
 
   /** A message that is being served keeps its memory. */
   #drop(): void {
-    if (this.#wanted !== undefined) this.#claim?.[Symbol.dispose]();
+    if (this.#wanted !== undefined) this.#reservation?.[Symbol.dispose]();
     this.#backlog?.[Symbol.dispose]();
     this.#early = undefined;
     this.#earlyBytes = 0;

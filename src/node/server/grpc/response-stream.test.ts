@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { callMemory } from '../../../../test/support/server/call-memory.ts';
 import { openStream } from '../../../../test/support/server/grpc-streams.ts';
@@ -16,6 +16,8 @@ const unreadChunksMax = 16;
 const chunksOnTheWayMax = 512;
 
 describe('ResponseStream', () => {
+  afterEach(() => void vi.useRealTimers());
+
   it('asks to wait when 256 KiB are unread, until some of it is read', async () => {
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);
@@ -35,33 +37,39 @@ describe('ResponseStream', () => {
   });
 
   it('gives up on a reader that takes nothing', async () => {
-    const stream = new ResponseStream<Buffer>(new FakeCall(), 50);
+    vi.useFakeTimers();
+    const stream = new ResponseStream<Buffer>(new FakeCall());
     stream.write(chunk, 1024 * 1024);
-    await expect(stream.drained()).rejects.toMatchObject({
+    const failure = stream.drained().catch((error) => error);
+    await vi.advanceTimersByTimeAsync(29_000);
+    expect(stream.isStalled()).toBe(false);
+    await vi.advanceTimersByTimeAsync(2000);
+    expect(await failure).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
-      message: 'the caller read nothing for 0.05 s',
+      message: 'the caller read nothing for 30 s',
     });
   });
 
   it('does not give up on a reader that takes little by little', async () => {
+    vi.useFakeTimers();
     const call = new FakeCall();
-    const stream = new ResponseStream<Buffer>(call, 100);
+    const stream = new ResponseStream<Buffer>(call);
     for (let count = 0; count < 2 * unreadChunksMax; count += 1) stream.write(chunk, chunk.length);
-    const reading = setInterval(() => call.readOne(), 20);
-    await stream.drained();
-    clearInterval(reading);
-    expect(call.unread.length).toBe(unreadChunksMax - 1);
+    setInterval(() => call.readOne(), 20_000);
+    const drained = stream.drained().then(() => call.unread.length);
+    await vi.advanceTimersByTimeAsync(20 * 20_000);
+    expect(await drained).toBe(unreadChunksMax - 1);
   });
 
   it('has room again whenever the reader goes on, however late', async () => {
+    vi.useFakeTimers();
     const call = new FakeCall();
-    const stream = new ResponseStream<Buffer>(call, 1);
+    const stream = new ResponseStream<Buffer>(call);
     expect(stream.room()).toBeUndefined();
     stream.write(chunk, 1024 * 1024);
     const waits = [stream.room(), stream.room()];
-    const other = new ResponseStream<Buffer>(new FakeCall(), 5);
-    other.write(chunk, 1024 * 1024);
-    await expect(other.drained()).rejects.toThrow();
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(stream.isStalled()).toBe(true);
     call.readOne();
     await Promise.all(waits);
     expect(stream.room()).toBeUndefined();
@@ -168,7 +176,6 @@ class FakeCall extends EventEmitter {
     giveUp: () => {},
     cutOff: () => {},
   };
-  readonly stalledMs = () => 0;
   readonly sendHead = () => {};
   cancelled = false;
 
@@ -178,6 +185,7 @@ class FakeCall extends EventEmitter {
   }
 
   readOne(): void {
+    this.transport.movedBytes += chunk.length;
     this.unread.shift()?.();
   }
 }

@@ -2,14 +2,17 @@ import { statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { within } from '../../../shared/within.ts';
 import { pacing } from '../../pacer/pacer.ts';
-import type { Claim, Share, Transfer } from '../memory/account.ts';
 import { sizes } from '../memory/call-memory.ts';
+import type { Reservation, Share } from '../memory/memory-queue.ts';
+import type { Transfer } from '../memory/stall-detector.ts';
 import type { TransportCall } from './transport-call.ts';
 
 const limits = {
   /** Bytes that the caller has not read yet. One message more may be written. */
   unreadBytesMax: 256 * 1024,
-  stalledMs: 30_000,
+  /** A caller that reads nothing for this long has stalled, even if nobody waits for its memory. */
+  idleMsMax: 30_000,
+  idlePollMs: 1000,
   /** What a waiting response takes beside its bytes, about. */
   responseBytes: 256,
   /** Room that is not used within this time goes to others. */
@@ -21,7 +24,6 @@ interface StreamingCall<Response> {
   readonly cancelled: boolean;
   readonly transport: Transfer & Pick<TransportCall, 'memory' | 'responseCopies' | 'cutOff'>;
   sendHead(): void;
-  stalledMs(): number;
   write(response: Response, read: () => void): void;
   once(event: 'cancelled' | 'breakOff', listener: () => void): unknown;
 }
@@ -29,22 +31,20 @@ interface StreamingCall<Response> {
 /** The responses of a streaming call, written no faster than the caller reads them. */
 export class ResponseStream<Response> {
   readonly #call: StreamingCall<Response>;
-  readonly #stalledMs: number;
   readonly #cancelled: Promise<void>;
   #unreadBytes = 0;
   #unreadResponses = 0;
-  /** The memory of the unread responses, and that which `room` has claimed for the next one. */
-  #unread: Claim | undefined;
-  #next: Claim | undefined;
-  #readMore: (() => void) | undefined;
+  /** The memory of the unread responses, and that which `room` has reserved for the next one. */
+  #unread: Reservation | undefined;
+  #next: Reservation | undefined;
+  #read: PromiseWithResolvers<true> | undefined;
   #room: Promise<void> | undefined;
 
-  constructor(call: StreamingCall<Response>, stalledMs: number = limits.stalledMs) {
+  constructor(call: StreamingCall<Response>) {
     this.#call = call;
-    this.#stalledMs = stalledMs;
     this.#cancelled = new Promise((resolve) => call.once('cancelled', resolve));
     void this.#cancelled.then(() => {
-      this.#readMore?.();
+      this.#wake();
       this.#next?.[Symbol.dispose]();
     });
   }
@@ -80,9 +80,9 @@ export class ResponseStream<Response> {
     return this.#unreadBytes <= pacing.smallBytesMax || this.#unread?.share.hasRoom(0) !== false;
   }
 
-  /** Whether responses wait for the caller, and it has read nothing for 30 seconds since this was first asked. */
+  /** Whether responses wait for the caller, and it has read nothing for 30 seconds. */
   isStalled(): boolean {
-    return this.#call.stalledMs() >= this.#stalledMs;
+    return (this.#unread?.idleMs ?? 0) >= limits.idleMsMax;
   }
 
   /** @returns whether the caller keeps up: when false, await `drained` before the next write. */
@@ -97,7 +97,7 @@ export class ResponseStream<Response> {
     this.#call.write(response, () => {
       huge?.[Symbol.dispose]();
       this.#count(-sizeBytes, -1);
-      this.#readMore?.();
+      this.#wake();
     });
     return this.isReady;
   }
@@ -108,8 +108,8 @@ export class ResponseStream<Response> {
    */
   async drained(): Promise<void> {
     while (!this.cancelled && !this.isReady) {
-      if (await this.#readsWithin(this.#stalledMs)) continue;
-      const seconds = this.#stalledMs / 1000;
+      if ((await within(limits.idlePollMs, this.#nextRead())) || !this.isStalled()) continue;
+      const seconds = limits.idleMsMax / 1000;
       throw new MokvError('RESOURCE_EXHAUSTED', `the caller read nothing for ${seconds} s`);
     }
   }
@@ -127,10 +127,10 @@ export class ResponseStream<Response> {
   }
 
   async #untilRoom(bytes: number): Promise<void> {
-    while (!this.cancelled && !this.isReady) await this.#readsWithin(this.#stalledMs);
+    while (!this.cancelled && !this.isReady) await this.#nextRead();
     if (this.cancelled || bytes <= sizes.freeBytes) return;
     this.#takeRoom();
-    const next = this.#shareFor(bytes).claim(bytes * this.#call.transport.responseCopies);
+    const next = this.#shareFor(bytes).reserve(bytes * this.#call.transport.responseCopies);
     this.#next = next;
     await next.turn;
     setTimeout(() => next[Symbol.dispose](), limits.unusedMs).unref();
@@ -163,7 +163,7 @@ export class ResponseStream<Response> {
     // More than the part of a connection is a huge response, or values that a pipeline has not copied from the store yet.
     if (share)
       this.#unread?.resize(
-        Math.min(heldBytes * transport.responseCopies, Math.ceil(share.account.bytesMax / 2)),
+        Math.min(heldBytes * transport.responseCopies, Math.ceil(share.queue.capacity / 2)),
       );
   }
 
@@ -171,13 +171,14 @@ export class ResponseStream<Response> {
     return this.#call.transport.memory.forResponse(Math.min(bytes, sizes.largeBytesMax));
   }
 
-  /** Resolves with true as soon as the caller reads something or disconnects. */
-  async #readsWithin(ms: number): Promise<true | undefined> {
-    const read = new Promise<true>((resolve) => {
-      this.#readMore = () => resolve(true);
-    });
-    const hasRead = await within(ms, read);
-    this.#readMore = undefined;
-    return hasRead;
+  /** Resolves as soon as the caller reads something or disconnects. */
+  #nextRead(): Promise<true> {
+    this.#read ??= Promise.withResolvers();
+    return this.#read.promise;
+  }
+
+  #wake(): void {
+    this.#read?.resolve(true);
+    this.#read = undefined;
   }
 }

@@ -3,7 +3,7 @@ import type { Method } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
 import { poll } from '../../../shared/poll.ts';
-import type { LastingKind } from '../memory/fleet-memory.ts';
+import type { LastingKind } from '../memory/client-memory.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
   CallContext,

@@ -63,10 +63,6 @@ export class StreamingCall<Request, Response> extends EventEmitter {
     if (this.#waiting === undefined) this.transport.sendStatus(undefined);
   }
 
-  stalledMs(): number {
-    return this.transport.stalledMs();
-  }
-
   /** Ends a call that has no end of its own. A listener of 'breakOff' can write a last response. */
   breakOff(reason: string): void {
     this.emit('breakOff');

@@ -2,11 +2,10 @@ import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
-import { clientCosts } from '../../memory/budget.ts';
 import type { AuthContext } from '../access/authentication.ts';
-import type { Transfer } from '../memory/account.ts';
 import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
-import type { LastingKind } from '../memory/fleet-memory.ts';
+import type { LastingKind } from '../memory/client-memory.ts';
+import type { Transfer } from '../memory/stall-detector.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
 import type { LastingCalls } from './lasting-calls.ts';
 import {
@@ -83,9 +82,6 @@ export class TransportCall implements Transfer {
   #deadlineMs = Number.POSITIVE_INFINITY;
   #deadline: NodeJS.Timeout | undefined;
   #isCancelled = false;
-  #isSending = false;
-  /** How much was sent at the last look, and when a look first found that. */
-  #seen: { readonly sentBytes: number; readonly atMs: number } | undefined;
   #isLasting = false;
   #isAnswered = false;
   /** What it is counted with as a brief call; 0 if it is none. */
@@ -173,7 +169,7 @@ export class TransportCall implements Transfer {
 
   /** The request that is being served counts until the result is disposed of, and not only until the next is asked for. */
   keepRequest(): Disposable | undefined {
-    return this.#request.takeClaim();
+    return this.#request.takeReservation();
   }
 
   /** For a call that lasts as long as its caller likes: nobody can wait for the memory of its request. */
@@ -205,14 +201,11 @@ export class TransportCall implements Transfer {
   }
 
   /** Counts the call as a lasting one from now on. @throws RESOURCE_EXHAUSTED */
-  countAsLasting(user: string, kind: LastingKind): void {
-    const { fleet } = this.memory.node;
+  countAsLasting(kind: LastingKind): void {
     this.releaseRequest();
     if (this.#briefBytes === 0) return;
-    fleet.checkRoom(kind);
-    this.#connection.lastingCalls?.add(user, kind);
+    this.#connection.lastingCalls?.add(kind);
     this.#uncount();
-    fleet.count(clientCosts.streamBytes);
     this.#isLasting = true;
   }
 
@@ -243,20 +236,7 @@ export class TransportCall implements Transfer {
 
   /** @param sent is called when the frames were handed to the socket, or cannot be sent any more. Then more may follow. */
   sendFrames(frames: Buffer, sent: () => void): void {
-    this.#isSending = true;
-    this.#stream.sendFrames(frames, () => {
-      this.#isSending = false;
-      sent();
-    });
-  }
-
-  /** For how long the caller has read nothing of what waits for it, counted from the first time that somebody asks. */
-  stalledMs(): number {
-    if (!this.#isSending) return 0;
-    const { sentBytes } = this.#stream;
-    const atMs = performance.now();
-    if (this.#seen?.sentBytes !== sentBytes) this.#seen = { sentBytes, atMs };
-    return atMs - this.#seen.atMs;
+    this.#stream.sendFrames(frames, sent);
   }
 
   /** Sends the only message of a successful call, and ends it. @throws RESOURCE_EXHAUSTED when it is too large */
@@ -264,7 +244,7 @@ export class TransportCall implements Transfer {
     const bytes = sizeOfParts(parts);
     checkAnswerSize(bytes, this.dialect?.responseBytesMax);
     if (this.#stream.isOver) return;
-    const claim =
+    const reservation =
       bytes > sizes.freeBytes
         ? this.memory
             .forResponse(bytes)
@@ -274,7 +254,10 @@ export class TransportCall implements Transfer {
     const pieces = framedParts(parts);
     for (const [at, piece] of pieces.entries()) {
       const isLast = at === pieces.length - 1;
-      this.#stream.sendFrames(piece, isLast && claim ? () => claim[Symbol.dispose]() : undefined);
+      this.#stream.sendFrames(
+        piece,
+        isLast && reservation ? () => reservation[Symbol.dispose]() : undefined,
+      );
     }
     this.sendStatus(undefined);
   }
@@ -321,9 +304,7 @@ export class TransportCall implements Transfer {
   #uncount(): void {
     this.memory.removeCall(this.#briefBytes);
     this.#briefBytes = 0;
-    if (!this.#isLasting) return;
-    this.#connection.lastingCalls?.remove();
-    this.memory.node.fleet.count(-clientCosts.streamBytes);
+    if (this.#isLasting) this.#connection.lastingCalls?.remove();
   }
 
   #expire(): void {

@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { badHttp1, badHttp2 } from '../../../../test/support/server/bad-requests.ts';
 import { HttpClient, httpVersions } from '../../../../test/support/server/http-client.ts';
+import { poolWithLimits } from '../../../../test/support/server/memory-pool.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import {
   data,
@@ -44,7 +45,7 @@ beforeAll(async () => {
 afterEach(async () => {
   vi.restoreAllMocks();
   const held = () =>
-    Object.values(server.memory.accounts).filter(({ heldBytes }) => heldBytes !== 0).length;
+    Object.values(server.memory.queues).filter(({ heldBytes }) => heldBytes !== 0).length;
   await expect.poll(() => [server.connections, held()], { timeout: 5000 }).toEqual([0, 0]);
   expect(
     server.calls
@@ -205,8 +206,8 @@ it('evicts the oldest connections with unfinished requests, and no idle or authe
 
 it('evicts the oldest idle connection for a watch or a user only when the memory is full', async () => {
   // 16 connections take the memory for watches, and 17 all of it. One address may have 16.
-  const shares = { fleetBytes: 16 * clientCosts.connectionBytes };
-  await using small = await TestServer.start({ policy: policyText, takesTokens: true, shares });
+  const pool = poolWithLimits({ clients: 16 * clientCosts.connectionBytes });
+  await using small = await TestServer.start({ policy: policyText, takesTokens: true, pool });
   await small.untilCaughtUp();
   const { ca } = await small.authority.client('root');
   const idle: Socket[] = [];

@@ -1,10 +1,13 @@
 import type { Socket } from 'node:net';
 import type { Crowd } from '../../pacer/crowd.ts';
-import type { Evictable } from '../memory/fleet-memory.ts';
+import type { Evictable } from '../memory/client-memory.ts';
+import type { Reservation } from '../memory/memory-queue.ts';
 
 const limits = {
   /** The calls in flight and the buffers of all these connections. That is room for about 7,000 concurrent logins. */
   busyBytesMax: 64 * 1024 * 1024,
+  /** They get less if the pool is short of memory, so that the backlog keeps room for the calls of users. */
+  backlogShareMax: 1 / 2,
   /** A new connection is not evicted for this long, so that it can present its credential. */
   evictionAgeMsMin: 1000,
   /** The reads of throttled connections that may wait in the scheduler, where they delay authenticated calls. */
@@ -32,12 +35,13 @@ export class UnauthenticatedConnections implements Evictable {
   readonly #evictable = new ByAddress();
   readonly #busy = new ByAddress();
   readonly #busyBytesOf = new Map<TrackedConnection, number>();
-  #busyBytes = 0;
+  readonly #memory: Reservation;
   readonly #throttledReads: (() => void)[] = [];
   #scheduledReads = 0;
 
-  constructor(crowd: Pick<Crowd, 'later'>) {
+  constructor(crowd: Pick<Crowd, 'later'>, memory: Reservation) {
     this.#crowd = crowd;
+    this.#memory = memory;
   }
 
   get size(): number {
@@ -72,7 +76,8 @@ export class UnauthenticatedConnections implements Evictable {
   /** Beyond the limit, the longest busy connections are evicted. Otherwise unfinished requests could block all logins. */
   updateMemory(connection: TrackedConnection): void {
     this.#count(connection, connection.busyBytes);
-    while (this.#busyBytes > limits.busyBytesMax) {
+    const backlogBytes = limits.backlogShareMax * this.#memory.share.queue.capacity;
+    while (this.#memory.bytes > Math.min(limits.busyBytesMax, backlogBytes)) {
       const oldest = this.#busy.oldest();
       if (oldest === undefined) return;
       const { busyBytes } = oldest;
@@ -99,7 +104,7 @@ export class UnauthenticatedConnections implements Evictable {
   #count(connection: TrackedConnection, bytes: number): void {
     const countedBytes = this.#busyBytesOf.get(connection) ?? 0;
     if (bytes === countedBytes) return;
-    this.#busyBytes += bytes - countedBytes;
+    this.#memory.resize(this.#memory.bytes + bytes - countedBytes);
     if (bytes > 0) {
       this.#busyBytesOf.set(connection, bytes);
       this.#busy.add(connection);

@@ -3,11 +3,11 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } f
 import { gzipSync } from 'node:zlib';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
+import { poolWithLimits } from '../../../../test/support/server/memory-pool.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterHeader } from '../../../api/cluster-header.ts';
 import { frameOf } from '../../../api/message-frame.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
-import { clientCosts } from '../../memory/budget.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
 interface Request {
@@ -44,12 +44,7 @@ beforeEach(async () => {
     'p, app, *, consume\np, app, *, produce\np, app, cluster, admin\np, other, *, consume\n';
   server = await TestServer.start({
     policy,
-    shares: {
-      fleetBytes: 2 ** 20,
-      requestBytes: 3_400_000,
-      responseBytes: 3_400_000,
-      stateBytes: 0,
-    },
+    pool: poolWithLimits({ calls: 0 }, { calls: 12_000_000 }),
     limits: { listsPerUserMax: 100 },
   });
   onTestFinished(() => server.stop());
@@ -72,9 +67,9 @@ it.each([
   ['lists', 'responses', grpc(keysService.range, {})],
   ['ranges of etcd', 'responses', grpc(kvMethods.range, allKeys)],
   ['gets in JSON', 'responses', json('range', { key: 'aw==' })],
-] as const)('%s wait for memory, while small calls pass', async (_, account, request) => {
+] as const)('%s wait for memory, while small calls pass', async (_, queue, request) => {
   const session = await connected();
-  const others = fill(account);
+  const others = fill(queue);
   let ended = 0;
   const burst = Array.from({ length: 12 }, () =>
     call(session, request).finally(() => (ended += 1)),
@@ -83,7 +78,7 @@ it.each([
   // The burst has as many round trips as it would need.
   for (let trips = 0; trips < 20; trips += 1) expect(await call(session, small)).toBe('OK');
   expect(ended).toBe(0);
-  expect(server.memory.accounts.backlog.heldBytes).toBeLessThan(1_000_000);
+  expect(server.memory.queues.backlog.heldBytes).toBeLessThan(1_000_000);
   others[Symbol.dispose]();
   expect(new Set(await Promise.all(burst))).toEqual(new Set(['OK']));
   await untilAllFree();
@@ -117,7 +112,7 @@ it('ends calls that hang when others need their memory', async () => {
   const [writer, reader] = [open(session, set), open(session, get).end(get.body)];
   writer.write(set.body.subarray(0, -1));
   await untilHeld('requests', 'responses');
-  for (const account of ['requests', 'responses'] as const) fill(account).share.claim(1);
+  for (const queue of ['requests', 'responses'] as const) fill(queue).share.reserve(1);
   const status = statusOf(writer);
   await until('their ends', () => {
     vi.advanceTimersByTime(1000);
@@ -128,7 +123,7 @@ it('ends calls that hang when others need their memory', async () => {
 });
 
 it('refuses a request that has no room even to wait', async () => {
-  for (const account of ['requests', 'backlog'] as const) fill(account);
+  for (const queue of ['requests', 'backlog'] as const) fill(queue);
   const put = grpc(kvMethods.put, { key: Buffer.from('k'), value });
   expect(await call(await connected(), put)).toMatch(
     /nothing of this request was done.* memory-max/,
@@ -164,7 +159,7 @@ it('does not repeat a write of the leader whose answer finds no room', async () 
   const execute = vi.fn(async () => ({ type: 'response', response: value }));
   Object.assign(server.gate, { leaderCalls: { execute } });
   Object.assign(server.node, { isHeldUp: true, hasLeader: false });
-  for (const account of ['responses', 'backlog'] as const) fill(account);
+  for (const queue of ['responses', 'backlog'] as const) fill(queue);
   const txn = grpc(kvMethods.txn, { success: [{ requestPut: { key: Buffer.from('k') } }] });
   expect(await call(await connected(), txn)).toMatch(/request timed out/);
   expect(execute).toHaveBeenCalledOnce();
@@ -176,11 +171,11 @@ it('tells an import that finds no room halfway that some of its keys are set', a
   const stream = open(await connected(), request);
   stream.write(request.body);
   await until('the first key', () => server.node.revision === 2 || undefined);
-  for (const account of ['requests', 'backlog'] as const) fill(account);
+  for (const queue of ['requests', 'backlog'] as const) fill(queue);
   expect(await statusOf(stream.end(request.body))).toMatch(/the import was cut short/);
 });
 
-it('answers ranges that are larger than its accounts, up to the size of a full store', async () => {
+it('answers ranges that are larger than its queues, up to the size of a full store', async () => {
   const session = await connected();
   const range = () => call(session, grpc(kvMethods.range, allKeys));
   overwrite(20);
@@ -210,31 +205,24 @@ it.each([
   ]);
 });
 
-type AccountName = keyof typeof server.memory.accounts;
+type QueueName = keyof typeof server.memory.queues;
 
-function fill(name: AccountName) {
-  const account = server.memory.accounts[name];
-  return account.share({}).take(Math.ceil(account.bytesMax));
+function fill(name: QueueName) {
+  const queue = server.memory.queues[name];
+  return queue.share({}).take(Math.ceil(queue.capacity));
 }
 
 function overwrite(keys: number): void {
   for (let key = 0; key < keys; key += 1) server.node.put(`${key}`, `${value}`);
 }
 
-async function untilHeld(...names: AccountName[]): Promise<void> {
-  const { accounts } = server.memory;
-  await until(
-    'held memory',
-    () => names.every((name) => accounts[name].heldBytes > 0) || undefined,
-  );
+async function untilHeld(...names: QueueName[]): Promise<void> {
+  const { queues } = server.memory;
+  await until('held memory', () => names.every((name) => queues[name].heldBytes > 0) || undefined);
 }
 
 async function untilAllFree(): Promise<void> {
-  const { accounts } = server.memory;
-  const ofCalls = () =>
-    Object.values(accounts).reduce((sum, { heldBytes }) => sum + heldBytes, 0) -
-    server.connections * clientCosts.connectionBytes;
-  await expect.poll(ofCalls, { timeout: 10_000 }).toBe(0);
+  await expect.poll(() => server.memory.pool.used.calls, { timeout: 10_000 }).toBe(0);
 }
 
 async function connected(user = 'app'): Promise<ClientHttp2Session> {

@@ -1,9 +1,10 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { overloaded } from '../../../shared/leader-errors.ts';
+import type { MemoryPool } from '../../memory/pool.ts';
 import { pacing } from '../../pacer/pacer.ts';
-import { Account, type Claim, type Share } from './account.ts';
-import { FleetMemory, fleetLevels } from './fleet-memory.ts';
+import { ClientMemory, type WatchLimits } from './client-memory.ts';
 import { HeldViews, type ViewedStore } from './held-views.ts';
+import { MemoryQueue, type Probe, type Reservation, type Share } from './memory-queue.ts';
 
 export const sizes = {
   /** A message of up to this size takes less than its call does. It is not counted, and never waits. */
@@ -14,60 +15,113 @@ export const sizes = {
   unaryCallBytes: 4096,
 } as const;
 
-export type Budget = Readonly<
-  Record<'fleetBytes' | 'requestBytes' | 'responseBytes' | 'stateBytes', number>
->;
-
-/** Messages of different sizes wait in different lines, so that small ones pass. */
-function accountsOf({ fleetBytes, requestBytes, responseBytes }: Budget) {
-  return {
-    // A request is copied about three times on its way to the log, or to the leader.
-    smallRequests: new Account(requestBytes / 16),
-    requests: new Account(requestBytes / 6),
-    smallResponses: new Account(responseBytes / 4),
-    responses: new Account((responseBytes * 3) / 4),
-    hugeResponses: new Account(responseBytes),
-    /** What cannot wait: the fleet, brief calls, and bytes that are here before their turn. Beyond it calls are refused. */
-    backlog: new Account(requestBytes + fleetLevels.connection * fleetBytes),
-  };
+/** Sizes are in units of the calls' floor in the pool, which the floors of all queues add up to. */
+interface QueueSize {
+  readonly floor: number;
+  /** More in flight would only add latency, so a queue borrows no more than this. */
+  readonly ceiling: number;
+  /** How many times its size a message takes. */
+  readonly copies: number;
 }
 
-type AccountName = keyof ReturnType<typeof accountsOf>;
+const usual = { floor: 1 / 7, ceiling: 4 / 7, copies: 1 } as const;
+
+/**
+ * A call holds its request while it waits for the memory of its response, so one queue could deadlock. Small messages
+ * have queues of their own, so that they pass large ones.
+ */
+const queueSizes = {
+  // A request is copied on its way to the log, or to the leader.
+  smallRequests: { ...usual, copies: 3 },
+  requests: { ...usual, copies: 3 },
+  smallResponses: usual,
+  responses: usual,
+  hugeResponses: usual,
+  /** What cannot wait: the calls themselves, and bytes that arrive before their turn. Beyond it, calls are rejected. */
+  backlog: { floor: 2 / 7, ceiling: Number.POSITIVE_INFINITY, copies: 1 },
+} as const satisfies Record<string, QueueSize>;
+
+type QueueName = keyof typeof queueSizes;
+
+/** A queue that has its floor, and borrows from the pool what the floors of the others leave. */
+class CallQueue extends MemoryQueue {
+  /** The calls that were rejected because it was full. */
+  rejections = 0;
+  /** The most that it holds, in the bytes of messages. */
+  readonly ceilingBytes: number;
+  readonly #pool: MemoryPool;
+  readonly #all: readonly CallQueue[];
+  readonly #copies: number;
+  readonly #floorBytes: number;
+
+  constructor(pool: MemoryPool, all: readonly CallQueue[], { floor, ceiling, copies }: QueueSize) {
+    super();
+    this.#pool = pool;
+    this.#all = all;
+    this.#copies = copies;
+    this.#floorBytes = floor * pool.floors.calls;
+    this.ceilingBytes = Math.ceil((ceiling * pool.floors.calls) / copies);
+  }
+
+  /** What it uses of the pool. */
+  get usedBytes(): number {
+    return this.#copies * this.heldBytes;
+  }
+
+  override get capacity(): number {
+    let bytes = this.#pool.limitOf('calls');
+    for (const other of this.#all) {
+      if (other !== this) bytes -= Math.max(other.usedBytes, other.#floorBytes);
+    }
+    return Math.min(Math.max(bytes, this.#floorBytes) / this.#copies, this.ceilingBytes);
+  }
+
+  override count(share: Share, bytes: number): void {
+    super.count(share, bytes);
+    this.#pool.used.calls += this.#copies * bytes;
+  }
+}
 
 interface User {
   readonly name: string;
   connections: number;
-  /** Its brief calls count as another user's, so that its early bytes always leave room for some. */
-  readonly calls: Claim;
+  /** Its short calls count as another user's, so that its early bytes always leave room for some. */
+  readonly calls: Reservation;
   growing?: Share;
 }
 
-/** The memory of the calls under way at a node (docs/internals/decisions.md, "Calls wait for memory"). */
+/** The memory of the calls in flight at a node (docs/internals/decisions.md, "Calls wait for memory"). */
 export class CallMemory {
-  readonly budget: Budget;
-  readonly accounts: Readonly<Record<AccountName, Account>>;
+  readonly pool: MemoryPool;
+  readonly queues: Readonly<Record<QueueName, CallQueue>>;
+  readonly clients: ClientMemory;
   readonly views: HeldViews;
-  readonly fleet: FleetMemory;
   readonly #users = new Map<string, User>();
   #connections = 0;
 
-  constructor(budget: Budget, store: ViewedStore) {
-    this.budget = budget;
-    this.accounts = accountsOf(budget);
-    this.fleet = new FleetMemory(budget.fleetBytes, this.#openBacklog());
-    // The store itself takes as much, and history and sessions about the rest.
-    this.views = new HeldViews(budget.stateBytes / 3, store);
+  constructor(node: ViewedStore & { readonly memory: MemoryPool }, limits: WatchLimits) {
+    const pool = node.memory;
+    this.pool = pool;
+    const all: CallQueue[] = [];
+    const named = Object.entries(queueSizes).map(([name, size]) => {
+      const queue = new CallQueue(pool, all, size);
+      all.push(queue);
+      return [name, queue];
+    });
+    this.queues = Object.fromEntries(named);
+    this.clients = new ClientMemory(pool, limits);
+    this.views = new HeldViews(pool.storeMax.bytes / 3, node);
   }
 
   /** What each connection may send before it is asked to. Early connections keep more than their part for a while. */
-  readonly unaskedBytesMax = (): number => this.budget.requestBytes / 16 / this.#connections;
+  readonly unaskedBytesMax = (): number => this.pool.floors.calls / 16 / this.#connections;
 
-  connect(name: string): ConnectionMemory {
-    const user = this.#users.get(name) ?? { name, connections: 0, calls: this.#openBacklog() };
+  connect(name: string, probe?: Probe): ConnectionMemory {
+    const user = this.#users.get(name) ?? { name, connections: 0, calls: this.openBacklog() };
     this.#users.set(name, user);
     user.connections += 1;
     this.#connections += 1;
-    return new ConnectionMemory(this, user);
+    return new ConnectionMemory(this, user, probe);
   }
 
   disconnect({ user }: ConnectionMemory): void {
@@ -76,8 +130,9 @@ export class CallMemory {
     if (user.connections === 0) this.#users.delete(user.name);
   }
 
-  #openBacklog(): Claim {
-    return this.accounts.backlog.share({}).take(0);
+  /** Opens an empty reservation in the backlog, which counts as a user of its own. */
+  openBacklog(): Reservation {
+    return this.queues.backlog.share({}).take(0);
   }
 }
 
@@ -85,17 +140,19 @@ export class CallMemory {
 export class ConnectionMemory {
   readonly node: CallMemory;
   readonly user: User;
+  readonly probe: Probe | undefined;
   /** Each is opened when it is needed. Most connections of a fleet need none. */
-  readonly #shares: Partial<Record<AccountName, Share>> = {};
+  readonly #shares: Partial<Record<QueueName, Share>> = {};
 
-  constructor(node: CallMemory, user: User) {
+  constructor(node: CallMemory, user: User, probe: Probe | undefined) {
     this.node = node;
+    this.probe = probe;
     this.user = user;
   }
 
   /** Whether a call of this connection waits for memory. */
   get isWaiting(): boolean {
-    return Object.values(this.#shares).some(({ line }) => line.size > 0);
+    return Object.values(this.#shares).some(({ waiting }) => waiting.size > 0);
   }
 
   forRequest(bytes: number): Share {
@@ -109,7 +166,7 @@ export class ConnectionMemory {
 
   /** Responses of unknown size may wait for long, so all of a user's get no more than one connection does. */
   forGrowingResponse(): Share {
-    this.user.growing ??= this.node.accounts.responses.share(this.user);
+    this.user.growing ??= this.node.queues.responses.share(this.user);
     return this.user.growing;
   }
 
@@ -124,16 +181,20 @@ export class ConnectionMemory {
     this.user.calls.resize(this.user.calls.bytes - bytes);
   }
 
-  /** Counts bytes that are here before their turn, in `claim` or a new one. @throws RESOURCE_EXHAUSTED */
-  addBacklog(bytes: number, claim: Claim = this.#share('backlog').take(0)): Claim {
-    if (!claim.share.account.fitsUser(claim.share, bytes)) {
+  /** Counts bytes that are here before their turn, in `reservation` or a new one. @throws RESOURCE_EXHAUSTED */
+  addBacklog(
+    bytes: number,
+    reservation: Reservation = this.#share('backlog').take(0),
+  ): Reservation {
+    if (!reservation.share.queue.fitsUser(reservation.share, bytes)) {
+      this.node.queues.backlog.rejections += 1;
       throw outOfMemory(
         'the calls under way take all memory that this node has for them',
         'send less at once',
       );
     }
-    claim.resize(claim.bytes + bytes);
-    return claim;
+    reservation.resize(reservation.bytes + bytes);
+    return reservation;
   }
 
   /**
@@ -142,33 +203,33 @@ export class ConnectionMemory {
    */
   roomFor(bytes: number, heldBytes = 0): Promise<void> | undefined {
     if (bytes <= sizes.freeBytes) return undefined;
-    const claim = this.forResponse(bytes).claim(bytes);
-    const turn = this.#turnOf(claim, heldBytes);
-    if (turn === undefined) releaseSoon(claim);
-    return turn?.then(() => releaseSoon(claim));
+    const reservation = this.forResponse(bytes).reserve(bytes);
+    const turn = this.#turnOf(reservation, heldBytes);
+    if (turn === undefined) releaseSoon(reservation);
+    return turn?.then(() => releaseSoon(reservation));
   }
 
-  /** Like `Claim.turn`, and counts the bytes as backlog. Rejects with RESOURCE_EXHAUSTED. */
-  #turnOf(claim: Claim, heldBytes: number): Promise<void> | undefined {
+  /** Like `Reservation.turn`, and counts the bytes as backlog. Rejects with RESOURCE_EXHAUSTED. */
+  #turnOf(reservation: Reservation, heldBytes: number): Promise<void> | undefined {
     try {
-      if (claim.turn === undefined || heldBytes === 0) return claim.turn;
+      if (reservation.turn === undefined || heldBytes === 0) return reservation.turn;
       const backlog = this.addBacklog(heldBytes);
-      return claim.turn.then(() => backlog[Symbol.dispose]());
+      return reservation.turn.then(() => backlog[Symbol.dispose]());
     } catch (error) {
-      claim[Symbol.dispose]();
+      reservation[Symbol.dispose]();
       return Promise.reject(error);
     }
   }
 
-  #share(name: AccountName): Share {
-    this.#shares[name] ??= this.node.accounts[name].share(this.user);
+  #share(name: QueueName): Share {
+    this.#shares[name] ??= this.node.queues[name].share(this.user, this.probe);
     return this.#shares[name];
   }
 }
 
 /** By the next turn of the event loop, the response that the room was for is counted itself. */
-export function releaseSoon(claim: Claim): void {
-  setImmediate(() => claim[Symbol.dispose]());
+export function releaseSoon(reservation: Reservation): void {
+  setImmediate(() => reservation[Symbol.dispose]());
 }
 
 export function outOfMemory(message: string, advice: string): MokvError {

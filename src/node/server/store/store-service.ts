@@ -8,12 +8,10 @@ import type {
   TransactionOperation,
   Write,
 } from '../../kv/commands/command.ts';
-import { clientCosts } from '../../memory/budget.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
-import type { CallMemory } from '../memory/call-memory.ts';
-import type { FleetMemory } from '../memory/fleet-memory.ts';
+import type { ClientMemory } from '../memory/client-memory.ts';
 import { checkContents } from '../refusals.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import { auditsKeys, type Ending, recordUses } from './key-audit.ts';
@@ -42,7 +40,7 @@ export interface StoreServiceOptions {
   readonly hasCaughtUp: () => boolean;
   readonly audit: AuditRecorder;
   readonly limits: ServiceLimits;
-  readonly memory: Pick<CallMemory, 'budget' | 'fleet'>;
+  readonly clients: ClientMemory;
 }
 
 /** A command that changes keys. */
@@ -67,21 +65,21 @@ export class StoreService {
   readonly leases: StoreLeases;
   readonly retention: StoreRetention;
   readonly watchHub: WatchHub;
-  /** Whatever goes through much of the store takes a place among the lists, and whatever waits for it among the watches. */
+  /** Whatever goes through much of the store counts as a list. */
   readonly lists: UserSemaphore;
-  readonly watches: UserSemaphore;
+  /** Whatever waits for a change of the store counts as a watch. */
+  readonly clients: Pick<ClientMemory, 'addWatch'>;
   readonly #reads: StoreReads;
   readonly #writes: StoreWrites;
   readonly #authorization: Pick<Authorization, 'policy'>;
   readonly #audit: AuditRecorder;
-  readonly #fleet: FleetMemory;
 
-  constructor({ node, authorization, hasCaughtUp, audit, limits, memory }: StoreServiceOptions) {
+  constructor({ node, authorization, hasCaughtUp, audit, limits, clients }: StoreServiceOptions) {
     const rights = new LeaseRights(node, authorization);
     this.node = node;
     this.#authorization = authorization;
     this.#audit = audit;
-    this.#fleet = memory.fleet;
+    this.clients = clients;
     this.#reads = new StoreReads(node, hasCaughtUp);
     this.#writes = new StoreWrites(node, limits, rights);
     this.leases = new StoreLeases({
@@ -97,18 +95,11 @@ export class StoreService {
       reads: this.#reads,
       writes: this.#writes,
     });
-    this.watchHub = new WatchHub(node, memory.budget.responseBytes);
+    this.watchHub = new WatchHub(node, node.memory.floors.pinned);
     this.lists = new UserSemaphore({
       what: 'lists',
       perUserMax: limits.listsPerUserMax,
       perUserKey: 'lists-per-user-max',
-    });
-    this.watches = new UserSemaphore({
-      what: 'watches',
-      perUserMax: limits.watchesPerUserMax,
-      totalMax: limits.watchesMax,
-      perUserKey: 'watches-per-user-max',
-      totalKey: 'watches-max',
     });
   }
 
@@ -230,15 +221,9 @@ export class StoreService {
     try {
       right.check();
       checkContents(this.node);
-      this.#fleet.checkRoom('watch');
-      const place = this.watches.take(caller.user);
-      this.#fleet.count(clientCosts.watchBytes);
+      const counted = this.clients.addWatch(caller.user);
       record();
-      const release = (): void => {
-        place[Symbol.dispose]();
-        this.#fleet.count(-clientCosts.watchBytes);
-      };
-      return { right, failed: record, [Symbol.dispose]: release };
+      return { right, failed: record, [Symbol.dispose]: counted[Symbol.dispose] };
     } catch (error) {
       record(error);
       throw error;

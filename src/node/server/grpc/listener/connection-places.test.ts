@@ -1,6 +1,7 @@
 import { Socket } from 'node:net';
 import { expect, it } from 'vitest';
-import { callMemory } from '../../../../../test/support/server/call-memory.ts';
+import { poolWithLimits } from '../../../../../test/support/server/memory-pool.ts';
+import { ClientMemory } from '../../memory/client-memory.ts';
 import { ConnectionPlaces } from './connection-places.ts';
 
 /** One place, which is taken, and two spare ones of each kind. */
@@ -32,7 +33,10 @@ it('keeps few clients for their refusal, each for at least a second', () => {
 });
 
 it('leaves room for other addresses when the memory holds fewer connections than the limit', () => {
-  const memory = callMemory(undefined, { fleetBytes: 128 * 1024 }).fleet;
+  const memory = new ClientMemory(poolWithLimits({ clients: 128 * 1024 }), {
+    watchesMax: 1,
+    watchesPerUserMax: 1,
+  });
   const limits = { connectionsMax: 16, connectionsPerAddressMax: 8, memory };
   const places = new ConnectionPlaces(limits, 2);
   const met = [...'aabc'].map((address) => places.take(new Socket(), address)?.limit);

@@ -2,8 +2,7 @@ import type { Socket } from 'node:net';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { Logger } from '../../../../shared/logger.ts';
 import { openFilesMax } from '../../../../shared/open-files.ts';
-import { clientCosts } from '../../../memory/budget.ts';
-import type { FleetMemory } from '../../memory/fleet-memory.ts';
+import type { ClientMemory } from '../../memory/client-memory.ts';
 
 const limits = {
   /** Beyond the limits, so many connections may wait for their first byte, and as many for their refusal. */
@@ -18,7 +17,7 @@ export interface ConnectionLimits {
   readonly connectionsMax: number;
   readonly connectionsPerAddressMax: number;
   /** A connection counts there before its handshake. Otherwise the watches of the first would take the room of the last. */
-  readonly memory?: FleetMemory;
+  readonly memory?: ClientMemory;
 }
 
 export interface ConnectionUse {
@@ -129,7 +128,7 @@ export class ConnectionPlaces {
   #count(address: string, change: 1 | -1): void {
     const open = (this.#openOf.get(address) ?? 0) + change;
     this.#open += change;
-    this.#limits.memory?.count(change * clientCosts.connectionBytes);
+    this.#limits.memory?.countConnection(change);
     if (open > 0) this.#openOf.set(address, open);
     else this.#openOf.delete(address);
   }

@@ -115,7 +115,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   const contextOf = (node: FakeNode) => ({
     statistics: { operationEnded: () => {} },
     store: new StoreService({
-      memory: callMemory(),
+      clients: callMemory().clients,
       ...shared,
       node,
       hasCaughtUp: () => true,

@@ -68,7 +68,7 @@ export function roundRpcs(context: BatchContext): Rpc[] {
         const results = await executeAll(executorFor(context, call), operations);
         const bytesMax = Math.min(
           limits.answerBytesMax,
-          call.memory.node.accounts.responses.bytesMax,
+          call.memory.node.queues.responses.ceilingBytes,
         );
         return batchAnswer(call, fitting(results, bytesMax));
       },

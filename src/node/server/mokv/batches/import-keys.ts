@@ -10,7 +10,7 @@ import { pacing } from '../../../pacer/pacer.ts';
 import { leaderWait } from '../../grpc/leader-calls.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
-import type { Claim } from '../../memory/account.ts';
+import type { Reservation } from '../../memory/memory-queue.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
 import { waitMs } from '../../store/waits.ts';
 import { annotated, setWriteOf, type WriteRequest } from '../command-of-request.ts';
@@ -73,7 +73,7 @@ class KeyImport {
   /** New keys that a dry run has seen: a second item with the same key would find that it exists. */
   readonly #wouldExist = new Set<string>();
   /** Their memory. */
-  newKeys: Claim | undefined;
+  newKeys: Reservation | undefined;
   /** Whether it has failed in a way that lets its caller resume after the items that are counted. */
   isSuspended = false;
   #batch: SetWrite[] = [];

@@ -1,0 +1,91 @@
+import { ChurningMap } from '../../../shared/churning-map.ts';
+
+const limits = {
+  pollMs: 500,
+  /** A connection has stalled when none of its transfers has moved `progressBytes` for this long. */
+  stalledMs: 5000,
+  progressBytes: 4 * 1024,
+} as const;
+
+/** Bytes on their way from or to a client, which decides how long they take. */
+export interface Transfer {
+  readonly movedBytes: number;
+  /** Cancels the call, and drops the bytes. */
+  giveUp(): void;
+}
+
+/** Memory that is held for a transfer. */
+interface Holder {
+  /** Transfers with the same one share a connection, and may wait for each other on it. */
+  readonly share: object;
+}
+
+/** Times are by the detector's clock. */
+interface Watched {
+  readonly transfer: Transfer;
+  /** At the last poll, and when it last counted as progress. */
+  movedBytes: number;
+  progressBytes: number;
+  movedAtMs: number;
+  connectionProgressAtMs: number;
+}
+
+/** Finds the transfers that make no progress. Its clock counts polls, so a pause of this process blames no client. */
+export class StallDetector<Held extends Holder> {
+  readonly #onPoll: (stalled: readonly Held[]) => void;
+  readonly #watched = new ChurningMap<Held, Watched>();
+  #timer: NodeJS.Timeout | undefined;
+  #nowMs = 0;
+
+  constructor(onPoll: (stalled: readonly Held[]) => void) {
+    this.#onPoll = onPoll;
+  }
+
+  watch(held: Held, transfer: Transfer): void {
+    if (this.#watched.get(held) !== undefined) return;
+    const { movedBytes } = transfer;
+    const nowMs = this.#nowMs;
+    this.#watched.set(held, {
+      transfer,
+      movedBytes,
+      progressBytes: movedBytes,
+      movedAtMs: nowMs,
+      connectionProgressAtMs: nowMs,
+    });
+    this.#timer ??= setTimeout(() => this.#poll(), limits.pollMs).unref();
+  }
+
+  /** Returns the transfer, if there was one. */
+  unwatch(held: Held): Transfer | undefined {
+    const transfer = this.#watched.get(held)?.transfer;
+    if (transfer !== undefined) this.#watched.delete(held);
+    return transfer;
+  }
+
+  /** For how long this transfer has not moved a byte, whatever the others on its connection do. */
+  idleMs(held: Held): number {
+    return this.#nowMs - (this.#watched.get(held)?.movedAtMs ?? this.#nowMs);
+  }
+
+  #poll(): void {
+    this.#nowMs += limits.pollMs;
+    const nowMs = this.#nowMs;
+    const all = [...this.#watched];
+    const progressing = new Set<object>();
+    for (const [{ share }, watched] of all) {
+      const { movedBytes } = watched.transfer;
+      if (movedBytes > watched.movedBytes) watched.movedAtMs = nowMs;
+      watched.movedBytes = movedBytes;
+      if (movedBytes - watched.progressBytes < limits.progressBytes) continue;
+      watched.progressBytes = movedBytes;
+      progressing.add(share);
+    }
+    const stalled: Held[] = [];
+    for (const [held, watched] of all) {
+      if (progressing.has(held.share)) watched.connectionProgressAtMs = nowMs;
+      else if (nowMs - watched.connectionProgressAtMs >= limits.stalledMs) stalled.push(held);
+    }
+    this.#onPoll(stalled);
+    this.#timer = this.#watched.size > 0 ? this.#timer?.refresh() : undefined;
+  }
+}
