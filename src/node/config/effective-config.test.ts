@@ -58,7 +58,7 @@ it('shows every key with its value and its source', async () => {
     'backup-command            -                        default',
     'reflection                false                    default',
     'memory-max                1073741824               flag --memory-max',
-    'store-bytes-max           150994945                default',
+    'store-bytes-max           402653184                default',
     'history-bytes-max         67108864                 default',
     'sessions-bytes-max        50331648                 default',
     'writes-per-user-max       4096                     default',
