@@ -90,6 +90,16 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     await once(server, 'close');
   });
 
+  it('finds out by a probe whether the client runs', async () => {
+    await echoOf(Buffer.alloc(1));
+    let pings = 0;
+    session.on('ping', () => (pings += 1));
+    const [served] = echo.served;
+    expect([served?.probe(), served?.probe()]).toEqual([false, false]);
+    await until('the end of the probe', () => served?.probe() || undefined);
+    expect(pings).toBe(3);
+  });
+
   it('carries bodies of any size both ways at once', async () => {
     const sizes = [0, 1, 5, 16_384, 16_385, 70_000, 3_000_000];
     const bodies = sizes.map((size) => Buffer.alloc(size, `${size} bytes`));

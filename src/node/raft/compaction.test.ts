@@ -194,6 +194,20 @@ describe('a peer that gets a snapshot under steady writes', () => {
   });
 });
 
+it('leaves small commands their reserve when the limit falls below the size of the log', () => {
+  const cluster = new Cluster();
+  const { a } = cluster;
+  cluster.write(50);
+  a.limitLog(logBytes / 4);
+  expect(a.logRoom).toBe('reserve');
+  cluster.write(10);
+  a.limitLog(logBytes / 4);
+  expect(a.logRoom).toBe('none');
+  cluster.snapshot(a);
+  a.limitLog(logBytes / 4);
+  expect([a.logRoom, a.settings.logBytesMax]).toEqual(['ample', logBytes / 4]);
+});
+
 describe('a follower with less memory than its leader', () => {
   it('takes no more entries than fit, until it has saved a snapshot', () => {
     const cluster = new Cluster(logBytes / 10);

@@ -18,7 +18,7 @@ import { keyValueOf } from './key-values.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 import { deletionOf, exact, rangeOf, setOf, transactionOf } from './operations.ts';
-import { hasFilter, select } from './range.ts';
+import { hasFilter, type Selection, select } from './range.ts';
 import { ResponseRoom } from './response-room.ts';
 import { partAt, ResponseEncoder, type Result, streamedPart } from './responses.ts';
 
@@ -149,9 +149,14 @@ async function streamRange(
   const slices = context.node.pacer.slices('bulk');
   let place: Disposable | undefined;
   using _place = { [Symbol.dispose]: () => place?.[Symbol.dispose]() };
-  const { entries, more, count } = await select(request, result.entries(), slices, (held) => {
-    if (held > limits.fewKeysMax) place ??= context.store.lists.take(call.user);
-  });
+  const selected = async (): Promise<Selection> => {
+    using sorting = new ResponseRoom(call);
+    return await select(request, result.entries(), slices, (held, bytes) => {
+      if (held > limits.fewKeysMax) place ??= context.store.lists.take(call.user);
+      return sorting.expect(bytes);
+    });
+  };
+  const { entries, more, count } = await selected();
   const summary = { header: context.member.header(result.revision), more, count };
   let sent = 0;
   do {

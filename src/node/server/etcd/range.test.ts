@@ -44,7 +44,7 @@ it('selects what filtering, sorting and cutting a list gives', async () => {
         request,
         range,
         new Pacer().slices('call'),
-        () => {},
+        () => undefined,
       );
       expect([...entries].map(([key]) => key).join()).toBe(keys.join());
       expect(rest).toEqual({ more: passed.length > keys.length, count: all.length });

@@ -8,7 +8,12 @@ const { SortOrder, SortTarget } = pb.RangeRequest;
 const limits = {
   /** A sorted range with a limit is cut down to it whenever it has twice as many keys, and so many more. */
   unsortedMax: 1024,
+  /** The memory of an entry until it is sorted, without a copy of its value. */
+  heldEntryBytes: 96,
 } as const;
+
+/** Is told how many entries are held for sorting, and their memory. */
+type Paused = (entries: number, bytes: number) => Promise<void> | undefined;
 
 export interface Selection {
   readonly entries: ItemRange;
@@ -19,14 +24,13 @@ export interface Selection {
 }
 
 /**
- * Filters, sorts and limits the entries of a range. If it has to look at them, it pauses for other calls, and each pause
- * tells how many are held.
+ * Filters, sorts and limits the entries of a range. If it has to look at them, it pauses for other calls.
  */
 export function select(
   request: pb.IRangeRequest,
   range: ItemRange,
   slices: Slices,
-  paused: (held: number) => Promise<void> | void,
+  paused: Paused,
 ): Selection | Promise<Selection> {
   const count = range.length;
   if (request.countOnly) return { entries: range.slice(0, 0), more: false, count };
@@ -42,21 +46,26 @@ async function collect(
   request: pb.IRangeRequest & { readonly limit: number },
   range: ItemRange,
   slices: Slices,
-  paused: (held: number) => Promise<void> | void,
+  paused: Paused,
 ): Promise<Selection> {
   const { limit, sortTarget, sortOrder } = request;
   const targetOf = targets[sortTarget ?? SortTarget.KEY];
   const order = sortOrder === SortOrder.DESCEND ? descending : ascending;
   const item = range.cursor();
   let held: Held[] = [];
+  let heldBytes = 0;
   let passed = 0;
   for (let position = 0; position < range.length; position += 1) {
-    if (slices.isOver()) await Promise.all([slices.next('call'), paused(held.length)]);
+    if (slices.isOver()) await Promise.all([slices.next('call'), paused(held.length, heldBytes)]);
     if (!passes(request, item.moveTo(position))) continue;
     passed += 1;
     if (!sortTarget && passed > limit) break;
-    held.push({ position, target: targetOf(item) });
-    if (held.length > 2 * limit + limits.unsortedMax) held = held.sort(order).slice(0, limit);
+    const entry = { position, target: targetOf(item) };
+    held.push(entry);
+    heldBytes += bytesOf(entry);
+    if (held.length <= 2 * limit + limits.unsortedMax) continue;
+    held = held.sort(order).slice(0, limit);
+    heldBytes = held.reduce((sum, each) => sum + bytesOf(each), 0);
   }
   if (sortTarget) held = held.sort(order).slice(0, limit);
   const entries = range.pick(held.map(({ position }) => position));
@@ -81,6 +90,11 @@ function passes(request: pb.IRangeRequest, { modRevision, createRevision }: Item
 interface Held {
   readonly position: number;
   readonly target: number | StoredBytes;
+}
+
+/** A long value is shared with the store, and a short one is copied. */
+function bytesOf({ target }: Held): number {
+  return limits.heldEntryBytes + (typeof target === 'string' ? target.length : 0);
 }
 
 const targets: Readonly<Record<pb.RangeRequest.SortTarget, (item: ItemCursor) => Held['target']>> =

@@ -1,15 +1,16 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { formatBytes } from '../../../shared/quantity.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import { outOfMemory, releaseSoon, sizes } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import { messageLimits } from './method.ts';
 
-type Call = Pick<ServedCall, 'memory' | 'cancelled'>;
+type Call = Pick<ServedCall, 'memory' | 'cancelled' | 'responseCopies'>;
 
 /**
- * The memory of a response whose size shows only while it is being made. It waits for room for the largest response of
- * one queue, and if it outgrows that, of the next. So no two wait for each other with half of what they need.
+ * The memory of a response whose size is only known once it is built. It reserves the largest response of one queue, and
+ * if it outgrows that, all of the next. So no two wait for each other with half of what they need.
  */
 export class ResponseRoom implements Disposable {
   readonly #call: Call;
@@ -24,21 +25,17 @@ export class ResponseRoom implements Disposable {
   /** Returns a promise if the response must wait before it grows. @throws RESOURCE_EXHAUSTED, or rejects with it */
   grow(bytes: number): Promise<void> | undefined {
     this.#bytes += bytes;
-    if (this.#bytes > sizes.largeBytesMax) this.#growHuge();
+    if (this.#bytes > messageLimits.responseBytesMax) throw tooLarge();
     return this.#bytes > pacing.smallBytesMax ? this.expect(0) : this.#call.memory.roomFor(bytes);
   }
 
-  /** Waits as `grow` would for so many more bytes, and does not count them. */
+  /** Like `grow`, for bytes that are only needed to build the response, such as those of a sort. */
   expect(bytes: number): Promise<void> | undefined {
-    const { memory } = this.#call;
+    const { memory, responseCopies } = this.#call;
     const allBytes = this.#bytes + bytes;
-    if (allBytes <= pacing.smallBytesMax || this.#huge !== undefined) return undefined;
-    if (allBytes > sizes.largeBytesMax) {
-      this.#huge = memory
-        .forResponse(allBytes)
-        .reserve(memory.node.queues.hugeResponses.ceilingBytes);
-      return this.#huge.turn && this.#wait(this.#huge);
-    }
+    if (allBytes <= pacing.smallBytesMax) return undefined;
+    if (allBytes > sizes.largeBytesMax || this.#huge !== undefined)
+      return this.#reserveHuge(this.#bytes * responseCopies + bytes);
     this.#large ??= memory.forGrowingResponse().reserve(sizes.largeBytesMax);
     return this.#large.turn && this.#wait(this.#large);
   }
@@ -51,17 +48,28 @@ export class ResponseRoom implements Disposable {
     releaseSoon(last);
   }
 
-  /** Only one huge response grows at a time, and it may use all that the pool has for calls. */
-  #growHuge(): void {
-    const { pool, queues } = this.#call.memory.node;
-    const poolBytes = Math.max(pool.limitOf('calls'), 2 * sizes.largeBytesMax);
-    const bytesMax = Math.min(poolBytes, messageLimits.responseBytesMax);
-    if (this.#bytes > bytesMax) {
-      queues.hugeResponses.rejections += 1;
-      throw tooLarge(bytesMax);
-    }
+  /** Only one huge response grows at a time, and it may use all that the pool has left for calls. */
+  #reserveHuge(bytes: number): Promise<void> | undefined {
+    const { memory } = this.#call;
+    const { pool, queues } = memory.node;
+    const { ceilingBytes } = queues.hugeResponses;
+    this.#huge ??= memory.forResponse(Number.POSITIVE_INFINITY).reserve(ceilingBytes);
     const huge = this.#huge;
-    if (huge && huge.turn === undefined && this.#bytes > huge.bytes) huge.resize(this.#bytes);
+    if (huge.turn !== undefined) return this.#wait(huge);
+    if (bytes <= huge.bytes) return undefined;
+    const bytesMax = Math.max(
+      huge.bytes + pool.limitOf('calls') - pool.used.calls,
+      2 * sizes.largeBytesMax,
+    );
+    if (bytes > bytesMax) {
+      queues.hugeResponses.rejections += 1;
+      throw outOfMemory(
+        `the response needs more than the ${formatBytes(bytesMax)} of memory that are free`,
+        readLess,
+      );
+    }
+    huge.resize(bytes);
+    return undefined;
   }
 
   /** What the response is made of stays alive meanwhile. */
@@ -74,9 +82,9 @@ export class ResponseRoom implements Disposable {
   }
 }
 
-function tooLarge(bytesMax: number): MokvError {
-  const message = `the answer is larger than ${bytesMax} bytes`;
-  const hint = 'read with a limit, or by RangeStream';
-  if (bytesMax < messageLimits.responseBytesMax) return outOfMemory(message, hint);
-  return new MokvError('RESOURCE_EXHAUSTED', message, { hint });
+const readLess = 'read with a limit, or by RangeStream';
+
+function tooLarge(): MokvError {
+  const message = `the answer is larger than ${messageLimits.responseBytesMax} bytes`;
+  return new MokvError('RESOURCE_EXHAUSTED', message, { hint: readLess });
 }

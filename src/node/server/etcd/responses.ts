@@ -18,8 +18,6 @@ const limits = {
   partBytesMin: 256 * 1024,
   /** What a key takes in a message beside its bytes and those of its value, about. */
   entryBytes: 32,
-  /** What an entry takes in memory until it is sorted, about. */
-  heldEntryBytes: 400,
 } as const;
 
 /** The tags of TxnResponse.responses, and of the fields of a ResponseOp. */
@@ -118,7 +116,7 @@ export class ResponseEncoder {
           range,
           result.entries(),
           this.#slices,
-          (held) => this.#room?.expect(held * limits.heldEntryBytes),
+          (_, bytes) => this.#room?.expect(bytes),
         );
         const head = pb.RangeResponse.encode({ header, more, count }).finish();
         return await this.#withKeys(head, keyTags.kvs, entries, range);

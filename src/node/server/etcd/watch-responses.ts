@@ -34,16 +34,19 @@ export class UnfinishedResponse implements Disposable {
   readonly pieces: Buffer[] = [];
   readonly #memory: ResponseRoom;
   readonly #done = Promise.withResolvers<void>();
+  /** The pieces are copied at least once, into the response. */
+  readonly #copies: number;
   #bytes = 0;
 
   constructor(watchId: bigint, call: ServedCall) {
     this.watchId = watchId;
     this.#memory = new ResponseRoom(call);
+    this.#copies = Math.max(call.responseCopies, 2);
   }
 
   add(piece: Buffer): void {
     this.pieces.push(piece);
-    this.#bytes += piece.length;
+    this.#bytes += this.#copies * piece.length;
   }
 
   /** What a watch of the stream must wait for before its next batch. */

@@ -95,6 +95,7 @@ interface Call {
   readonly requiresLeader?: boolean;
   readonly isMonitoring?: boolean;
   readonly memory: ConnectionMemory;
+  readonly responseCopies?: number;
   /** Undefined for a call that came from another node. */
   keepRequest?(): Disposable | undefined;
   /** Undefined for such a call, too. */
@@ -205,6 +206,11 @@ export class CallContext {
 
   get memory(): ConnectionMemory {
     return this.#call.memory;
+  }
+
+  /** See TransportCall.responseCopies. */
+  get responseCopies(): number {
+    return this.#call.responseCopies ?? 1;
   }
 
   /** See TransportCall.keepRequest. */

@@ -6,6 +6,7 @@ import { until } from '../../../../test/support/poll.ts';
 import { poolWithLimits } from '../../../../test/support/server/memory-pool.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterHeader } from '../../../api/cluster-header.ts';
+import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { frameOf } from '../../../api/message-frame.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
@@ -175,13 +176,32 @@ it('tells an import that finds no room halfway that some of its keys are set', a
   expect(await statusOf(stream.end(request.body))).toMatch(/the import was cut short/);
 });
 
-it('answers ranges that are larger than its queues, up to the size of a full store', async () => {
+it('answers ranges that are larger than its queues, as long as the pool has the memory', async () => {
   const session = await connected();
   const range = () => call(session, grpc(kvMethods.range, allKeys));
   overwrite(20);
   expect(await Promise.all([range(), range(), range()])).toEqual(['OK', 'OK', 'OK']);
   overwrite(40);
-  expect(await range()).toMatch(/the answer is larger than.* memory-max/);
+  expect(await range()).toMatch(/the response needs more than.* memory-max/);
+  await untilAllFree();
+});
+
+it('counts the copies of a range in JSON', async () => {
+  overwrite(20);
+  const all = json('range', { key: 'AA==', range_end: 'AA==' });
+  expect(await call(await connected(), all)).toBe('429');
+  await untilAllFree();
+});
+
+it('counts the values that a sorted range copies, even if it returns only keys', async () => {
+  server.node.putAll(
+    Array.from({ length: 20_000 }, (_, key) => [`${key}`, value.subarray(0, 1900)]),
+  );
+  const session = await connected();
+  const sortedBy = (sortTarget: number) =>
+    call(session, grpc(kvMethods.rangeStream, { ...allKeys, keysOnly: true, sortTarget }));
+  expect(await sortedBy(pb.RangeRequest.SortTarget.MOD)).toBe('OK');
+  expect(await sortedBy(pb.RangeRequest.SortTarget.VALUE)).toMatch(/the response needs more than/);
   await untilAllFree();
 });
 
