@@ -70,7 +70,7 @@ it('stays within its size when every consumer takes all that it may, in any orde
 
 it('lowers the budget of the store while clients use its memory, but never to its size', () => {
   const pool = poolOf(1024);
-  pool.used.store = 100 * MiB;
+  pool.used.store = 150 * MiB;
   expect(pool.limitOf('store')).toBe(384 * MiB);
   pool.used.clients = clientOvershoot * pool.limitOf('clients');
   expect(pool.limitOf('store') / MiB).toBeCloseTo(200);

@@ -9,8 +9,8 @@ import {
 } from './budget.ts';
 
 const limits = {
-  /** Clients leave the store room to grow by this factor, which is also room for one slow reader's view of it. */
-  storeGrowth: 2,
+  /** Clients leave the store room to grow by this factor, so they alone never raise its alarm at 80%. */
+  storeGrowth: 4 / 3,
   /** They leave an empty store this share of its maximum. */
   storeShareMin: 1 / 3,
   /** The log frees memory only after a snapshot, so it leaves part of the spare memory to calls and views. */
@@ -74,8 +74,9 @@ export class MemoryPool {
 
   constructor(budget: MemoryBudget, stateLimits: StateLimits) {
     const fittingBytes = longLivedBytesOf(budget, stateLimits);
-    // A node that is too small for its settings honors them anyway, and has warned at its start.
-    const neededBytes = budget.clientBytes + limits.storeGrowth * storeBytesMin;
+    // A node that is too small for its settings honors them anyway, and has warned at its start. The smallest store
+    // counts twice, for a restore or one slow reader.
+    const neededBytes = budget.clientBytes + 2 * storeBytesMin;
     this.#longLivedBytes = Math.max(fittingBytes, neededBytes);
     this.bytes = budget.poolBytes + this.#longLivedBytes - fittingBytes;
     this.floors = budget.floors;

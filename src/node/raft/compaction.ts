@@ -11,7 +11,7 @@ const limits = {
 } as const;
 
 /**
- * How much the log in memory can still take (docs/internals/decisions.md, "The log fits its share"). When it is `short`
+ * How much the log in memory can still take (docs/internals/decisions.md, "The log fits its limit"). When it is `short`
  * of room, a snapshot must hurry. The `reserve` is for small commands. With `none`, everything waits for a snapshot.
  */
 export type LogRoom = 'ample' | 'short' | 'reserve' | 'none';
