@@ -91,6 +91,11 @@ export class Keyspace {
     return count;
   }
 
+  /** The live tree. Unlike `items`, it does not make the next write copy its path. */
+  get root(): Items['root'] {
+    return this.#items.root;
+  }
+
   /** The items as they are, unaffected by later changes. O(1). */
   items(): Items {
     return this.#items.clone();

@@ -61,13 +61,3 @@ it('forgets the same sessions whether or not it has restarted', () => {
   expect([answered.length, answered.filter(Boolean).length]).toEqual([3 * 4096, 4096]);
   expect(one?.equals(other as Buffer)).toBe(true);
 });
-
-it.each([
-  [2.5, 0],
-  [0.5, 2],
-])('with room for %d stores, an earlier view of the past takes %i steps again', (stores, steps) => {
-  const store = raiseVersion(new Store());
-  applyBatches(store, [sets(3, 1)]);
-  const taken = [1, 2, 1].map((revision) => [...store.stepsToViewAt(revision, stores)].length);
-  expect(taken).toEqual([2, 1, steps]);
-});

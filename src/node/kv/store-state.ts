@@ -10,6 +10,7 @@ import { defaultStateLimits, type StateLimits } from './state-limits.ts';
 import { noSubjects, type Subjects } from './subjects.ts';
 import { steadyTimeline, type Timeline } from './time/timeline.ts';
 import { Items, type ItemsView } from './tree/items.ts';
+import type { Tree } from './tree/unshared-bytes.ts';
 
 /** The whole replicated state. */
 export interface StoreState {
@@ -52,7 +53,7 @@ export interface AppliedEntry {
 
 interface KeyReads extends Omit<ItemsView, 'size'> {
   readonly keys: number;
-  readonly items: Pick<Items, 'clone'>;
+  readonly items: Pick<Items, 'clone' | 'drain' | 'root'>;
 }
 
 export function readsOf(items: Items): KeyReads {
@@ -78,6 +79,16 @@ export interface StoreView extends KeyReads {
   leaseEndMs(id: number): number | undefined;
   /** Undefined until the log names the cluster. */
   readonly cluster: ClusterIdentity | undefined;
+}
+
+/** A view that can be drained without a change of the original. O(1). */
+export function cloneView(view: StoreView): StoreView {
+  return { ...view, ...readsOf(view.items.clone()), retention: view.retention.clone() };
+}
+
+/** The trees that a view or a state keeps in memory. */
+export function treesOf({ items, retention }: { items: Tree; retention: Retention }): Tree[] {
+  return [items, retention.kept];
 }
 
 export function emptyState(): StoreState {

@@ -37,6 +37,7 @@ import {
   type StateView,
   type StoreState,
   type StoreView,
+  treesOf,
 } from './store-state.ts';
 import { type SubjectChange, type Subjects, subjectsAfter, subjectsAt } from './subjects.ts';
 import {
@@ -48,6 +49,7 @@ import {
 } from './time/timeline.ts';
 import { type Past, transact } from './transaction.ts';
 import type { Item, Items } from './tree/items.ts';
+import type { Tree } from './tree/unshared-bytes.ts';
 
 /**
  * The replicated state machine: the same log makes the same store on every node. Each command that changes something
@@ -63,7 +65,7 @@ export class Store {
   readonly #stamper = new Stamper();
   readonly #sessions: ClientSessions;
   #staged: StagedRestore;
-  readonly #past = new PastViews();
+  readonly past = new PastViews();
   #limits: StateLimits;
   #appliedIndex: number;
   #appliedHash: number;
@@ -113,6 +115,11 @@ export class Store {
 
   get stagedFootprint(): Footprint {
     return this.#staged.footprint;
+  }
+
+  /** The live trees, to compare views with. */
+  get trees(): Tree[] {
+    return [this.#keys, this.#retention.kept, ...treesOf(this.#staged)];
   }
 
   /** The clock of the state machine, Unix milliseconds. */
@@ -188,7 +195,7 @@ export class Store {
     const nextMs = Math.min(
       firstExpiryMs,
       this.#retention.kept.firstDropMs,
-      this.#hasEtcdRules ? never : leases.firstExpiryMs,
+      this.#has('etcd') ? never : leases.firstExpiryMs,
     );
     return nextMs === never ? undefined : nextMs;
   }
@@ -196,7 +203,7 @@ export class Store {
   /** The time that must elapse until the first lease expires; undefined when none runs by elapsed time. */
   get firstLeaseLeftMs(): number | undefined {
     const leftMs = this.#keys.leases.firstExpiryMs - this.#keys.leaseClockMs;
-    return this.#hasEtcdRules && Number.isFinite(leftMs) ? leftMs : undefined;
+    return this.#has('etcd') && Number.isFinite(leftMs) ? leftMs : undefined;
   }
 
   get(key: ByteString): Item | undefined {
@@ -245,7 +252,7 @@ export class Store {
     this.#changes = [];
     this.#restored = false;
     const outcomes = batch.commands.map((command) => this.#answer(command));
-    this.#past.forgetBefore(this.#history.compactedRevision);
+    this.past.forgetBefore(this.#history.compactedRevision);
     return { outcomes, changes: this.#changes, restored: this.#restored };
   }
 
@@ -253,7 +260,7 @@ export class Store {
   applyCluster(entry: { readonly index: number; readonly data: Uint8Array }): void {
     this.advanceTo(entry.index);
     this.#appliedHash = extendHash(this.#appliedHash, entry.index, entry.data);
-    if (!this.#hasEtcdRules) this.#history.shareFromHere();
+    if (!this.#has('etcd')) this.#history.shareFromHere();
     this.#cluster = identityAfter(this.#cluster, decodeClusterIdentity(entry.data));
   }
 
@@ -304,7 +311,7 @@ export class Store {
       cluster: this.#cluster,
       timeline: this.#timeline,
       limits: this.#limits,
-      history: this.#hasEtcdRules ? this.#history.state() : noHistory(this.revision),
+      history: this.#has('etcd') ? this.#history.state() : noHistory(this.revision),
       retention: this.#retention.clone(),
       subjects: this.#subjects,
       sessions: this.#sessions.view(),
@@ -320,53 +327,43 @@ export class Store {
    * Returns the store as it was at a revision; undefined when that is below `history.compactedRevision` or in the
    * future. Only its keys and its revision are those of that time. It takes a short step for
    * each event since the revision, between which the store may change. Afterwards `query` has the revision at once.
+   * `track` is given the tree that the steps build.
    */
-  *stepsToViewAt(revision: number, storesMax?: number): Generator<void, StoreView | undefined> {
+  *stepsToViewAt(
+    revision: number,
+    track?: (tree: Tree) => void,
+  ): Generator<void, StoreView | undefined> {
     if (revision < this.#history.compactedRevision || revision > this.revision) return undefined;
     if (revision === this.revision) return this.view();
-    const items = yield* this.#past.at(revision, this.#keys.items(), this.#history, storesMax);
+    const items = yield* this.past.at(revision, this.#keys.items(), this.#history, track);
     return this.#viewOf(items, revision);
   }
 
-  get #hasEtcdRules(): boolean {
-    return this.clusterVersion >= clusterVersions.etcd;
+  /** Whether the cluster follows the rules of this version. */
+  #has(version: keyof typeof clusterVersions): boolean {
+    return this.clusterVersion >= clusterVersions[version];
   }
 
   /** Older versions skip the changeset, so it counts only once all members know it. */
   #signatureOf(command: Signature): Signature {
-    const isSkipped = command.changeset && this.clusterVersion < clusterVersions.wallClock;
+    const isSkipped = command.changeset && !this.#has('wallClock');
     return isSkipped ? { user: command.user, note: command.note } : command;
-  }
-
-  get #hasAuthors(): boolean {
-    return this.clusterVersion >= clusterVersions.authors;
-  }
-
-  get #followsWallClock(): boolean {
-    return this.clusterVersion >= clusterVersions.wallClock;
-  }
-
-  get #hasExactWrites(): boolean {
-    return this.clusterVersion >= clusterVersions.exactWrites;
   }
 
   #advanceClocks(batch: BatchTimes): void {
     const { timeMs, elapsedMs = 0 } = batch;
-    this.#timeline = this.#followsWallClock
+    this.#timeline = this.#has('wallClock')
       ? advanceTimeline(this.#timeline, this.#keys, batch)
       : steadyTimeline(Math.max(timeMs, this.timeMs));
-    this.#keys.advance(timeMs, this.#hasEtcdRules ? elapsedMs : undefined);
+    this.#keys.advance(timeMs, this.#has('etcd') ? elapsedMs : undefined);
   }
 
   readonly #sharedPast: Past = {
     since: (revision) => this.#history.since(revision),
-    at: (revision) => {
-      const { sharedRevision, compaction } = this.#history;
-      if (revision < Math.max(sharedRevision, compaction))
-        return { type: 'noRevision', why: 'compacted' };
-      if (revision > this.revision) return { type: 'noRevision', why: 'future' };
-      return this.#past.rangesAt(revision, this.#keys.items(), this.#history);
-    },
+    at: (revision) =>
+      revision > this.revision
+        ? { type: 'noRevision', why: 'future' }
+        : this.past.rangesAt(revision, this.#keys.items(), this.#history),
   };
 
   #answer(command: LoggedCommand): CommandOutcome {
@@ -391,7 +388,7 @@ export class Store {
   }
 
   #execute(command: Exclude<LoggedCommand, { type: 'rejected' }>): CommandOutcome {
-    if (this.#hasExactWrites && expireUsedKeys(this.#keys, command)) {
+    if (this.#has('exactWrites') && expireUsedKeys(this.#keys, command)) {
       this.#keys.stamp = this.#stamper.stampOf(this.wallMs, {});
       this.#record(this.#keys.commit());
     }
@@ -410,7 +407,7 @@ export class Store {
       case 'purge':
         return this.#changeRetention(command);
       default: {
-        if (this.#hasAuthors)
+        if (this.#has('authors'))
           this.#keys.stamp = this.#stamper.stampOf(this.wallMs, this.#signatureOf(command));
         if (command.type === 'expire') this.#retention.ageOut(this.timeMs, command.keysMax);
         const outcome = applyCommand(this.#keys, this.#sharedPast, command);
@@ -480,11 +477,11 @@ export class Store {
       lastLeaseId: Math.max(before.leases.lastId, command.lastLeaseId ?? 0),
       revision,
     });
-    if (this.#hasAuthors) {
+    if (this.#has('authors')) {
       this.#retention = this.#staged.retention.restoredAt(this.#now, this.#retention.rules);
     }
-    if (this.#followsWallClock) this.#timeline = restoredTimeline(revision, this.wallMs);
-    if (this.#hasExactWrites) this.#sessions.restores += 1;
+    if (this.#has('wallClock')) this.#timeline = restoredTimeline(revision, this.wallMs);
+    if (this.#has('exactWrites')) this.#sessions.restores += 1;
     if (command.subjects) this.#subjects = subjectsAt(this.#subjects.version + 1, command.subjects);
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);
@@ -496,7 +493,7 @@ export class Store {
   #record(change: RevisionChange | undefined): void {
     if (change === undefined) return;
     this.#history.add(change);
-    this.#retention.add(change, this.timeMs, this.clusterVersion >= clusterVersions.wallClock);
+    this.#retention.add(change, this.timeMs, this.#has('wallClock'));
     this.#changes.push(change);
   }
 }

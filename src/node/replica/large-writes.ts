@@ -33,9 +33,13 @@ export class LargeWrites {
     this.#pacer = pacer;
   }
 
-  allowance(room: LogRoom, now: number): Allowance {
+  /** With `mustWait`, only small commands are allowed. */
+  allowance(room: LogRoom, now: number, mustWait = false): Allowance {
     if (room === 'reserve') return ofReserve;
-    return { smallBytesMax: pacing.smallBytesMax, largeBytesMax: this.#bytesMax(now) };
+    return {
+      smallBytesMax: pacing.smallBytesMax,
+      largeBytesMax: mustWait ? 0 : this.#bytesMax(now),
+    };
   }
 
   #bytesMax(now: number): number {

@@ -2,6 +2,7 @@ import type { Command, CommandOutcome } from '../kv/commands/command.ts';
 import { type CommandFormat, encodeCommands } from '../kv/commands/command-codec.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import type { Store } from '../kv/store.ts';
+import { PinnedViews } from '../memory/pinned-views.ts';
 import type { MemoryPool } from '../memory/pool.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
@@ -14,6 +15,7 @@ import type { Raft } from '../raft/raft.ts';
 import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
 import { Applier } from './applier.ts';
 import { CommandFormats, hasBatch } from './command-formats.ts';
+import { DelayedSends } from './delayed-sends.ts';
 import { BatchClock, ElapsedTime, Expiry, waitsForExpiry } from './expiry.ts';
 import { LargeWrites } from './large-writes.ts';
 import { LeaderClock } from './leader-clock.ts';
@@ -24,13 +26,6 @@ import { type SnapshotLimits, Snapshots } from './snapshots.ts';
 import { syncMemory } from './sync-memory.ts';
 
 const limits = {
-  /**
-   * How long a new commit index waits for entries that carry it to the peers. Clients that write again after their
-   * answer have sent the next command by then.
-   */
-  commitDelayMs: 3,
-  /** A read round that takes this long, or at most twice as long, is sent to all voters. */
-  hedgeDelayMs: 2,
   /** With longer pauses between its commands, expiry would not keep up with writers. */
   expiryPauseMsMax: 10,
 } as const;
@@ -52,6 +47,7 @@ export interface ReplicaOptions {
  */
 export class Replica {
   readonly memory: MemoryPool;
+  readonly views: PinnedViews;
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
   readonly #proposals: Proposals;
@@ -64,13 +60,12 @@ export class Replica {
   readonly #snapshots: Snapshots;
   readonly #formats: CommandFormats;
   readonly #applier: Applier;
+  readonly #delayedSends: DelayedSends;
   #inbox: RaftMessage[] = [];
   /** The term of the last applied entry. */
   #appliedTerm = 0;
   #isWriting = false;
   #turnDue = false;
-  #commitSendDue = false;
-  #hedgeDue = false;
   #stopped = false;
 
   constructor({ id, raft, store, ports, snapshotLimits, memory }: ReplicaOptions) {
@@ -79,11 +74,18 @@ export class Replica {
     this.#ports = ports;
     this.#proposals = new Proposals(memory.floors.calls);
     this.#largeWrites = new LargeWrites(ports.pacer);
+    this.#delayedSends = new DelayedSends(raft, ports, () => this.#guard(() => this.#turn()));
     this.#formats = new CommandFormats(
       raft,
       (server) => server === id || ports.readsBatches(server),
     );
-    this.#snapshots = new Snapshots(ports, snapshotLimits, () => this.#wake());
+    this.views = new PinnedViews({
+      pool: memory,
+      store: () => this.store,
+      ports,
+      wake: () => this.#wake(),
+    });
+    this.#snapshots = new Snapshots(ports, snapshotLimits, this.views, () => this.#wake());
     this.#applier = new Applier(store, ports, {
       applied: (entry, outcomes, timeMs) => this.#applied(entry, outcomes, timeMs),
       restored: (meta) => this.#restored(meta),
@@ -289,11 +291,13 @@ export class Replica {
       this.#expire();
       this.#pump();
       syncMemory(this.memory, this.store, this.#raft);
+      this.views.tick();
     });
   }
 
   stop(): void {
     this.#stopped = true;
+    this.#delayedSends.stop();
     this.#proposals.abandon();
     this.#reads.abandon();
   }
@@ -345,6 +349,8 @@ export class Replica {
       this.#elapsed.logged(this.elapsedMs);
       return;
     }
+    // Clients wait for the answer to a renewal before they send the next one.
+    if (this.views.isBlocking) this.#elapsed.logged(this.elapsedMs);
     if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
     const format = this.#formats.choose();
     const wallMs = this.#ports.wallClock();
@@ -379,7 +385,11 @@ export class Replica {
       if (raisesVersionAlone) return [[]];
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
-    const allowance = this.#largeWrites.allowance(isLeader ? logRoom : 'ample', now);
+    const allowance = this.#largeWrites.allowance(
+      isLeader ? logRoom : 'ample',
+      now,
+      isLeader && this.views.isTight,
+    );
     const isRestoring = this.#proposals.isFinishingRestore && this.store.stagedBytes > 0;
     const isCurrent = this.#appliedTerm === this.term && !isRestoring;
     const mustWait = isLeader ? waitsForExpiry(this.store, timeMs, isCurrent) : undefined;
@@ -428,43 +438,19 @@ export class Replica {
     if (!this.#isWriting) this.#write();
     this.#release(output);
     if (!this.#applier.isRestoring) this.#snapshots.saveIfDue(this.#raft, this.store);
-    this.#sendCommitLater();
-    this.#hedgeReadLater();
-  }
-
-  #hedgeReadLater(): void {
-    const round = this.#raft.unhedgedRead;
-    if (round === undefined || this.#hedgeDue) return;
-    this.#hedgeDue = true;
-    this.#ports.later(limits.hedgeDelayMs, () => {
-      this.#hedgeDue = false;
-      if (this.#raft.hedgeRead(round, this.#ports.now())) this.#guard(() => this.#turn());
-      else if (!this.#stopped) this.#hedgeReadLater();
-    });
-  }
-
-  #sendCommitLater(): void {
-    const index = this.#raft.unsentCommit;
-    if (index === undefined || this.#commitSendDue) return;
-    this.#commitSendDue = true;
-    this.#ports.later(limits.commitDelayMs, () => {
-      this.#commitSendDue = false;
-      // While clients write, the next entries have already sent it.
-      if (this.#raft.sendCommit(index)) this.#guard(() => this.#turn());
-      else if (!this.#stopped) this.#sendCommitLater();
-    });
+    this.#delayedSends.schedule();
   }
 
   #release(output: Output): void {
     for (const event of output.events) this.#ports.observer.raftEvent(event);
     if (output.restore !== undefined) this.#applier.restore(output.restore);
     this.#applier.add(output.committed);
-    if (this.#applier.isDue) {
+    if (this.#applier.isDue && this.views.mayApply()) {
       this.#applier.applySome();
       this.#raft.applied(this.store.appliedIndex);
       this.#reads.applied(this.store.appliedIndex);
+      if (this.#applier.isDue) this.#wake();
     }
-    if (this.#applier.isDue) this.#wake();
     for (const outcome of output.reads) this.#reads.settle(outcome, this.store.appliedIndex);
   }
 
@@ -494,6 +480,7 @@ export class Replica {
     if (entry.type === entryTypes.noop) this.#dropLeftStaged();
     this.#leaderClock.applied(entry, timeMs);
     this.#snapshots.applied(entry);
+    this.views.applied(entry.data.length);
     const pauseMs = this.#largeWrites.applied(entry.index, this.#ports.now());
     if (pauseMs !== undefined) this.#ports.later(pauseMs, () => this.#wake());
   }

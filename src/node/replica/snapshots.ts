@@ -1,6 +1,8 @@
 import { MokvError } from '../../shared/errors.ts';
-import { alternatingBuffers, encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
+import { alternatingBuffers, drainSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../kv/store.ts';
+import { treesOf } from '../kv/store-state.ts';
+import type { PinnedViews } from '../memory/pinned-views.ts';
 import type { MemoryPool } from '../memory/pool.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { entryOverheadBytes } from '../raft/log.ts';
@@ -61,6 +63,7 @@ const costs = {
 export class Snapshots {
   readonly #ports: ReplicaPorts;
   readonly #limits: SnapshotLimits;
+  readonly #views: PinnedViews;
   readonly #taken: () => void;
   #appliedTerm = 0;
   #bytesSince = 0;
@@ -70,9 +73,10 @@ export class Snapshots {
   #saving = false;
   #burst = new Burst();
 
-  constructor(ports: ReplicaPorts, limits: SnapshotLimits, taken: () => void) {
+  constructor(ports: ReplicaPorts, limits: SnapshotLimits, views: PinnedViews, taken: () => void) {
     this.#ports = ports;
     this.#limits = limits;
+    this.#views = views;
     this.#taken = taken;
   }
 
@@ -130,7 +134,12 @@ export class Snapshots {
     this.#revisionBefore = state.revision;
     this.#burst = new Burst();
     const dueBytes = dueBytesOf(store);
+    const held = this.#views.hold({
+      trees: [...treesOf(state), ...treesOf(state.staged)],
+      history: state.history,
+    });
     const saved: Done<void> = (error) => {
+      held[Symbol.dispose]();
       this.#saving = false;
       if (error !== undefined) {
         done(error, undefined);
@@ -144,9 +153,9 @@ export class Snapshots {
     };
     this.#ports.disk.saveSnapshot(
       meta,
-      encodeSnapshot(state, alternatingBuffers()),
+      drainSnapshot(state, alternatingBuffers()),
       saved,
-      () => raft.logRoom !== 'ample',
+      () => raft.logRoom !== 'ample' || this.#views.isUrgent,
     );
   }
 

@@ -7,6 +7,7 @@ import type { Retention } from '../kv/retention/retention.ts';
 import type { StoreView } from '../kv/store-state.ts';
 import type { Subjects } from '../kv/subjects.ts';
 import type { Item } from '../kv/tree/items.ts';
+import type { PinnedViews } from '../memory/pinned-views.ts';
 import type { MemoryPool } from '../memory/pool.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Pacer } from '../pacer/pacer.ts';
@@ -73,6 +74,8 @@ export interface LocalNode extends StoreClock {
   readonly storeBytes: number;
   readonly quota: StoreQuota;
   readonly memory: MemoryPool;
+  /** Whoever keeps a view across a pause registers it here. */
+  readonly views: PinnedViews;
   get(key: ByteString): Item | undefined;
   /** Whether the store has a key from `start` to before `end` whose time to live is over at `timeMs`. */
   hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean;

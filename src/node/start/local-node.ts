@@ -6,7 +6,7 @@ import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Done } from '../replica/ports.ts';
 import type { Replica } from '../replica/replica.ts';
-import type { ChangeListener, LocalNode } from '../server/local-node.ts';
+import type { ChangeListener, LocalNode, NodeStatus } from '../server/local-node.ts';
 
 interface Surroundings {
   readonly clientAddressOf: LocalNode['clientAddressOf'];
@@ -32,6 +32,7 @@ export function localNodeOf(
     pacer: replica.pacer,
     quota,
     memory: replica.memory,
+    views: replica.views,
     clientAddressOf,
     get isOutvoted() {
       return isOutvoted();
@@ -98,7 +99,7 @@ export function localNodeOf(
     view: () => replica.store.view(),
     viewAt: (revision) =>
       replica.pacer.run(
-        replica.store.stepsToViewAt(revision, quota.ownBytesMax / replica.store.bytes),
+        replica.views.guard((track) => replica.store.stepsToViewAt(revision, track)),
       ),
     followChanges: (listener) => changes.follow(listener),
     query: (query) => replica.store.query(query),
@@ -106,13 +107,17 @@ export function localNodeOf(
     leases: () => replica.store.leases(),
     outcomeOf: (request) => replica.store.outcomeOf(request),
     sessions: () => replica.store.sessions(),
-    status: () => ({
-      raft: replica.status(),
-      appliedIndex: replica.store.appliedIndex,
-      revision: replica.store.revision,
-      keys: replica.store.keys,
-      storeBytes: replica.store.bytes,
-    }),
+    status: () => statusOf(replica),
+  };
+}
+
+function statusOf(replica: Replica): NodeStatus {
+  return {
+    raft: replica.status(),
+    appliedIndex: replica.store.appliedIndex,
+    revision: replica.store.revision,
+    keys: replica.store.keys,
+    storeBytes: replica.store.bytes,
   };
 }
 

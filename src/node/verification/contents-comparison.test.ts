@@ -5,6 +5,7 @@ import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { newDataDirectory, removeDataDirectories } from '../../../test/support/data-directory.ts';
 import { until } from '../../../test/support/poll.ts';
 import { clusterId, leaderStatus } from '../../../test/support/raft/leader-status.ts';
+import { FakeNode } from '../../../test/support/server/fake-node.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { Store } from '../kv/store.ts';
@@ -42,6 +43,7 @@ async function clusterOf(names: readonly string[]) {
         timeMs: 0,
         clusterId,
         pacer: new Pacer(),
+        views: new FakeNode().views,
         transferLeadership: vi.fn(),
         status: () => ({ ...leaderStatus('n1', names), ...(name !== 'n1' && { peers: [] }) }),
       };

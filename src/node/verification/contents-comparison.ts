@@ -6,7 +6,7 @@ import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
 import { readSmallText } from '../../shared/small-file.ts';
 import type { Store } from '../kv/store.ts';
-import type { StateView } from '../kv/store-state.ts';
+import { treesOf } from '../kv/store-state.ts';
 import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import { isVoter, votersOf } from '../raft/membership/configuration.ts';
@@ -14,7 +14,14 @@ import { isReachable } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { PoolMember } from '../server/administration/gossip-service.ts';
 import { writeDataFile } from '../storage/directory.ts';
-import { type ContentsReport, reportOf, reportOn, tagOf } from './contents-report.ts';
+import {
+  type Contents,
+  type ContentsReport,
+  contentsOf,
+  reportOf,
+  reportOn,
+  tagOf,
+} from './contents-report.ts';
 import { judge, type Standings } from './standings.ts';
 
 const limits = {
@@ -33,7 +40,7 @@ export interface ComparisonOptions {
   readonly log: Logger;
   readonly replica: Pick<
     Replica,
-    'store' | 'pacer' | 'timeMs' | 'clusterId' | 'status' | 'transferLeadership'
+    'store' | 'views' | 'pacer' | 'timeMs' | 'clusterId' | 'status' | 'transferLeadership'
   >;
 }
 
@@ -60,7 +67,7 @@ export class ContentsComparison {
   #appliedPeriod = 0;
   #hashedPeriod = 0;
   /** The state that is hashed next. */
-  #due: StateView | undefined;
+  #due: { readonly state: Contents; readonly held: Disposable } | undefined;
   #isHashing = false;
   #own: ContentsReport | undefined;
 
@@ -118,19 +125,22 @@ export class ContentsComparison {
     this.#hashedPeriod = period;
     const isAlone = this.#options.replica.status().configuration.servers.length < 2;
     if (isAlone || performance.now() < this.#notBeforeMs) return;
-    this.#due = store.state();
+    const state = contentsOf(store.state());
+    this.#due?.held[Symbol.dispose]();
+    this.#due = { state, held: this.#options.replica.views.hold({ trees: treesOf(state) }) };
     if (!this.#isHashing) setImmediate(() => void this.#hashWhatIsDue());
     this.#isHashing = true;
   }
 
   async #hashWhatIsDue(): Promise<void> {
-    const { log } = this.#options;
+    const { log, replica } = this.#options;
     const { signal } = this.#stop;
-    for (let state = this.#due; state !== undefined; state = this.#due) {
+    for (let due = this.#due; due !== undefined; due = this.#due) {
+      using _held = due.held;
       this.#due = undefined;
       const startedMs = performance.now();
       try {
-        this.#own = await reportOn(state, this.#options.replica.pacer, signal);
+        this.#own = await reportOn(due.state, replica.pacer, signal, () => replica.views.isUrgent);
         log.debug(
           { ...this.#own, ms: Math.round(performance.now() - startedMs) },
           'contents hashed',

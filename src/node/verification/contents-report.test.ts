@@ -12,7 +12,12 @@ import { type Item, pack } from '../kv/tree/packed-item.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import { reportOf, reportOn, tagOf } from './contents-report.ts';
 
-const report = (state: StateView) => reportOn(state, new Pacer(), new AbortController().signal);
+const report = (state: StateView) =>
+  reportOn(
+    { ...state, items: state.items.clone(), retention: state.retention.clone() },
+    new Pacer(),
+    new AbortController().signal,
+  );
 
 it('is the same on a node that starts from snapshots, whatever was applied', async () => {
   await fc.assert(

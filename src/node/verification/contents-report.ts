@@ -1,7 +1,8 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { StateView } from '../kv/store-state.ts';
 import { messageOfSubjects } from '../kv/subjects.ts';
-import { contentFieldsOf, unpack } from '../kv/tree/packed-item.ts';
+import type { Items } from '../kv/tree/items.ts';
+import { contentFieldsOf, type PackedItem, unpack } from '../kv/tree/packed-item.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 
 const limits = {
@@ -22,20 +23,33 @@ export interface ContentsReport {
   readonly metadata: string;
 }
 
-/** Reads every item, with pauses for other work. What it hashes, and how, belongs to the format of the tag. */
+/** The parts of a state that are hashed. The history and the sessions would stay in memory for nothing. */
+export function contentsOf(state: StateView) {
+  const { items, leases, retention, subjects, revision, appliedIndex, appliedHash } = state;
+  return { items, leases, retention, subjects, revision, appliedIndex, appliedHash };
+}
+
+export type Contents = ReturnType<typeof contentsOf>;
+
+function* drainItems(items: Items): Generator<PackedItem> {
+  for (const piece of items.drain()) yield* piece.allPacked();
+}
+
+/** Drains the state, with pauses for other work unless `isUrgent`. What it hashes, and how, belongs to the format of the tag. */
 export async function reportOn(
-  state: StateView,
+  state: Contents,
   pacer: Pacer,
   signal: AbortSignal,
+  isUrgent: () => boolean = () => false,
 ): Promise<ContentsReport> {
   const values = new ChunkedHash();
   const metadata = new ChunkedHash();
   const slices = pacer.slices('background');
   const pause = async (): Promise<void> => {
-    await slices.next();
+    await slices.next(isUrgent() ? 'call' : 'background');
     signal.throwIfAborted();
   };
-  for (const packed of state.items.allPacked()) {
+  for (const packed of drainItems(state.items)) {
     values.add(contentFieldsOf(packed));
     // Not their bytes: an item keeps those that it had in a snapshot, which may spell out a 0.
     const {
@@ -56,7 +70,7 @@ export async function reportOn(
     metadata.add(`${id} ${alias} ${ttlMs} ${expiresAtMs} ${owner}\n`);
     if (slices.isOver()) await pause();
   }
-  for (const record of state.retention.records()) {
+  for (const record of state.retention.drain()) {
     metadata.add(record);
     if (slices.isOver(1 + (record.length >> 10))) await pause();
   }

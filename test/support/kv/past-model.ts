@@ -74,7 +74,7 @@ export class PastModel {
 
   /** A read of the past is right, or refused. Returns whether it was answered. */
   checkRead(present: StoreView, range: KeyRange, revision: number): boolean {
-    const view = resultOf(keptViewAt(present, range, revision, () => true));
+    const view = resultOf(keptViewAt(present, range, revision));
     if ('forgotten' in view) return false;
     const found = [...view.entries(range.start, range.end)].filter(([, item]) => !item.leaseId);
     assert.deepEqual(found, this.at(range, revision));

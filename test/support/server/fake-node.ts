@@ -12,6 +12,8 @@ import type { Lease } from '../../../src/node/kv/leases.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
+import { PinnedViews } from '../../../src/node/memory/pinned-views.ts';
+import type { MemoryPool } from '../../../src/node/memory/pool.ts';
 import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
 import type { OwnCurrency, RaftStatus } from '../../../src/node/raft/status.ts';
@@ -20,7 +22,7 @@ import { type ByteString, byteStringOfText } from '../../../src/shared/byte-stri
 import { MokvError } from '../../../src/shared/errors.ts';
 import { raiseVersion } from '../kv/store-model.ts';
 import { nodeInOrder } from '../raft/leader-status.ts';
-import { memoryPool } from './memory-pool.ts';
+import { memoryPool, poolWithPinnedLimit } from './memory-pool.ts';
 import { fixedQuota } from './quota.ts';
 
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
@@ -29,6 +31,7 @@ export class FakeNode implements LocalNode {
   readonly pacer = new Pacer();
   quota = fixedQuota(() => this.#store);
   memory = memoryPool();
+  views = this.#viewsIn(this.memory);
   term = 3;
   electionTimeoutMs = 1000;
   clusterId: string | undefined;
@@ -52,6 +55,20 @@ export class FakeNode implements LocalNode {
   proposal: (command: Command) => Promise<CommandOutcome> = async (command) => this.apply(command);
   readonly listeners = new Set<ChangeListener>();
   #store = new Store();
+
+  #viewsIn(pool: MemoryPool): PinnedViews {
+    const ports = {
+      now: () => performance.now(),
+      defer: queueMicrotask,
+      later: (delayMs: number, work: () => void) => setTimeout(work, delayMs),
+    };
+    return new PinnedViews({ pool, store: () => this.#store, ports, wake: () => undefined });
+  }
+
+  /** Views may pin this much. */
+  limitPinned(bytes: number): void {
+    this.views = this.#viewsIn(poolWithPinnedLimit(bytes));
+  }
 
   put(key: string, value: string | Uint8Array): void {
     this.putAll([[key, value]]);
@@ -82,6 +99,8 @@ export class FakeNode implements LocalNode {
       if (restored) listener.restored();
       else if (changes.length > 0) listener.changed(changes);
     }
+    this.views.applied(data.length);
+    this.views.mayApply();
     return outcomes;
   }
 
@@ -178,7 +197,7 @@ export class FakeNode implements LocalNode {
   }
 
   viewAt(revision: number): Promise<StoreView | undefined> {
-    return this.pacer.run(this.#store.stepsToViewAt(revision));
+    return this.pacer.run(this.views.guard((track) => this.#store.stepsToViewAt(revision, track)));
   }
 
   followChanges(listener: ChangeListener): () => void {

@@ -18,3 +18,9 @@ export function poolWithLimits(
   pool.limitOf = (consumer) => limits[consumer] ?? limitOf(consumer);
   return pool;
 }
+
+/** A pool in which views may pin this much, as next to a full store. */
+export function poolWithPinnedLimit(bytes: number): MemoryPool {
+  const pool = poolWithLimits({ pinned: bytes }, { pinned: bytes / 2 });
+  return Object.assign(pool, { storeMax: { ...pool.storeMax, bytes: 0 } });
+}

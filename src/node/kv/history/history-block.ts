@@ -38,6 +38,11 @@ export class HistoryBlock {
     this.#push(events, bytes);
   }
 
+  /** What all its revisions count in the size of the history. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** The last revision. */
   get last(): number {
     return this.#first + this.#ends.length - 1;

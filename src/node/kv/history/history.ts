@@ -29,6 +29,8 @@ export interface HistoryState extends Omit<History, 'since'> {
   readonly revision: number;
   /** How many all of its revisions have together. */
   readonly events: number;
+  /** The memory that it alone holds once the store has forgotten the changes up to this revision. */
+  bytesUpTo?(revision: number): number;
 }
 
 export function noHistory(revision: number): HistoryState {
@@ -163,6 +165,8 @@ export class RecentChanges implements History {
       revision: this.#revision,
       events: blocks.reduce((sum, block) => sum + block.eventsAfter(compactedRevision), 0),
       eventsAt: (revision) => eventsIn(blocks, revision),
+      bytesUpTo: (revision) =>
+        blocks.reduce((sum, { last, bytes }) => (last <= revision ? sum + bytes : sum), 0),
     };
   }
 

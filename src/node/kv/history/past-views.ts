@@ -1,5 +1,6 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
-import type { Items, ItemsView } from '../tree/items.ts';
+import type { Past } from '../transaction.ts';
+import type { Items } from '../tree/items.ts';
 import { pack } from '../tree/packed-item.ts';
 import { keyOfEvent } from './events.ts';
 import { type RecentChanges, type Undo, undoLogOf } from './history.ts';
@@ -22,16 +23,19 @@ export class PastViews {
   /** The one that was used last is at the end. */
   #views: PastView[] = [];
 
+  get trees(): Items[] {
+    return this.#views.map(({ items }) => items);
+  }
+
   /**
    * Yields after each event that it has undone, and returns the items. The caller may pause in between, or stop:
-   * the next one goes on from there. `history` must know the changes since the revision. Each view that is kept can
-   * come to take as much as the store, and there is room for `storesMax` of those.
+   * the next one goes on from there. `history` must know the changes since the revision. `track` is given the items first.
    */
   *at(
     revision: number,
     present: Items,
     history: RecentChanges,
-    storesMax: number = limits.viewsMax,
+    track?: (items: Items) => void,
   ): Generator<void, Items> {
     const view = this.#views.find((each) => each.revision === revision) ?? {
       revision,
@@ -39,7 +43,8 @@ export class PastViews {
       toUndo: undoLogOf(history.state(revision)),
       isComplete: false,
     };
-    this.#keep(view, storesMax);
+    track?.(view.items);
+    this.#keep(view);
     for (let next = view.toUndo.next(); !next.done; next = view.toUndo.next()) {
       const { event } = next.value;
       view.items.write(keyOfEvent(event), event.previous);
@@ -47,7 +52,7 @@ export class PastViews {
     }
     view.isComplete = true;
     // Views of other revisions may have taken its place meanwhile.
-    this.#keep(view, storesMax);
+    this.#keep(view);
     return view.items;
   }
 
@@ -55,7 +60,9 @@ export class PastViews {
    * For a transaction, which cannot pause. Unless `at` has made the view, nothing is undone until a range is read,
    * which only the node that answers does, and then only in that range.
    */
-  rangesAt(revision: number, present: Items, history: RecentChanges): Pick<ItemsView, 'entries'> {
+  rangesAt(revision: number, present: Items, history: RecentChanges): ReturnType<Past['at']> {
+    if (revision < Math.max(history.sharedRevision, history.compaction))
+      return { type: 'noRevision', why: 'compacted' };
     const known = this.#views.find((view) => view.revision === revision && view.isComplete);
     if (known !== undefined) return known.items;
     const { revision: last, eventsAt } = history.state(revision);
@@ -71,15 +78,18 @@ export class PastViews {
     return { entries: (start, end) => undone(start, end).entries(start, end) };
   }
 
+  clear(): void {
+    this.#views = [];
+  }
+
   /** Drops the views of revisions that the history does not reach. */
   forgetBefore(revision: number): void {
     if (this.#views.length === 0) return;
     this.#views = this.#views.filter((view) => view.revision >= revision);
   }
 
-  #keep(view: PastView, storesMax: number): void {
+  #keep(view: PastView): void {
     const others = this.#views.filter(({ revision }) => revision !== view.revision);
-    const count = Math.min(Math.max(Math.floor(storesMax), 1), limits.viewsMax);
-    this.#views = [...others, view].slice(-count);
+    this.#views = [...others, view].slice(-limits.viewsMax);
   }
 }

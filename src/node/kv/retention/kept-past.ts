@@ -2,9 +2,9 @@ import type { ByteString } from '../../../shared/byte-string.ts';
 import { allRevisions, type RevisionSpan } from '../history/history.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../key-range.ts';
 import { type Stamp, timeOf } from '../stamp.ts';
-import { readsOf, type StoreView } from '../store-state.ts';
-import type { Items } from '../tree/items.ts';
+import { readsOf, type StoreView, treesOf } from '../store-state.ts';
 import { type Item, pack } from '../tree/packed-item.ts';
+import type { Tree } from '../tree/unshared-bytes.ts';
 import { isGap, type KeptVersion } from './kept-record.ts';
 
 // What a view of the present store knows of the past. The generators yield after each key, so that others can be served.
@@ -12,6 +12,12 @@ import { isGap, type KeptVersion } from './kept-record.ts';
 /** What is not known at a revision: one key, or which keys the range had. */
 interface Forgotten {
   readonly forgotten: KeyRange;
+}
+
+interface KeptViewOptions {
+  readonly matters?: (key: ByteString) => boolean;
+  /** Is given the trees that the steps hold. */
+  readonly track?: (...trees: Tree[]) => void;
 }
 
 /**
@@ -22,11 +28,16 @@ export function* keptViewAt(
   present: StoreView,
   range: KeyRange,
   revision: number,
-  matters: (key: ByteString) => boolean,
+  { matters = () => true, track }: KeptViewOptions = {},
 ): Generator<void, StoreView | Forgotten> {
   const areKeysKnown = knowsKeysAt(present, range, revision);
   if (!areKeysKnown && !isOneKey(range)) return { forgotten: range };
-  const items = yield* unchangedSince(present, range, revision);
+  const items = present.items.clone();
+  track?.(...treesOf(present), items);
+  for (const [key, item] of present.entries(range.start, range.end)) {
+    if (item.modRevision > revision) items.write(key, undefined);
+    yield;
+  }
   for (const version of present.retention.kept.in(range)) {
     const { key, item } = version;
     yield;
@@ -38,19 +49,6 @@ export function* keptViewAt(
   if (isMissing && (!areKeysKnown || hasExisted(present.get(range.start), revision)))
     return { forgotten: range };
   return { ...present, ...readsOf(items), revision };
-}
-
-function* unchangedSince(
-  present: StoreView,
-  { start, end }: KeyRange,
-  revision: number,
-): Generator<void, Items> {
-  const items = present.items.clone();
-  for (const [key, item] of present.entries(start, end)) {
-    if (item.modRevision > revision) items.write(key, undefined);
-    yield;
-  }
-  return items;
 }
 
 function holdsAt({ item, endRevision }: KeptVersion, revision: number): boolean {
@@ -93,7 +91,7 @@ export function* isKeptUnchanged(
     if (revision > first && revision <= last) return false;
     yield;
   }
-  return !('forgotten' in (yield* keptViewAt(present, range, first, () => true)));
+  return !('forgotten' in (yield* keptViewAt(present, range, first)));
 }
 
 function knowsKeysAt({ retention }: StoreView, range: KeyRange, revision: number): boolean {

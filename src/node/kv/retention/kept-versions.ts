@@ -17,6 +17,10 @@ export class KeptVersions {
     this.#tree = tree;
   }
 
+  get root(): Items['root'] {
+    return this.#tree.root;
+  }
+
   get size(): number {
     return this.#tree.size;
   }
@@ -49,6 +53,11 @@ export class KeptVersions {
 
   *records(): Generator<Uint8Array> {
     for (const [, { value }] of this.#tree.entries()) yield bytesOf(value);
+  }
+
+  /** Like `records`, but removes them as it goes. */
+  *drain(): Generator<Uint8Array> {
+    for (const piece of this.#tree.drain()) yield* new KeptVersions(piece).records();
   }
 
   /** Replaces one of the same key and revision. */

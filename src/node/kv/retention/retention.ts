@@ -138,6 +138,12 @@ export class Retention {
     yield* this.kept.records();
   }
 
+  /** Like `records`, but removes the versions as it goes, so that a clone frees the pages that it has passed. */
+  *drain(): Generator<Uint8Array> {
+    yield* this.#rules.map(encodeRule);
+    yield* this.kept.drain();
+  }
+
   /** Takes one of `records`. Throws like `decodeKept`. */
   load(record: Uint8Array): void {
     const loaded = decodeKept(record);

@@ -8,7 +8,7 @@ import { keyOfEvent } from '../history/events.ts';
 import { type Undo, undoLogOf } from '../history/history.ts';
 import { messageOfSpans } from '../retention/leased-spans.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
-import type { StateView, StoreView } from '../store-state.ts';
+import { cloneView, type StateView, type StoreView } from '../store-state.ts';
 import { messageOfSubjects } from '../subjects.ts';
 import { leavesOf } from '../tree/item-tree.ts';
 import type { Items } from '../tree/items.ts';
@@ -53,7 +53,9 @@ export function encodeSnapshot(
   state: StateView,
   allocate?: Allocate,
 ): Generator<Uint8Array, void, undefined> {
-  return drainedChunks({ ...state, items: state.items.clone() }, new Chunks(allocate));
+  const { items, retention, staged } = state;
+  const clones = { items: items.clone(), retention: retention.clone(), staged: staged.clone() };
+  return drainSnapshot({ ...state, ...clones }, allocate);
 }
 
 type Allocate = (bytes: number) => Buffer;
@@ -70,8 +72,12 @@ export function alternatingBuffers(): Allocate {
   };
 }
 
-/** Uses up the keys of the state. Otherwise all pages that writes replace meanwhile would stay in memory. */
-function* drainedChunks(state: StateView, chunks: Chunks): Generator<Uint8Array, void, undefined> {
+/** Like `encodeSnapshot`, but empties the trees of the state as it goes, which frees the pages that writes have replaced. */
+export function* drainSnapshot(
+  state: StateView,
+  allocate?: Allocate,
+): Generator<Uint8Array, void, undefined> {
+  const chunks = new Chunks(allocate);
   chunks.add({ header: headerOf(state) });
   yield* chunks.full();
   for (const items of state.items.drain()) yield* itemChunks(chunks, items);
@@ -79,10 +85,15 @@ function* drainedChunks(state: StateView, chunks: Chunks): Generator<Uint8Array,
     chunks.add(message);
     yield* chunks.full();
   }
-  const staged = state.staged.items.entries();
-  for (let position = 0, cursor = staged.cursor(); position < staged.length; position += 1) {
-    chunks.addStaged(cursor.moveTo(position));
-    if (chunks.areFull) yield* chunks.full();
+  for (const items of state.staged.items.drain()) {
+    for (
+      let position = 0, cursor = items.entries().cursor();
+      position < items.size;
+      position += 1
+    ) {
+      chunks.addStaged(cursor.moveTo(position));
+      if (chunks.areFull) yield* chunks.full();
+    }
   }
   for (const undo of undoLogOf(state.history)) {
     chunks.addEvent(undo);
@@ -95,7 +106,12 @@ function* drainedChunks(state: StateView, chunks: Chunks): Generator<Uint8Array,
  * A backup has the keys, their retention, and the users and roles, in the same format. Leases, sessions and the login
  * key belong to their cluster.
  */
-export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
+export function encodeKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
+  return drainKeys(cloneView(view));
+}
+
+/** Like `encodeKeys`, but empties the view as it goes. */
+export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
   const { revision, keys, appliedHash, cluster, retention } = view;
   const subjects = [...view.subjects.byName.values()];
   const chunks = new Chunks();
@@ -111,8 +127,9 @@ export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefi
     },
   });
   yield* chunks.full();
-  yield* itemChunks(chunks, view.items.clone(), (record) => replaceLease(record, view));
-  for (const kept of retention.records()) {
+  for (const items of view.items.drain())
+    yield* itemChunks(chunks, items, (record) => replaceLease(record, view));
+  for (const kept of retention.drain()) {
     chunks.add({ kept });
     yield* chunks.full();
   }
@@ -241,8 +258,8 @@ function* upkeepOf(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, u
     yield { lease: { owner: bytesOf(owner), ...numbers } };
   }
   for (const client of state.sessions.clients()) yield* clientRecords(client);
-  for (const kept of state.retention.records()) yield { kept };
-  for (const stagedKept of state.staged.retention.records()) yield { stagedKept };
+  for (const kept of state.retention.drain()) yield { kept };
+  for (const stagedKept of state.staged.retention.drain()) yield { stagedKept };
   for (const stagedLease of state.staged.leases.values()) yield { stagedLease };
 }
 

@@ -37,6 +37,11 @@ export class ItemRange implements Iterable<ItemEntry> {
     return new ItemRange({ root, restoredRevision: 0 }, slots.length, (position) => position);
   }
 
+  /** The whole tree, which the range keeps in memory. */
+  get root(): Readonly<TreeNode> {
+    return this.#tree.root;
+  }
+
   /** From one position to before another, which may be beyond the end. */
   slice(from: number, to: number): ItemRange {
     const rankAt = this.#rankAt;

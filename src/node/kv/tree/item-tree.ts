@@ -79,10 +79,18 @@ export function* leavesOf(node: TreeNode, walk: Walk): Generator<TreeNode> {
   }
 }
 
-/** A key before which there are up to so many others, but a leaf at least. Undefined when that is all of them. */
-export function keyAfter(node: TreeNode, count: number): ByteString | undefined {
-  if (isLeaf(node) || node.size <= count) return undefined;
-  return keyAfter(childAt(node, 0), count) ?? node.separators[0];
+/** A key before which the items have a footprint of about so many bytes, but one item at least. Undefined: all do. */
+export function keyAfter(node: TreeNode, bytes: number): ByteString | undefined {
+  if (node.memoryBytes <= bytes) return undefined;
+  if (isLeaf(node)) {
+    const place = Math.ceil((node.size * bytes) / node.memoryBytes);
+    return place < node.size ? keyOf(itemAt(node, place)) : undefined;
+  }
+  let place = 0;
+  for (let left = bytes; childAt(node, place).memoryBytes <= left; place += 1)
+    left -= childAt(node, place).memoryBytes;
+  if (place > 0) return node.separators[place - 1];
+  return keyAfter(childAt(node, 0), bytes) ?? node.separators[0];
 }
 
 /** The item that expires first, and among equal ones that with the lowest key. */

@@ -60,7 +60,7 @@ describe('items', () => {
     const clone = items.clone();
     const left = new Set<number>();
     const drained = Array.from(
-      clone.drain(),
+      clone.drain(items.footprint.bytes / 4),
       (part) => left.add(clone.size) && [...part.allPacked()],
     );
     expectSame(drained.flat().map(keyOf), keys);

@@ -46,7 +46,7 @@ import {
 
 const limits = {
   /** Each cut copies a page, and a piece stays in memory until its last item is read. */
-  drainedAtOnce: 8192,
+  drainedBytes: 1024 * 1024,
 } as const;
 
 const firstKey = '' as ByteString;
@@ -173,9 +173,9 @@ export class Items implements ItemsView {
   }
 
   /** Removes all items, in parts and in order. A clone that is read this way frees the pages that it has passed. */
-  *drain(): Generator<Items, void, undefined> {
+  *drain(pieceBytes: number = limits.drainedBytes): Generator<Items, void, undefined> {
     while (this.#root.size > 0) {
-      const end = keyAfter(this.#root, limits.drainedAtOnce);
+      const end = keyAfter(this.#root, pieceBytes);
       yield this.removeRange(firstKey, end);
     }
   }

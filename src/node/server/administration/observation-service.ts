@@ -4,10 +4,9 @@ import { clusterService } from '../../../api/services.ts';
 import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { commit, version } from '../../../shared/version.ts';
-import type { StoreView } from '../../kv/store-state.ts';
+import { type StoreView, treesOf } from '../../kv/store-state.ts';
 import type { Journal, JournalEvent } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
-import type { Pacer } from '../../pacer/pacer.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
@@ -141,13 +140,14 @@ async function hash(
     revision: view.revision,
     appliedHash: applied.toString(16).padStart(14, '0'),
     ...(contents
-      ? { contentsHash: await contentsHash(view, node.pacer), contentsIndex: view.appliedIndex }
+      ? { contentsHash: await contentsHash(view, node), contentsIndex: view.appliedIndex }
       : {}),
   };
 }
 
 /** Hashes the length and the bytes of each key and value, with pauses in which other calls are served. */
-async function contentsHash(view: StoreView, pacer: Pacer): Promise<string> {
+async function contentsHash(view: StoreView, { pacer, views }: LocalNode): Promise<string> {
+  using held = views.read(treesOf(view));
   const digest = createHash('sha256');
   const lengths = Buffer.alloc(8);
   const slices = pacer.slices('call');
@@ -156,6 +156,7 @@ async function contentsHash(view: StoreView, pacer: Pacer): Promise<string> {
     lengths.writeUInt32BE(value.length, 4);
     digest.update(lengths).update(bytesOf(key)).update(bytesOf(value));
     if (slices.isOver()) await slices.next();
+    held.throwIfCancelled();
   }
   return digest.digest('hex');
 }

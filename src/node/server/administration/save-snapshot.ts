@@ -4,7 +4,7 @@ import { lengthBytes } from '../../../api/record-splitter.ts';
 import { version } from '../../../shared/version.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
-import type { StoreView } from '../../kv/store-state.ts';
+import { type StoreView, treesOf } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { LocalNode } from '../local-node.ts';
 import { checkContents } from '../refusals.ts';
@@ -20,8 +20,8 @@ export async function saveSnapshot(
   const { term } = node.status().raft;
   const source = { nodeId: node.id, version, term, timeMs: Date.now() };
   const slices = node.pacer.slices('bulk');
-  using _view = stream.holdView();
   const view = kept ? node.view() : { ...node.view(), retention: new Retention() };
+  using _view = node.views.read(treesOf(view), stream.reader);
   for (const part of snapshotParts(view, source)) {
     if (stream.cancelled) return;
     if (!stream.write(part, part.data?.length ?? lengthBytes)) await stream.drained();

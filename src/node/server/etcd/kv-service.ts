@@ -124,7 +124,7 @@ async function answer(
 ): Promise<MessageParts> {
   const result = await execute(context, call, request, operation);
   const query = queryOf(operation);
-  using room = query && onlyKeyOf(query) ? undefined : new ResponseRoom(call);
+  using room = query && onlyKeyOf(query) ? undefined : new ResponseRoom(call, context.node.views);
   try {
     return await new ResponseEncoder(room, context.node.pacer).encode(
       request,
@@ -145,13 +145,14 @@ async function streamRange(
 ): Promise<void> {
   const result = await execute(context, call, { requestRange: request }, rangeOf(request));
   invariant(result.type === 'range', 'a range is answered with a range');
-  using _view = stream.holdView();
+  const found = result.entries();
+  using _view = context.node.views.read([found], stream.reader);
   const slices = context.node.pacer.slices('bulk');
   let place: Disposable | undefined;
   using _place = { [Symbol.dispose]: () => place?.[Symbol.dispose]() };
   const selected = async (): Promise<Selection> => {
     using sorting = new ResponseRoom(call);
-    return await select(request, result.entries(), slices, (held, bytes) => {
+    return await select(request, found, slices, (held, bytes) => {
       if (held > limits.fewKeysMax) place ??= context.store.lists.take(call.user);
       return sorting.expect(bytes);
     });

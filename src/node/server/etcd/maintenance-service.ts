@@ -2,10 +2,9 @@ import { crc32 } from 'node:zlib';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { stringOf } from '../../../shared/stored-bytes.ts';
-import type { StoreView } from '../../kv/store-state.ts';
+import { type StoreView, treesOf } from '../../kv/store-state.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
-import type { Pacer } from '../../pacer/pacer.ts';
 import { type Authorization, permissionDenied } from '../access/authorization.ts';
 import { clusterObject } from '../access/policy-file.ts';
 import { transferLeadership } from '../administration/cluster-service.ts';
@@ -183,18 +182,24 @@ async function hashAt(
     header: member.header(),
     compactRevision: node.history.compaction || -1,
     hashRevision: view.revision,
-    hash: await hashOf(view, node.pacer, call),
+    hash: await hashOf(view, node, call),
   };
 }
 
 /** Covers the keys of one revision, and not their past, so that it does not depend on compactions. */
-async function hashOf(view: StoreView, pacer: Pacer, call: ServedCall): Promise<number> {
+async function hashOf(
+  view: StoreView,
+  { pacer, views }: MaintenanceContext['node'],
+  call: ServedCall,
+): Promise<number> {
+  using held = views.read(treesOf(view));
   const slices = pacer.slices('bulk');
   let hash = crc32(`${view.revision}`);
   for (const [key, { value, createRevision, modRevision, version, leaseId }] of view.entries()) {
     const numbers = [key.length, value.length, createRevision, modRevision, version, leaseId];
     hash = crc32(`${numbers} ${key}${stringOf(value)}`, hash);
     if (slices.isOver()) await slices.next();
+    held.throwIfCancelled();
     if (call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
   }
   return hash;

@@ -1,5 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/quantity.ts';
+import type { Tree } from '../../kv/tree/unshared-bytes.ts';
+import type { PinnedViews } from '../../memory/pinned-views.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import { outOfMemory, releaseSoon, sizes } from '../memory/call-memory.ts';
@@ -13,12 +15,16 @@ type Call = Pick<ServedCall, 'memory' | 'cancelled' | 'responseCopies'>;
  * if it outgrows that, all of the next. So no two wait for each other with half of what they need.
  */
 export class ResponseRoom implements Disposable {
+  /** The trees that the response is read from. */
+  readonly sources: Tree[] = [];
   readonly #call: Call;
+  readonly #views: PinnedViews | undefined;
   #bytes = 0;
   #large: Reservation | undefined;
   #huge: Reservation | undefined;
 
-  constructor(call: Call) {
+  constructor(call: Call, views?: PinnedViews) {
+    this.#views = views;
     this.#call = call;
   }
 
@@ -74,9 +80,11 @@ export class ResponseRoom implements Disposable {
 
   /** What the response is made of stays alive meanwhile. */
   async #wait(reservation: Reservation): Promise<void> {
-    const { memory } = this.#call;
     const ended = Promise.withResolvers<never>();
-    using _view = memory.node.views.hold(ended.reject);
+    using _view =
+      this.sources.length === 0
+        ? undefined
+        : this.#views?.read(this.sources, { cancel: ended.reject });
     await Promise.race([reservation.turn, ended.promise]);
     if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
   }

@@ -112,11 +112,10 @@ export class ResponseEncoder {
       }
       case 'range': {
         const range = request.requestRange ?? {};
-        const { entries, more, count } = await select(
-          range,
-          result.entries(),
-          this.#slices,
-          (_, bytes) => this.#room?.expect(bytes),
+        const found = result.entries();
+        this.#room?.sources.push(found);
+        const { entries, more, count } = await select(range, found, this.#slices, (_, bytes) =>
+          this.#room?.expect(bytes),
         );
         const head = pb.RangeResponse.encode({ header, more, count }).finish();
         return await this.#withKeys(head, keyTags.kvs, entries, range);

@@ -3,6 +3,7 @@ import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { snapshotHead } from '../../../api/snapshot-head.ts';
 import { version } from '../../../shared/version.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
+import { treesOf } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdVersion } from './method.ts';
@@ -19,8 +20,8 @@ export async function sendSnapshot(
   stream: ResponseStream<pb.ISnapshotResponse>,
 ): Promise<void> {
   await store.reads.barrier();
-  using _view = stream.holdView();
   const view = node.view();
+  using _view = node.views.read(treesOf(view), stream.reader);
   const { appliedIndex: index, revision, keys } = view;
   const origin = {
     index,

@@ -1,6 +1,7 @@
 import { statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { within } from '../../../shared/within.ts';
+import type { Reader } from '../../memory/pinned-views.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { sizes } from '../memory/call-memory.ts';
 import type { Reservation, Share } from '../memory/memory-queue.ts';
@@ -13,6 +14,8 @@ const limits = {
   /** A caller that reads nothing for this long has stalled, even if nobody waits for its memory. */
   idleMsMax: 30_000,
   idlePollMs: 1000,
+  /** When views pin too much, calls that have read nothing for this long are cancelled first. */
+  stalledReaderMs: 500,
   /** What a waiting response takes beside its bytes, about. */
   responseBytes: 256,
   /** Room that is not used within this time goes to others. */
@@ -54,10 +57,12 @@ export class ResponseStream<Response> {
     return this.#call.cancelled;
   }
 
-  /** Says that the call holds a view of the store, until the result is disposed of. That may cost the call its life. */
-  holdView(): Disposable {
-    const { transport } = this.#call;
-    return transport.memory.node.views.hold((error) => transport.cutOff(statusOf(error)));
+  /** The call as the holder of a view of the store. */
+  get reader(): Reader {
+    return {
+      cancel: (error) => this.#call.transport.cutOff(statusOf(error)),
+      isStalled: () => (this.#unread?.idleMs ?? 0) >= limits.stalledReaderMs,
+    };
   }
 
   /**

@@ -218,6 +218,7 @@ it.each([
     return stream;
   };
   overwrite(5);
+  server.node.limitPinned(7 * value.length);
   const readers = [await slowReader(), await slowReader()];
   expect(await Promise.all(readers.map(statusOf))).toEqual([
     expect.stringMatching(/was overwritten/),

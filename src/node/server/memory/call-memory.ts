@@ -3,7 +3,6 @@ import { overloaded } from '../../../shared/leader-errors.ts';
 import type { MemoryPool } from '../../memory/pool.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { ClientMemory, type WatchLimits } from './client-memory.ts';
-import { HeldViews, type ViewedStore } from './held-views.ts';
 import { MemoryQueue, type Probe, type Reservation, type Share } from './memory-queue.ts';
 
 export const sizes = {
@@ -95,11 +94,10 @@ export class CallMemory {
   readonly pool: MemoryPool;
   readonly queues: Readonly<Record<QueueName, CallQueue>>;
   readonly clients: ClientMemory;
-  readonly views: HeldViews;
   readonly #users = new Map<string, User>();
   #connections = 0;
 
-  constructor(node: ViewedStore & { readonly memory: MemoryPool }, limits: WatchLimits) {
+  constructor(node: { readonly memory: MemoryPool }, limits: WatchLimits) {
     const pool = node.memory;
     this.pool = pool;
     const all: CallQueue[] = [];
@@ -110,7 +108,6 @@ export class CallMemory {
     });
     this.queues = Object.fromEntries(named);
     this.clients = new ClientMemory(pool, limits);
-    this.views = new HeldViews(pool.storeMax.bytes / 3, node);
   }
 
   /** What each connection may send before it is asked to. Early connections keep more than their part for a while. */

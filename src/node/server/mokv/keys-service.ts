@@ -43,8 +43,14 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       awaitsLog: isPlainRead,
       ...rangeRules('list'),
       handle: (request, stream, call) =>
-        store.list(call, namedRange(request.range), consistencyOf(request), (listing) =>
-          rangeKeys(listing, request, node, stream),
+        store.list(
+          call,
+          {
+            range: namedRange(request.range),
+            consistency: consistencyOf(request),
+            reader: stream.reader,
+          },
+          (listing) => rangeKeys(listing, request, node, stream),
         ),
     }),
     unary({

@@ -38,8 +38,10 @@ export function kvRpcs(store: StoreService): Rpc[] {
       requires: { type: 'someKey', actions: ['consume'] },
       audit: { type: 'keys', usesOf: () => [readOf('list', allKeys)] },
       handle: (request, stream, call) =>
-        store.list(call, allKeys, consistencyOf(request), (listing) =>
-          listKeys(listing, node, stream),
+        store.list(
+          call,
+          { range: allKeys, consistency: consistencyOf(request), reader: stream.reader },
+          (listing) => listKeys(listing, node, stream),
         ),
     }),
     unary({

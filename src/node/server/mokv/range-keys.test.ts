@@ -346,11 +346,10 @@ describe('a search', () => {
   });
 });
 
-const ampleMemory = { room: () => undefined, holdView: () => ({ [Symbol.dispose]: () => {} }) };
+const ampleMemory = { room: () => undefined };
 
 class Sink implements ListStream<api.IGetResponse> {
   readonly room = ampleMemory.room;
-  readonly holdView = ampleMemory.holdView;
   readonly keys: string[] = [];
   cancelled = false;
   full = false;

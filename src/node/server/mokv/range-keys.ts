@@ -18,7 +18,7 @@ const limits = {
 
 export type ListStream<Response> = Pick<
   ResponseStream<Response>,
-  'cancelled' | 'write' | 'drained' | 'room' | 'holdView'
+  'cancelled' | 'write' | 'drained' | 'room'
 >;
 
 /** Answers a List request, with a message for each key. */
@@ -27,7 +27,6 @@ export async function listKeys(
   clock: StoreClock,
   stream: ListStream<api.IGetResponse>,
 ): Promise<void> {
-  using _view = stream.holdView();
   let hasRoom = true;
   await walk(
     listing,
@@ -52,7 +51,6 @@ export async function rangeKeys(
   clock: StoreClock,
   stream: ListStream<Buffer>,
 ): Promise<void> {
-  using _view = stream.holdView();
   const common: mokv.v1.IRangeResponse = {
     revision: listing.view.revision,
     restricted: false,

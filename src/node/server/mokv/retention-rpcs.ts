@@ -46,7 +46,7 @@ export function retentionRpcs(store: StoreService): Rpc[] {
       awaitsLog: () => true,
       ...rangeRules('list'),
       handle: ({ range, fromRevision }, stream, call) =>
-        store.list(call, namedRange(range), {}, (listing) =>
+        store.list(call, { range: namedRange(range), reader: stream.reader }, (listing) =>
           sendVersions(listing, fromRevision, node, stream),
         ),
     }),
@@ -56,7 +56,7 @@ export function retentionRpcs(store: StoreService): Rpc[] {
       isIdempotent: true,
       ...rangeRules('list'),
       handle: ({ range, timeMs, agoMs, nowMs }, call) =>
-        store.list(call, namedRange(range), {}, async (listing) => {
+        store.list(call, { range: namedRange(range) }, async (listing) => {
           const time = typeof timeMs === 'number' ? { timeMs } : { agoMs: agoMs ?? 0 };
           return { revision: await revisionAt(node, listing, time, nowMs), unambiguous: true };
         }),
@@ -96,7 +96,6 @@ async function sendVersions(
   clock: StoreClock,
   stream: ListStream<mokv.v1.IVersionsResponse>,
 ): Promise<void> {
-  using _view = stream.holdView();
   const { view, right, pacer } = listing;
   const slices = pacer.slices('bulk');
   const empty = () => new mokv.v1.VersionsResponse({ revision: view.revision });

@@ -3,7 +3,7 @@ import { keysService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { poll } from '../../../shared/poll.ts';
 import { isEmpty } from '../../kv/key-range.ts';
-import type { StoreView } from '../../kv/store-state.ts';
+import { type StoreView, treesOf } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
 import { compacted, invalid } from '../refusals.ts';
@@ -169,7 +169,7 @@ export class WatchCall implements WatchEncoder {
 
   async #sendInitial(view: StoreView): Promise<void> {
     const { node, watchHub } = this.#context;
-    using _view = this.#stream.holdView();
+    using _view = node.views.read(treesOf(view), this.#stream.reader);
     const slices = node.pacer.slices('bulk');
     let items = [];
     let bytes = 0;

@@ -4,6 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { notLeader } from '../../../shared/leader-errors.ts';
 import type { PastTime } from '../../../shared/past-time.ts';
 import { formatAge } from '../../../shared/quantity.ts';
+import { treesOf } from '../../kv/store-state.ts';
 import { interpretTime } from '../../kv/time/interpret-time.ts';
 import { resolveTime } from '../../kv/time/resolve-time.ts';
 import { advanceTimeline, type Timeline } from '../../kv/time/timeline.ts';
@@ -44,7 +45,10 @@ export async function revisionAt(
     throw invalid(`that time is still to come: the cluster has ${dateOf(timeline.wallMs)}`);
   }
   const found = await pacer.run(
-    resolveTime({ view, history: node.history, range }, interpretations),
+    node.views.guard((track) => {
+      track(...treesOf(view));
+      return resolveTime({ view, history: node.history, range }, interpretations);
+    }),
   );
   if (found.type === 'resolved') return found.revision;
   if (found.type === 'forgotten') throw notKept(node, range, dateOf(timeMs));

@@ -226,7 +226,11 @@ export class StoreReads {
 
   async #keptView(revision: number, range: KeyRange, allowed: KeyTest): Promise<StoreView> {
     const node = this.#node;
-    const view = await node.pacer.run(keptViewAt(node.view(), range, revision, allowed));
+    const view = await node.pacer.run(
+      node.views.guard((track) =>
+        keptViewAt(node.view(), range, revision, { matters: allowed, track }),
+      ),
+    );
     if ('forgotten' in view) throw notKept(node, view.forgotten, `revision ${revision}`);
     return view;
   }

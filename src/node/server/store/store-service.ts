@@ -8,6 +8,10 @@ import type {
   TransactionOperation,
   Write,
 } from '../../kv/commands/command.ts';
+
+import { treesOf } from '../../kv/store-state.ts';
+import type { Reader } from '../../memory/pinned-views.ts';
+
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -47,6 +51,13 @@ export interface StoreServiceOptions {
 export type KeyCommand = Command & (Write | Transaction);
 
 /** Reads keys after a barrier that they share, mostly at once. Fails like `StoreService.get`. */
+interface ListRequest {
+  readonly range: NamedRange;
+  readonly consistency?: Consistency;
+  /** Without it, the caller registers the view itself. */
+  readonly reader?: Reader;
+}
+
 export type KeyReader = (key: ByteString) => Found | Promise<Found>;
 
 /** Counts as one of its user's watches until it is disposed of. */
@@ -157,8 +168,7 @@ export class StoreService {
   /** Has `send` go through one state of a range, without the keys that the caller may not read. */
   async list<Result>(
     caller: Caller,
-    range: NamedRange,
-    consistency: Consistency,
+    { range, consistency = {}, reader }: ListRequest,
     send: (listing: Listing) => Promise<Result>,
   ): Promise<Result> {
     const uses = [readOf('list', range)];
@@ -166,11 +176,9 @@ export class StoreService {
       const right = new ReadRight(this.#authorization, caller.user, range, 'leaveOut');
       right.check();
       using _place = await this.lists.takeInTurn(caller.user);
-      const result = await send({
-        ...(await this.#reads.view(consistency, range, (key) => right.allows(key))),
-        right,
-        pacer: this.node.pacer,
-      });
+      const read = await this.#reads.view(consistency, range, (key) => right.allows(key));
+      using _view = reader && this.node.views.read(treesOf(read.view), reader);
+      const result = await send({ ...read, right, pacer: this.node.pacer });
       recordUses(this.#audit, caller, uses, {});
       return result;
     } catch (error) {

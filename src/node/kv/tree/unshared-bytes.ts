@@ -1,0 +1,93 @@
+import type { ByteString } from '../../../shared/byte-string.ts';
+import { leafFor } from './item-tree.ts';
+import { itemAt, placeOfItem } from './leaf-items.ts';
+import { keyOf } from './packed-item.ts';
+import { isLeaf, type TreeNode } from './tree-node.ts';
+
+/** In bytes. */
+const costs = {
+  /** A leaf without its items, and each of its slots. */
+  leaf: 300,
+  slot: 9,
+  /** A page or a long item without its contents. */
+  buffer: 420,
+} as const;
+
+/** Its multiples cover the unit interval evenly, so samples do not line up with leaves of equal size. */
+const goldenRatio = (Math.sqrt(5) - 1) / 2;
+
+export interface Tree {
+  readonly root: Readonly<TreeNode>;
+}
+
+/**
+ * Estimates the memory that only `tree` refers to, and none of the `others`. It takes one sample for each `strideBytes`
+ * of the tree's footprint. Estimates with different seeds have independent errors.
+ */
+export function estimateUnsharedBytes(
+  tree: Tree,
+  others: readonly Tree[],
+  strideBytes: number,
+  seed = 0,
+): number {
+  const roots = others.map(({ root }) => root).filter(({ size }) => size > 0);
+  if (roots.includes(tree.root)) return 0;
+  const samples = Math.ceil(tree.root.memoryBytes / strideBytes);
+  const stride = tree.root.memoryBytes / samples;
+  const offsetOf = (sample: number): number =>
+    sample < samples
+      ? (sample + (((sample + seed) * goldenRatio) % 1)) * stride
+      : Number.POSITIVE_INFINITY;
+  let sample = 0;
+  let offset = offsetOf(0);
+  let bytes = 0;
+  const visit = (node: TreeNode, start: number): void => {
+    let end = start;
+    for (const child of node.children) {
+      if (offset < end + child.memoryBytes) visit(child, end);
+      end += child.memoryBytes;
+    }
+    if (!isLeaf(node)) return;
+    for (const leafBytes = bytesOfLeaf(node); offset < start + node.memoryBytes; ) {
+      // The footprint is an upper bound, so the sample is scaled to what the leaf really takes.
+      const scale = leafBytes / node.memoryBytes;
+      if (!isShared(node, (offset - start) * scale, roots)) bytes += stride * scale;
+      sample += 1;
+      offset = offsetOf(sample);
+    }
+  };
+  visit(tree.root, 0);
+  return Math.round(bytes);
+}
+
+function bytesOfLeaf(leaf: TreeNode): number {
+  let bytes = bytesOfNode(leaf) + bytesOfPage(leaf);
+  for (const slot of leaf.slots) if (typeof slot !== 'number') bytes += slot.length + costs.buffer;
+  return bytes;
+}
+
+function bytesOfNode({ slots }: TreeNode): number {
+  return costs.leaf + costs.slot * slots.length;
+}
+
+function bytesOfPage({ page }: TreeNode): number {
+  return page.capacity === 0 ? 0 : page.capacity + costs.buffer;
+}
+
+/** Whether another tree has the byte at this offset of a leaf: its long items come first, then its page and its node. */
+function isShared(leaf: TreeNode, offset: number, roots: readonly TreeNode[]): boolean {
+  const isInOther = (key: ByteString, test: (other: TreeNode) => boolean): boolean =>
+    roots.some((root) => test(leafFor(root, key)));
+  let end = 0;
+  for (const slot of leaf.slots) {
+    if (typeof slot === 'number') continue;
+    end += slot.length + costs.buffer;
+    if (offset >= end) continue;
+    const key = keyOf(slot);
+    return isInOther(key, (other) => other.slots[placeOfItem(other, key)] === slot);
+  }
+  const isInPage = offset < end + bytesOfPage(leaf);
+  return isInOther(keyOf(itemAt(leaf, 0)), (other) =>
+    isInPage ? other.page === leaf.page : other === leaf,
+  );
+}
