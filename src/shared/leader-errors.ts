@@ -39,6 +39,14 @@ export function outvotedNode(id: string, metadata: Record<string, string> = {}):
   });
 }
 
+/** Why a node rejects a call after it has dropped its store to make room for a snapshot. */
+export function loadingSnapshot(metadata: Record<string, string> = {}): MokvError {
+  return new MokvError('UNAVAILABLE', 'this node is loading a snapshot', {
+    hint: 'retry, or use another server',
+    metadata,
+  });
+}
+
 /** Whether a call failed only because the node does not lead. Then nothing was done, and the leader can do it. */
 export function isForLeader(error: unknown): boolean {
   return error instanceof MokvError && isLeaderRefusal(error);

@@ -85,6 +85,7 @@ export const markNames = [
   'snapshotInstalled',
   'snapshotInstalledOverLog',
   'snapshotTaken',
+  'storeDroppedForSnapshot',
   'splitVote',
   'staleReadBehindLeader',
   'staleReadRefused',

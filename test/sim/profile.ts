@@ -25,6 +25,8 @@ export interface Profile {
   readonly bootstrapAll: boolean;
   readonly settings: RaftSettings;
   readonly snapshotEntriesMax: number;
+  /** No received snapshot fits next to the store, so a node drops its store first. */
+  readonly holdsOneStore: boolean;
   readonly tickMs: number;
   /** The average times of a message and of a sync without faults. */
   readonly latencyMeanMs: number;
@@ -86,6 +88,7 @@ export function profileOf(seed: number, minutes: number): Profile {
       { ...settingsOf(dice, { tickMs, latencyMeanMs, singleCommands }), preVote },
       diceOf(seed, 'log').pick([100_000, 1e9, 1e9]),
     ),
+    holdsOneStore: diceOf(seed, 'memory').chance(0.5),
     snapshotEntriesMax: Math.round(dice.magnitude(snapshotEntriesMin(sessions), 500)),
     tickMs,
     latencyMeanMs,

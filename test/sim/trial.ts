@@ -46,7 +46,7 @@ function areLevel(leader: RunningProcess, { machines }: TrialOptions): boolean {
   return machines.every(({ id, condition, process }) => {
     if (condition === 'damaged' || serverOf(configuration, id) === undefined) return true;
     const isMatched = peers.every((peer) => peer.id !== id || peer.matchIndex === lastIndex);
-    return isMatched && process?.replica.store.appliedIndex === lastIndex;
+    return isMatched && process?.replica.summary.appliedIndex === lastIndex;
   });
 }
 

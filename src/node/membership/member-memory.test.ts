@@ -24,7 +24,7 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
   const store = raiseVersion(new Store());
   const quota: MemberMemoryOptions['quota'] = { others: [] };
   const replica = {
-    store,
+    summary: store,
     status: () => ({ role: 'leader', configuration: { servers: members } }),
     propose: (command: Command, done: () => void) => {
       applyBatches(store, [[command]]);

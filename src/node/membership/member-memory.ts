@@ -9,10 +9,10 @@ import {
   type StateLimits,
   stateBytesMin,
 } from '../kv/state-limits.ts';
-import type { Store } from '../kv/store.ts';
 import { storeBudgetOf } from '../memory/budget.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { StoreSummary } from '../replica/store-summary.ts';
 import { gossipTags, isOfOtherCluster, joinTokenOf } from './reconcile-steps.ts';
 import type { GossipPool } from './reconciler.ts';
 
@@ -46,7 +46,7 @@ function memoryOfTag(tag = ''): MemberMemory | undefined {
 export interface MemberMemoryOptions {
   readonly id: string;
   readonly pool: Pick<GossipPool, 'members'>;
-  readonly replica: Pick<Replica, 'status' | 'store' | 'propose'>;
+  readonly replica: Pick<Replica, 'status' | 'summary' | 'propose'>;
   readonly quota: Pick<StoreQuota, 'others'>;
   readonly log: Logger;
 }
@@ -76,11 +76,11 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
     const { configuration, cluster, role } = replica.status();
     const members = configuration.servers.map((server) => server.id);
     learn(members, cluster?.id);
-    const { clusterVersion, limits: inForce } = replica.store;
+    const { clusterVersion, limits: inForce } = replica.summary;
     if (role !== 'leader' || isProposing || clusterVersion < clusterVersions.longRun) return;
     const next = nextLimits(
       inForce,
-      members.map((name) => wantedBy(known.get(name), replica.store)),
+      members.map((name) => wantedBy(known.get(name), replica.summary)),
     );
     if (areSameLimits(next, inForce)) return;
     isProposing = true;
@@ -96,7 +96,7 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
 /** Sessions seldom fill. So a small member that was told nothing leaves them their default until they outgrow its room. */
 function wantedBy(
   member: MemberMemory | undefined,
-  { limits: inForce, sessionsBytes }: Store,
+  { limits: inForce, sessionsBytes }: StoreSummary,
 ): StateLimits {
   if (member === undefined) return inForce;
   const hasDefault = inForce.sessionsBytes === defaultStateLimits.sessionsBytes;

@@ -10,6 +10,7 @@ const limits = {
 
 interface ServingNode {
   readonly isOutvoted: boolean;
+  readonly hasStore: boolean;
   status(): { readonly raft: RaftStatus; readonly appliedIndex: number };
   readBarrier(): Promise<void>;
 }
@@ -45,6 +46,7 @@ export class Readiness {
     if (this.#node.isOutvoted) {
       return { type: 'notReady', reason: 'its contents differ from those of the majority' };
     }
+    if (!this.#node.hasStore) return { type: 'notReady', reason: 'loading a snapshot' };
     if (this.#drained) return { type: 'notReady', reason: 'drained by an operator' };
     if (raft.leader === undefined) {
       return { type: 'notReady', reason: `no leader is known in term ${raft.term}` };

@@ -55,6 +55,11 @@ export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserve
       log.info({ index, term, ms }, 'snapshot saved');
       journal.record({ type: 'snapshot', text: `snapshot at ${index} saved in ${ms} ms` });
     },
+    storeDropped: ({ index }) =>
+      log.info(
+        { index },
+        'store dropped to make room for a snapshot; not ready until it is loaded',
+      ),
     snapshotRestored: ({ index, term }) => {
       log.info({ index, term }, 'snapshot restored');
       journal.record({ type: 'restore', text: `snapshot at ${index} received and restored` });

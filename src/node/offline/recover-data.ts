@@ -23,14 +23,27 @@ export interface Recovery {
   readonly state: StateView;
 }
 
-/** Plans what `recover` will write, and changes nothing. `address` is used if the node is not in the configuration. */
+export type Recoverable<Data> = Omit<Data, 'store'> & { readonly state: StateView };
+
+/** Replaces the store by its state, so that `planRecovery` can free the keys as it copies them. */
+export function recoverable<Data extends DiskContents>({
+  store,
+  ...rest
+}: Data): Recoverable<Data> {
+  return { ...rest, state: store.state() };
+}
+
+/**
+ * Plans what `recover` will write, and changes nothing on disk. It takes the keys out of `data.state`. `address` is used
+ * if the node is not in the configuration.
+ */
 export function planRecovery(
-  data: DiskContents,
+  data: Recoverable<DiskContents>,
   address: string,
   random: Random,
   timeMs: number,
 ): Recovery {
-  const { nodeId, servers, durable, last, store } = data;
+  const { nodeId, servers, durable, last, state } = data;
   const known = servers.find(({ id }) => id === nodeId);
   const self = { id: nodeId, address: known?.address ?? address, suffrage: 'voter' } as const;
   const cluster = { id: newClusterId(random), version: clusterVersions.current };
@@ -44,7 +57,7 @@ export function planRecovery(
       configurationIndex: index,
       cluster,
     },
-    state: { ...raiseRevisions(store.state(), timeMs), cluster },
+    state: { ...raiseRevisions(state, timeMs), cluster },
   };
 }
 
@@ -55,7 +68,7 @@ export function planRecovery(
  * to it. @returns the subdirectory.
  */
 export async function recover(
-  { dataDir, nodeId, cluster, durable, last }: OfflineData,
+  { dataDir, nodeId, cluster, durable, last }: Omit<OfflineData, 'store'>,
   { snapshot, state, cluster: newCluster }: Recovery,
 ): Promise<string> {
   const name = `${cluster?.id ?? 'unnamed'}-${last.term}-${last.index}`;

@@ -7,6 +7,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { raiseRevisions } from '../kv/snapshot/raise-revisions.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
+import type { StateView } from '../kv/store-state.ts';
 import { noSubjects, subjectsAt } from '../kv/subjects.ts';
 import { markRestored } from '../membership/restored-node.ts';
 import { subjectsToRestore } from '../server/administration/backup-reader.ts';
@@ -44,9 +45,7 @@ export async function planRestore(
   data: AsyncIterable<Uint8Array>,
   withUsers = false,
 ): Promise<Recovery> {
-  const reader = new SnapshotReader(start.index);
-  for await (const piece of data) reader.push(piece);
-  const backup = reader.finish().state();
+  const backup = await readState(data);
   const subjects = withUsers
     ? subjectsAt(1, subjectsToRestore([...backup.subjects.byName.values()]))
     : noSubjects;
@@ -63,6 +62,13 @@ export async function planRestore(
     // The lost cluster went on after its backup, and its clients may remember later revisions.
     state: { ...raiseRevisions(backup, Date.now()), cluster, subjects },
   };
+}
+
+/** A function of its own, so that neither the reader nor the store keeps the keys in memory afterwards. */
+async function readState(data: AsyncIterable<Uint8Array>): Promise<StateView> {
+  const reader = new SnapshotReader(start.index);
+  for await (const piece of data) reader.push(piece);
+  return reader.finish().state();
 }
 
 /** Makes an empty data directory that of the planned cluster. After a failure it is empty again. */

@@ -1,23 +1,36 @@
 import { invariant } from '../../shared/invariant.ts';
+import { loadingSnapshot } from '../../shared/leader-errors.ts';
 import type { CommandOutcome } from '../kv/commands/command.ts';
+import type { Footprint } from '../kv/footprint.ts';
 import { AppliedHashes } from '../kv/running-hash.ts';
 import type { Store } from '../kv/store.ts';
+import type { PinnedViews } from '../memory/pinned-views.ts';
+import type { MemoryPool } from '../memory/pool.ts';
 import { pacing } from '../pacer/pacer.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
-import type { ReplicaPorts } from './ports.ts';
+import type { Done, ReplicaPorts } from './ports.ts';
+import { type StoreSummary, summaryOf } from './store-summary.ts';
 
 const limits = {
   /** The work to apply an entry, and each command in it, beside their data, as bytes. */
   entryBytes: 64,
   commandBytes: 128,
+  /** The heap has room for this many full stores. */
+  storesOnHeap: 2,
 } as const;
 
 interface ApplyListener {
   /** `timeMs` is the clock of the store, if the entry has moved it. */
   applied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void;
+  dropped(): void;
   restored(meta: SnapshotMeta): void;
   /** Runs work that follows the load of a snapshot, and may throw, and then a turn. */
   resume(work: () => void): void;
+}
+
+interface ApplierMemory {
+  readonly memory: MemoryPool;
+  readonly views: PinnedViews;
 }
 
 /** Brings the store up to what is committed, by entries and by snapshots. */
@@ -25,20 +38,50 @@ export class Applier {
   readonly #ports: ReplicaPorts;
   readonly #listener: ApplyListener;
   readonly #hashes = new AppliedHashes();
-  #store: Store;
+  readonly #memory: MemoryPool;
+  readonly #views: PinnedViews;
+  /** Undefined from the drop of a store until the next one is loaded. */
+  #store: Store | undefined;
+  #summary: StoreSummary;
   /** Committed entries that wait for a snapshot to be loaded, or for the next turn. */
   #waiting: Entry[] = [];
   /** The newest snapshot that is to be restored. It is loaded when the load of an older one has ended. */
   #restoring: SnapshotMeta | undefined;
+  /** Continues a load that waits for the views of the dropped store. */
+  #paused: Done<void> | undefined;
+  #isStopped = false;
 
-  constructor(store: Store, ports: ReplicaPorts, listener: ApplyListener) {
+  constructor(
+    store: Store,
+    ports: ReplicaPorts,
+    { memory, views }: ApplierMemory,
+    listener: ApplyListener,
+  ) {
     this.#store = store;
+    this.#summary = store;
+    this.#memory = memory;
+    this.#views = views;
     this.#ports = ports;
     this.#listener = listener;
   }
 
+  /** @throws UNAVAILABLE unless `hasStore` */
   get store(): Store {
+    if (this.#store === undefined) throw loadingSnapshot();
     return this.#store;
+  }
+
+  get hasStore(): boolean {
+    return this.#store !== undefined;
+  }
+
+  get summary(): StoreSummary {
+    return this.#summary;
+  }
+
+  /** Reads up to this index may be answered. Without a store, all of them wait for the snapshot. */
+  get readableIndex(): number {
+    return this.#store?.appliedIndex ?? 0;
   }
 
   get isRestoring(): boolean {
@@ -65,6 +108,12 @@ export class Applier {
     if (!isLoading) this.#load(meta);
   }
 
+  /** Cancels a load, so that it closes its file. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#unpause();
+  }
+
   /** Applies one slice. A node that starts has a whole log to apply, and must answer others meanwhile. */
   applySome(): void {
     // A few bytes can be much work, as those of an expiry are.
@@ -82,7 +131,7 @@ export class Applier {
 
   /** Returns how many commands the entry had. */
   #apply(entry: Entry): number {
-    const store = this.#store;
+    const { store } = this;
     invariant(entry.index === store.appliedIndex + 1, 'entries are applied without a gap');
     const beforeMs = store.timeMs;
     let outcomes: readonly CommandOutcome[] = [];
@@ -96,15 +145,16 @@ export class Applier {
   }
 
   #applyCommands(entry: Entry): readonly CommandOutcome[] {
-    const { outcomes, changes, restored } = this.#store.apply(entry);
+    const { outcomes, changes, restored } = this.store.apply(entry);
     if (restored) this.#ports.observer.storeReplaced();
     if (changes.length > 0) this.#ports.observer.changed(changes);
     return outcomes;
   }
 
   #load(meta: SnapshotMeta): void {
-    this.#ports.disk.loadSnapshot(meta, (error, store) => {
+    const loaded: Done<Store> = (error, store) => {
       this.#listener.resume(() => {
+        this.#memory.used.incoming = 0;
         if (this.#restoring !== undefined && this.#restoring !== meta) {
           this.#load(this.#restoring);
           return;
@@ -113,12 +163,51 @@ export class Applier {
         invariant(store !== undefined, 'a loaded snapshot is a store');
         this.#restored(meta, store);
       });
-    });
+    };
+    this.#ports.disk.loadSnapshot(meta, loaded, (needed, proceed) =>
+      this.#reserve(meta, needed, proceed),
+    );
+  }
+
+  /** The old store serves for as long as both fit (docs/internals/decisions.md, "A follower drops its store"). */
+  #reserve(meta: SnapshotMeta, needed: Footprint, proceed: Done<void>): void {
+    if (this.#isStopped || this.#restoring !== meta) {
+      proceed(new Error('the snapshot is no longer needed'), undefined);
+      return;
+    }
+    this.#memory.used.incoming = needed.bytes;
+    if (this.#store !== undefined && !this.#fitsNextTo(this.#store, needed)) this.#drop(meta);
+    this.#paused = proceed;
+    if (this.hasStore) this.#unpause();
+    else this.#views.whenWithinLimit(() => this.#unpause());
+  }
+
+  #unpause(): void {
+    const proceed = this.#paused;
+    this.#paused = undefined;
+    proceed?.(undefined, undefined);
+  }
+
+  #fitsNextTo({ footprint, stagedFootprint }: Store, needed: Footprint): boolean {
+    const memory = this.#memory;
+    const heapBytes = footprint.heapBytes + stagedFootprint.heapBytes + needed.heapBytes;
+    return (
+      needed.bytes <= memory.limitOf('incoming') &&
+      heapBytes <= limits.storesOnHeap * memory.storeMax.heapBytes
+    );
+  }
+
+  #drop(meta: SnapshotMeta): void {
+    this.#summary = summaryOf(this.store);
+    this.#store = undefined;
+    this.#listener.dropped();
+    this.#ports.observer.storeDropped?.(meta);
   }
 
   #restored(meta: SnapshotMeta, store: Store): void {
     this.#restoring = undefined;
     this.#store = store;
+    this.#summary = store;
     this.#ports.observer.snapshotRestored(meta);
     this.#ports.observer.storeReplaced();
     this.#listener.restored(meta);

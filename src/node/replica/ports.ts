@@ -1,3 +1,4 @@
+import type { Footprint } from '../kv/footprint.ts';
 import type { RevisionChange } from '../kv/history/history.ts';
 import type { Store } from '../kv/store.ts';
 import type { Pacer } from '../pacer/pacer.ts';
@@ -47,13 +48,21 @@ export interface ReplicaDisk {
     done: Done<void>,
     isUrgent: () => boolean,
   ): void;
-  loadSnapshot(meta: SnapshotMeta, done: Done<Store>): void;
+  loadSnapshot(meta: SnapshotMeta, done: Done<Store>, reserve: Reserve): void;
 }
+
+/**
+ * Is called after each chunk of a snapshot, with an estimate of what the whole store will take. The load continues
+ * when `proceed` is called, or fails with its error.
+ */
+export type Reserve = (needed: Footprint, proceed: Done<void>) => void;
 
 export interface ReplicaObserver {
   raftEvent(event: RaftEvent): void;
   writeDurable(durationMs: number, entries: number): void;
   snapshotSaved(meta: SnapshotMeta, durationMs: number): void;
+  /** The store was dropped, because that of this snapshot does not fit next to it. */
+  storeDropped?(meta: SnapshotMeta): void;
   snapshotRestored(meta: SnapshotMeta): void;
   /** After each entry, which is the last one in this store. */
   applied?(store: Store): void;

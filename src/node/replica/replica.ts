@@ -1,7 +1,7 @@
 import type { Command, CommandOutcome } from '../kv/commands/command.ts';
 import { type CommandFormat, encodeCommands } from '../kv/commands/command-codec.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
-import type { Store } from '../kv/store.ts';
+import { Store } from '../kv/store.ts';
 import { PinnedViews } from '../memory/pinned-views.ts';
 import type { MemoryPool } from '../memory/pool.ts';
 import type { Pacer } from '../pacer/pacer.ts';
@@ -23,6 +23,7 @@ import type { Done, ReplicaPorts } from './ports.ts';
 import { Proposals, stopping } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type SnapshotLimits, Snapshots } from './snapshots.ts';
+import type { StoreSummary } from './store-summary.ts';
 import { syncMemory } from './sync-memory.ts';
 
 const limits = {
@@ -81,13 +82,15 @@ export class Replica {
     );
     this.views = new PinnedViews({
       pool: memory,
-      store: () => this.store,
+      // After the store is dropped, all that the views hold is pinned.
+      store: () => (this.hasStore ? this.store : new Store()),
       ports,
       wake: () => this.#wake(),
     });
     this.#snapshots = new Snapshots(ports, snapshotLimits, this.views, () => this.#wake());
-    this.#applier = new Applier(store, ports, {
+    this.#applier = new Applier(store, ports, this, {
       applied: (entry, outcomes, timeMs) => this.#applied(entry, outcomes, timeMs),
+      dropped: () => syncMemory(memory, undefined, raft),
       restored: (meta) => this.#restored(meta),
       resume: (work) =>
         this.#guard(() => {
@@ -97,8 +100,18 @@ export class Replica {
     });
   }
 
+  /** @throws UNAVAILABLE unless `hasStore`. Timers, status and metrics read `summary` instead. */
   get store(): Store {
     return this.#applier.store;
+  }
+
+  /** False while a snapshot is loaded that did not fit next to the old store. */
+  get hasStore(): boolean {
+    return this.#applier.hasStore;
+  }
+
+  get summary(): StoreSummary {
+    return this.#applier.summary;
   }
 
   get pacer(): Pacer {
@@ -119,7 +132,7 @@ export class Replica {
   }
 
   get isHeldUp(): boolean {
-    return this.#raft.isHeldUp;
+    return this.#raft.isHeldUp || !(this.hasStore || this.#raft.isLeader);
   }
 
   get settings(): Raft['settings'] {
@@ -144,12 +157,12 @@ export class Replica {
   #timeAt(wallMs: number): number {
     const now = this.#ports.now();
     const leaderMs = this.#raft.isLeader ? undefined : this.#leaderClock.at(now);
-    return this.#clock.timeMs({ storeMs: this.store.timeMs, wallMs: leaderMs ?? wallMs, now });
+    return this.#clock.timeMs({ storeMs: this.summary.timeMs, wallMs: leaderMs ?? wallMs, now });
   }
 
   /** The leader's clock when it confirmed the last read barrier, or at the last batch if that is later. */
   get barrierTimeMs(): number {
-    return Math.max(this.#leaderClock.readTimeMs, this.store.timeMs);
+    return Math.max(this.#leaderClock.readTimeMs, this.summary.timeMs);
   }
 
   /** The time since the last batch that this node proposed; 0 unless it leads. */
@@ -242,7 +255,7 @@ export class Replica {
     return this.#raft.lastEntries(count);
   }
 
-  /** Takes a snapshot, and answers with its index when it is durable. */
+  /** Takes a snapshot, and answers with its index when it is durable. @throws like `store` */
   takeSnapshot(done: Done<number>, { isRenewal } = { isRenewal: false }): void {
     this.#snapshots.take(this.#raft, this.store, done, isRenewal);
   }
@@ -287,10 +300,10 @@ export class Replica {
       const now = this.#ports.now();
       this.#raft.tick(now);
       if (!this.#raft.isLeader) this.#leaveProposals(now);
-      if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.store.timeMs, now });
+      if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.summary.timeMs, now });
       this.#expire();
       this.#pump();
-      syncMemory(this.memory, this.store, this.#raft);
+      syncMemory(this.memory, this.hasStore ? this.store : undefined, this.#raft);
       this.views.tick();
     });
   }
@@ -298,6 +311,7 @@ export class Replica {
   stop(): void {
     this.#stopped = true;
     this.#delayedSends.stop();
+    this.#applier.stop();
     this.#proposals.abandon();
     this.#reads.abandon();
   }
@@ -344,7 +358,7 @@ export class Replica {
    * peer.
    */
   #propose(now: number): void {
-    if (this.#raft.isLeader && this.#raft.logRoom === 'none') {
+    if (this.#raft.isLeader && (this.#raft.logRoom === 'none' || this.#applier.isRestoring)) {
       // Nobody can renew a lease now, so this time does not count for leases.
       this.#elapsed.logged(this.elapsedMs);
       return;
@@ -359,10 +373,8 @@ export class Replica {
     for (const [place, waiting] of batches.entries()) {
       const commands = waiting.map(({ command }) => command);
       const { elapsedMs } = this;
-      const data = encodeCommands(format, commands, timeMs, {
-        elapsedMs,
-        aheadMs: timeMs - wallMs,
-      });
+      const aheadMs = timeMs - wallMs;
+      const data = encodeCommands(format, commands, timeMs, { elapsedMs, aheadMs });
       const answer = this.#raft.propose([data], now);
       if (answer.type !== 'proposed') {
         this.#proposals.refused(batches.slice(place).flat(), answer);
@@ -390,7 +402,7 @@ export class Replica {
       now,
       isLeader && this.views.isTight,
     );
-    const isRestoring = this.#proposals.isFinishingRestore && this.store.stagedBytes > 0;
+    const isRestoring = this.#proposals.isFinishingRestore && this.summary.stagedBytes > 0;
     const isCurrent = this.#appliedTerm === this.term && !isRestoring;
     const mustWait = isLeader ? waitsForExpiry(this.store, timeMs, isCurrent) : undefined;
     return this.#proposals.takeBatches(format, allowance, mustWait);
@@ -406,7 +418,7 @@ export class Replica {
   }
 
   #expire(): void {
-    if (!this.#raft.isLeader) return;
+    if (!this.#raft.isLeader || this.#applier.isRestoring) return;
     const { term } = this;
     const command = this.#expiry.due(this.store, this);
     if (command === undefined) return;
@@ -425,7 +437,7 @@ export class Replica {
    * stay in the memory of all nodes.
    */
   #dropLeftStaged(): void {
-    if (this.#raft.isLeader && this.store.stagedBytes > 0) this.propose(dropStaged, () => {});
+    if (this.#raft.isLeader && this.summary.stagedBytes > 0) this.propose(dropStaged, () => {});
   }
 
   /** Sends, writes and applies in this order, so that the peers and the disk work while this node applies. */
@@ -451,7 +463,7 @@ export class Replica {
       this.#reads.applied(this.store.appliedIndex);
       if (this.#applier.isDue) this.#wake();
     }
-    for (const outcome of output.reads) this.#reads.settle(outcome, this.store.appliedIndex);
+    for (const outcome of output.reads) this.#reads.settle(outcome, this.#applier.readableIndex);
   }
 
   #write(): void {

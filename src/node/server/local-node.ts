@@ -37,6 +37,11 @@ export interface LocalNode extends StoreClock {
   readonly isHeldUp: boolean;
   /** Its contents differ from those of the majority, so nothing may be answered from them. */
   readonly isOutvoted: boolean;
+  /**
+   * False while it loads a snapshot that did not fit next to its store. Reading keys, leases, sessions, retention or
+   * events then throws UNAVAILABLE. Revisions, sizes, clocks and subjects keep their last values.
+   */
+  readonly hasStore: boolean;
   /** Where clients reach a server of the Raft configuration. */
   clientAddressOf(server: { readonly id: string; readonly address: string }): string;
   /**

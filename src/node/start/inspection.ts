@@ -9,8 +9,8 @@ export function inspectionOf(replica: Replica): LogInspection {
   return {
     hashAt: (index) => replica.hashAt(index),
     whenApplied: async (index, timeoutMs) => {
-      if (await poll(timeoutMs, () => replica.store.appliedIndex >= index || undefined)) return;
-      throw notApplied(index, replica.store.appliedIndex);
+      if (await poll(timeoutMs, () => replica.summary.appliedIndex >= index || undefined)) return;
+      throw notApplied(index, replica.summary.appliedIndex);
     },
     lastEntries: (count) => {
       const { entries, firstIndex } = replica.lastEntries(count);

@@ -37,6 +37,9 @@ export function localNodeOf(
     get isOutvoted() {
       return isOutvoted();
     },
+    get hasStore() {
+      return replica.hasStore;
+    },
     get clusterId() {
       return replica.clusterId;
     },
@@ -50,7 +53,7 @@ export function localNodeOf(
       return replica.settings.electionTimeoutMs;
     },
     get revision() {
-      return replica.store.revision;
+      return replica.summary.revision;
     },
     get timeMs() {
       return replica.timeMs;
@@ -68,28 +71,28 @@ export function localNodeOf(
       return replica.barrierTimeMs;
     },
     get lastBatchMs() {
-      return replica.store.timeMs;
+      return replica.summary.timeMs;
     },
     get leaseClockMs() {
-      return replica.store.leaseClockMs;
+      return replica.summary.leaseClockMs;
     },
     get elapsedMs() {
       return replica.elapsedMs;
     },
     get clusterVersion() {
-      return replica.store.clusterVersion;
+      return replica.summary.clusterVersion;
     },
     get storeBytes() {
-      return replica.store.bytes;
+      return replica.summary.bytes;
     },
     get subjects() {
-      return replica.store.subjects;
+      return replica.summary.subjects;
     },
     get retention() {
       return replica.store.retention;
     },
     get history() {
-      return replica.store.history;
+      return replica.summary.history;
     },
     propose: (command) => promised((done) => submit(command, done)),
     submit,
@@ -112,13 +115,8 @@ export function localNodeOf(
 }
 
 function statusOf(replica: Replica): NodeStatus {
-  return {
-    raft: replica.status(),
-    appliedIndex: replica.store.appliedIndex,
-    revision: replica.store.revision,
-    keys: replica.store.keys,
-    storeBytes: replica.store.bytes,
-  };
+  const { appliedIndex, revision, keys, bytes: storeBytes } = replica.summary;
+  return { raft: replica.status(), appliedIndex, revision, keys, storeBytes };
 }
 
 export function promised<Result>(start: (done: Done<Result>) => void): Promise<Result> {

@@ -2,8 +2,8 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import { outvotedNode } from '../../shared/leader-errors.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
+import type { Footprint } from '../kv/footprint.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
-import type { Store } from '../kv/store.ts';
 import { checkFit } from '../memory/check-fit.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -14,10 +14,8 @@ import { RaftTransport } from '../transport/raft-transport.ts';
 import type { TransportEvent } from '../transport/transport-event.ts';
 import { checkGoEntries, snapshotWithoutKeys } from './go-cluster.ts';
 import type { BaseParts } from './node-parts.ts';
-import type { ReceivedStores } from './replica-disk.ts';
 
 export interface PeerTransportOptions extends BaseParts {
-  readonly received: ReceivedStores;
   /** Only called when messages arrive, because the replica is created after the transport. */
   replica(): Replica;
   /** A snapshot of this node may have its wrong contents. */
@@ -54,14 +52,14 @@ export function startPeerTransport(
       if (options.isOutvoted()) throw outvotedNode(config.nodeName);
       return { sizeBytes: await storage.snapshotSize(meta), chunks: storage.readSnapshot(meta) };
     },
-    receiveSnapshot: async (meta, sizeBytes, chunks) => {
-      checkRoom(options, sizeBytes, onCannotJoin);
-      const store = await receiveSnapshot(storage, meta, chunks, (reason) => {
-        // A member that lags can still get a snapshot from a later mokv leader.
-        if (replica().status().lastIndex === 0) onCannotJoin(reason);
-      });
-      options.received.set(meta, store);
-    },
+    receiveSnapshot: (meta, sizeBytes, chunks) =>
+      receiveSnapshot(storage, meta, chunks, {
+        checkRoom: (heapBytes) => checkRoom(options, { bytes: sizeBytes, heapBytes }, onCannotJoin),
+        onWithoutKeys: (reason) => {
+          // A member that lags can still get a snapshot from a later mokv leader.
+          if (replica().status().lastIndex === 0) onCannotJoin(reason);
+        },
+      }),
     willRefuse: (request) => replica().willRefuse(request),
     onMessage: (message) => {
       const isOfGo = message.type === 'appendEntries' && isGoMember(message.from);
@@ -79,14 +77,14 @@ export function startPeerTransport(
   return transport;
 }
 
-/** A snapshot is loaded beside the store. A node that has no room for it fails, and a new one leaves the cluster. */
+/** A node that cannot hold a snapshot even without its old store fails, and a new one leaves the cluster. */
 function checkRoom(
   { config, replica, onFailure }: PeerTransportOptions,
-  snapshotBytes: number,
+  snapshot: Footprint,
   onCannotJoin: (reason: unknown) => void,
 ): void {
   try {
-    checkFit(config.memory, { bytes: replica().store.bytes + snapshotBytes, heapBytes: 0 });
+    checkFit(config.memory, snapshot);
   } catch (error) {
     if (replica().status().lastIndex === 0) onCannotJoin(error);
     else onFailure(error);
@@ -94,25 +92,31 @@ function checkRoom(
   }
 }
 
+interface ReceiveOptions {
+  /** Throws if the node cannot hold a store that needs this much heap. */
+  checkRoom(heapBytes: number): void;
+  onWithoutKeys(reason: MokvError): void;
+}
+
 /** Stores a snapshot only if it can be loaded, because a node with a broken snapshot could not start. */
-async function receiveSnapshot(
+export async function receiveSnapshot(
   storage: Storage,
   meta: SnapshotMeta,
   chunks: AsyncIterable<Uint8Array>,
-  onWithoutKeys: (reason: MokvError) => void,
-): Promise<Store> {
-  const reader = new SnapshotReader(meta.index);
+  { checkRoom, onWithoutKeys }: ReceiveOptions,
+): Promise<void> {
+  const reader = new SnapshotReader(meta.index, 'verify');
   const sink = await storage.createSnapshot(meta);
   try {
     for await (const chunk of chunks) {
       reader.push(chunk);
+      checkRoom(reader.heapBytes);
       await sink.write(chunk);
     }
-    const store = reader.finish();
+    reader.checkEnd();
     // Values that are empty or all zeros look like a snapshot of nothing.
     if (!reader.hasHeader && reader.keys === 0) throw new MokvError('CORRUPT', 'it has no keys');
     await sink.commit();
-    return store;
   } catch (error) {
     await sink.abort();
     const isUnreadable = error instanceof MokvError && error.code === 'CORRUPT';

@@ -1,29 +1,6 @@
-import { promisify } from 'node:util';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
-import {
-  newDataDirectory,
-  openNode,
-  removeDataDirectories,
-  snapshotMeta,
-} from '../../../test/support/data-directory.ts';
-import { Store } from '../kv/store.ts';
-import { Pacer } from '../pacer/pacer.ts';
-import { loadingLog, replicaDisk } from './replica-disk.ts';
-
-afterEach(removeDataDirectories);
-
-it('takes the store of a received snapshot once, without reading its file', async () => {
-  const { storage } = await openNode(await newDataDirectory());
-  const meta = snapshotMeta(5, 1);
-  const store = new Store();
-  const load = promisify(
-    replicaDisk(storage, new Pacer(), undefined, new WeakMap([[meta, store]])).loadSnapshot,
-  );
-  expect(await load(meta)).toBe(store);
-  await expect(load(meta)).rejects.toMatchObject({ code: 'NOT_FOUND' });
-  await storage.close();
-});
+import { loadingLog } from './replica-disk.ts';
 
 describe('the log of a snapshot that is loaded', () => {
   it('has at most one line a second, and none for a snapshot that is loaded at once', () => {

@@ -1,5 +1,6 @@
 import type { Logger } from '../../shared/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { Footprint } from '../kv/footprint.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import { Store } from '../kv/store.ts';
 import { checkFit } from '../memory/check-fit.ts';
@@ -11,6 +12,7 @@ import type { Done, ReplicaDisk } from '../replica/ports.ts';
 import { type OpenedStorage, openStorage, segmentBytesIn } from '../storage/open-storage.ts';
 import { finishSettingAside, setAside } from '../storage/set-aside.ts';
 import type { Storage } from '../storage/storage.ts';
+import { promised } from './local-node.ts';
 import type { BaseParts } from './node-parts.ts';
 
 const limits = {
@@ -55,24 +57,19 @@ export interface LoadProgress {
   readonly keys: number;
   readonly bytes: number;
   readonly bytesTotal: number;
-  /** What the whole store will take on the heap. */
-  readonly heapBytes: number;
+  /** The footprint so far plus the bytes still to be read. It grows as the load proceeds. */
+  readonly needed: Footprint;
+  /** The whole store cannot be loaded with less heap. */
+  readonly heapBytesMin: number;
 }
 
 type NoteProgress = (progress: LoadProgress) => void;
-
-/**
- * The stores that were built while their snapshots arrived, so that the files need not be read again. The store of a
- * snapshot that the core does not use is collected together with its metadata.
- */
-export type ReceivedStores = WeakMap<SnapshotMeta, Store>;
 
 /** The storage with callbacks instead of promises, as the replica needs it. */
 export function replicaDisk(
   storage: Storage,
   pacer: Pacer,
   note: NoteProgress = ignored,
-  received?: ReceivedStores,
 ): ReplicaDisk {
   return {
     write: (write, done) => settle(storage.write(write), done),
@@ -81,19 +78,21 @@ export function replicaDisk(
       const paced = withPauses(chunks, pacer, () => storage.isClosed || isUrgent());
       settle(saveSnapshot(storage, meta, paced), done);
     },
-    loadSnapshot: (meta, done) => {
-      const store = received?.get(meta);
-      received?.delete(meta);
-      settle(store === undefined ? loadStore(storage, meta, note) : Promise.resolve(store), done);
+    loadSnapshot: (meta, done, reserve) => {
+      const loading = loadStore(storage, meta, (progress) => {
+        note(progress);
+        return promised((proceed) => reserve(progress.needed, proceed));
+      });
+      settle(loading, done);
     },
   };
 }
 
-/** Loads the store from a snapshot. Without a snapshot the store is empty. */
+/** Loads the store from a snapshot, and waits for `note` after each chunk. Without a snapshot the store is empty. */
 export async function loadStore(
   storage: Storage,
   meta: SnapshotMeta | undefined,
-  note: NoteProgress = ignored,
+  note: (progress: LoadProgress) => Promise<void> | void = ignored,
 ): Promise<Store> {
   if (meta === undefined) return new Store();
   const bytesTotal = await storage.snapshotSize(meta);
@@ -102,7 +101,12 @@ export async function loadStore(
   for await (const chunk of storage.readSnapshot(meta)) {
     reader.push(chunk);
     bytes += chunk.length;
-    note({ keys: reader.keys, bytes, bytesTotal, heapBytes: reader.heapBytes });
+    const { footprint } = reader;
+    const needed = {
+      bytes: footprint.bytes + bytesTotal - bytes,
+      heapBytes: Math.max(footprint.heapBytes, reader.heapBytes),
+    };
+    await note({ keys: reader.keys, bytes, bytesTotal, needed, heapBytesMin: reader.heapBytes });
   }
   return reader.finish();
 }
@@ -117,7 +121,7 @@ export function loadFittingStore(
   return loadStore(storage, snapshot, (progress) => {
     checkFit(config.memory, {
       bytes: logBytes + progress.bytesTotal,
-      heapBytes: progress.heapBytes,
+      heapBytes: progress.heapBytesMin,
     });
     note(progress);
   });
@@ -164,7 +168,7 @@ function settle<Result>(work: Promise<Result>, done: Done<Result>): void {
 export function loadingLog(
   log: Logger,
   now: () => number,
-): (progress: Omit<LoadProgress, 'heapBytes'>) => void {
+): (progress: Pick<LoadProgress, 'keys' | 'bytes' | 'bytesTotal'>) => void {
   let lastBytes = Number.POSITIVE_INFINITY;
   let loggedMs = 0;
   return ({ keys, bytes, bytesTotal }) => {

@@ -47,13 +47,7 @@ import { inspectionOf } from './inspection.ts';
 import { ChangeFeed, clientAddresses, localNodeOf } from './local-node.ts';
 import type { BaseParts, NodeParts, StartNodeOptions } from './node-parts.ts';
 import { startPeerTransport } from './peer-transport.ts';
-import {
-  loadFittingStore,
-  loadingLog,
-  openData,
-  type ReceivedStores,
-  replicaDisk,
-} from './replica-disk.ts';
+import { loadFittingStore, loadingLog, openData, replicaDisk } from './replica-disk.ts';
 import { openBackups, startBackups } from './start-backups.ts';
 import { checkGossipKey, startGossip } from './start-gossip.ts';
 import { startServices } from './start-services.ts';
@@ -113,11 +107,9 @@ async function startParts(
   const { base, durable } = await openBase(shutdown, options);
   const { config, log, metrics, journal, onFailure } = base;
   const id = config.nodeName;
-  const received: ReceivedStores = new WeakMap();
   const isOutvoted = (): boolean => comparison?.isOutvoted ?? false;
   const transport = startPeerTransport(shutdown, {
     ...base,
-    received,
     isOutvoted,
     replica: () => replica,
     acceptCalls: (connection) => forwarding.accept(connection),
@@ -139,7 +131,6 @@ async function startParts(
   const replica = await openReplica(shutdown, {
     ...base,
     durable,
-    received,
     transport,
     observer,
     failure,
@@ -219,12 +210,11 @@ async function openBase(
 interface ReplicaParts extends BaseParts, Pick<ReplicaPorts, 'observer'> {
   readonly failure: NodeFailure;
   readonly durable: DurableState;
-  readonly received: ReceivedStores;
   readonly transport: RaftTransport;
 }
 
 async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Replica> {
-  const { config, log, storage, durable, received, transport, observer, failure, reserve } = parts;
+  const { config, log, storage, durable, transport, observer, failure, reserve } = parts;
   const pacer = new Pacer();
   const replica: Replica = new Replica({
     id: config.nodeName,
@@ -239,7 +229,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
       defer: setImmediate,
       later: (delayMs, work) => setTimeout(work, delayMs),
       pacer,
-      disk: replicaDisk(storage, pacer, loadingLog(log, monotonicMs), received),
+      disk: replicaDisk(storage, pacer, loadingLog(log, monotonicMs)),
       send: (message) => transport.send(message),
       readsBatches: (peer) => hasOnlyMokvNodes(replica) || transport.speaksMokv(peer),
       observer,
@@ -252,7 +242,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
     // The peers then elect a leader at once.
     void transport.close();
   });
-  reserve.snapshotBytes = () => replica.store.bytes + replica.store.historyBytes;
+  reserve.snapshotBytes = () => replica.summary.bytes + replica.summary.historyBytes;
   return replica;
 }
 
@@ -334,7 +324,7 @@ function quotaOf(
   replica: Replica,
 ): StoreQuota {
   const own = { member: nodeName, ...storeBudgetOf(memory, stateLimits) };
-  return new StoreQuota(() => replica.store, own, storeBytesMax);
+  return new StoreQuota(() => replica.summary, own, storeBytesMax);
 }
 
 function raftOf(config: NodeConfig, durable: DurableState): Raft {
@@ -361,8 +351,8 @@ function hasBootstrapConfiguration(replica: Replica): boolean {
 }
 
 /** A cluster gets its id only without nodes of mökv, and takes none in afterwards. So no member need be reached. */
-function hasOnlyMokvNodes({ store }: Replica): boolean {
-  return store.clusterVersion >= clusterVersions.withId;
+function hasOnlyMokvNodes({ summary }: Replica): boolean {
+  return summary.clusterVersion >= clusterVersions.withId;
 }
 
 /** The error of a node that has bootstrapped a cluster of its own although another cluster has it as a member. */

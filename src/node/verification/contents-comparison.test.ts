@@ -44,6 +44,7 @@ async function clusterOf(names: readonly string[]) {
         clusterId,
         pacer: new Pacer(),
         views: new FakeNode().views,
+        hasStore: true,
         transferLeadership: vi.fn(),
         status: () => ({ ...leaderStatus('n1', names), ...(name !== 'n1' && { peers: [] }) }),
       };

@@ -40,7 +40,14 @@ export interface ComparisonOptions {
   readonly log: Logger;
   readonly replica: Pick<
     Replica,
-    'store' | 'views' | 'pacer' | 'timeMs' | 'clusterId' | 'status' | 'transferLeadership'
+    | 'store'
+    | 'hasStore'
+    | 'views'
+    | 'pacer'
+    | 'timeMs'
+    | 'clusterId'
+    | 'status'
+    | 'transferLeadership'
   >;
 }
 
@@ -116,7 +123,8 @@ export class ContentsComparison {
     // Half a period without an entry: all nodes stand at the same index.
     const periods = replica.timeMs / everyMs;
     const period = Math.floor(periods);
-    if (period !== this.#hashedPeriod && periods % 1 >= 0.5) this.#hash(replica.store, period);
+    if (period !== this.#hashedPeriod && periods % 1 >= 0.5 && replica.hasStore)
+      this.#hash(replica.store, period);
     if (this.#own !== undefined) this.#compare(pool, this.#own);
     if (this.#isOutvoted) this.#handOver();
   }

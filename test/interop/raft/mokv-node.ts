@@ -153,7 +153,7 @@ async function startNode(options: Options) {
   return {
     replica,
     port: localNodeOf(id, replica, new ChangeFeed(), {
-      quota: fixedQuota(() => replica.store),
+      quota: fixedQuota(() => replica.summary),
       clientAddressOf: (server) => server.address,
       isOutvoted: () => false,
     }),

@@ -162,7 +162,7 @@ export class Lags {
     return (
       serverOf(leader.raft.configuration, machine.id) !== undefined &&
       (process === leader || silenceMs < this.#timeouts(1)) &&
-      !this.#isOld(replica.store.appliedIndex + 1)
+      !this.#isOld(replica.summary.appliedIndex + 1)
     );
   }
 

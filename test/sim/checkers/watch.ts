@@ -276,7 +276,7 @@ export class Watch implements Observer {
   }
 
   processRan(process: RunningProcess): void {
-    if (!process.isAlive) return;
+    if (!(process.isAlive && process.replica.hasStore)) return;
     const view = this.viewOf(process);
     const { store } = process.replica;
     if (store.appliedIndex - view.comparedIndex < limits.entriesBetweenComparisons) return;

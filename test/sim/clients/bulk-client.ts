@@ -107,7 +107,8 @@ export class BulkClient {
       isOpen = false;
       this.#list();
       this.#after(dice.exponential(limits.thinkMeanMs), () => {
-        if (process?.isAlive) this.#treeMarks.look(process.replica.store);
+        if (process?.isAlive && process.replica.hasStore)
+          this.#treeMarks.look(process.replica.store);
         if (outcome !== undefined || attempts === 1) then(outcome);
         else this.#send(commands, attempts - 1, then);
       });
@@ -123,7 +124,7 @@ export class BulkClient {
             this.#acknowledgedRevision = Math.max(this.#acknowledgedRevision, outcome.revision);
           }
           if (command !== commands.at(-1)) return;
-          this.#treeMarks.look(process.replica.store);
+          if (process.replica.hasStore) this.#treeMarks.look(process.replica.store);
           settle(outcome);
         });
       }

@@ -130,7 +130,7 @@ export class Client {
           }
           const { marks, watch } = this.#options.world;
           if (!watch.leads(process)) marks.hit('readOnFollower');
-          this.#answered(process.replica.store.appliedIndex);
+          this.#answered(process.replica.summary.appliedIndex);
           answer({ type: 'get', item: itemOf(found) });
         });
         break;
@@ -160,7 +160,7 @@ export class Client {
       throw new Violation('I5', 'a command was answered with neither an error nor an outcome');
     }
     this.#leaderHint = process.machine.id;
-    this.#answered(process.replica.store.appliedIndex);
+    this.#answered(process.replica.summary.appliedIndex);
     return outcome;
   }
 

@@ -140,7 +140,7 @@ export class RetryingClient {
         if (outcome === undefined) throw new Violation('I5', 'neither an error nor an outcome');
         const { watch } = this.#options;
         this.#leaderHint = process.machine.id;
-        watch.answeredIndex = Math.max(watch.answeredIndex, process.replica.store.appliedIndex);
+        watch.answeredIndex = Math.max(watch.answeredIndex, process.replica.summary.appliedIndex);
         watch.committedLog.requests.answered(process.machine.id, key, outcome);
         answer(this.#answerOf(request, outcome));
       },

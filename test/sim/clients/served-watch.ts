@@ -196,7 +196,7 @@ export class ServedWatch {
     const replayRevision = process.watchHub.watchOf(this.#call)?.replayRevision;
     if (isLarge(revision)) marks.hit('watchedLargeRevision');
     else if (snapshotIndex > this.#created.snapshotIndex) {
-      const isInstalled = process.replica.store.appliedIndex >= snapshotIndex;
+      const isInstalled = process.replica.summary.appliedIndex >= snapshotIndex;
       if (isInstalled && revision >= (history.revisionAt(snapshotIndex) ?? 0))
         marks.hit('watchOutlivedSnapshot');
     } else if (replayRevision !== undefined && !isLarge(replayRevision)) {
@@ -215,7 +215,7 @@ export class ServedWatch {
     if (!(error instanceof MokvError)) throw error;
     if (error.code === 'COMPACTED') {
       const { snapshotIndex } = watch.viewOf(process);
-      const { appliedIndex } = process.replica.store;
+      const { appliedIndex } = process.replica.summary;
       this.#changes?.compacted(watch.committedLog.forgottenRevision(appliedIndex, snapshotIndex));
       world.marks.hit(this.#created ? 'watchEndedAsCompacted' : 'watchRefusedAsCompacted');
     } else if (!this.#wasBehind) {

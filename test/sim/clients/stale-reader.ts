@@ -40,7 +40,7 @@ export class StaleReader {
 
   #read(process: RunningProcess, key: string): void {
     const { world, watch } = this.#options;
-    const { appliedIndex, revision } = process.replica.store;
+    const { appliedIndex, revision } = process.replica.summary;
     const { hasCaughtUp } = process;
     const { leaderSignMs, answeredAtStart } = watch.viewOf(process);
     // Until it has caught up, the age depends on wall clocks, which mean nothing here.

@@ -1,7 +1,7 @@
 import { encodeSnapshot } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import { wholeOf } from '../../../src/node/offline/offline-data.ts';
-import { planRecovery } from '../../../src/node/offline/recover-data.ts';
+import { planRecovery, recoverable } from '../../../src/node/offline/recover-data.ts';
 import { entryTypes } from '../../../src/node/raft/entry.ts';
 import { serverOf } from '../../../src/node/raft/membership/configuration.ts';
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
@@ -80,7 +80,7 @@ export class Outsiders {
         const store = await loadStore(storage, durable.snapshot);
         const contents = { ...wholeOf(member.id, durable, store), servers: [] };
         const { snapshot, state } = planRecovery(
-          contents,
+          recoverable(contents),
           outsider.address,
           dice.process.random,
           0,

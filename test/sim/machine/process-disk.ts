@@ -3,23 +3,22 @@ import type { Store } from '../../../src/node/kv/store.ts';
 import type { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
-import type { Done, ReplicaDisk } from '../../../src/node/replica/ports.ts';
-import {
-  type ReceivedStores,
-  replicaDisk,
-  saveSnapshot,
-} from '../../../src/node/start/replica-disk.ts';
+import type { Done, ReplicaDisk, Reserve } from '../../../src/node/replica/ports.ts';
+import { replicaDisk, saveSnapshot } from '../../../src/node/start/replica-disk.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import type { RunningProcess, SnapshotReceivingDisk, World } from '../world.ts';
 
-const limits = { loadMeanMs: 5 } as const;
+const limits = {
+  loadMeanMs: 5,
+  /** Long enough for reads, elections and further snapshots to meet a node that has dropped its store. */
+  withoutStoreMeanMs: 150,
+} as const;
 
 /** The production storage of one process. The checkers see what goes in and out, and crashes strike around it. */
 export class ProcessDisk implements SnapshotReceivingDisk {
   readonly #process: RunningProcess;
   readonly #world: World;
   readonly #storage: Storage;
-  readonly #received: ReceivedStores = new WeakMap();
   readonly #disk: ReplicaDisk;
   #isRenewing = false;
   #writingSinceMs: number | undefined;
@@ -29,7 +28,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     this.#process = process;
     this.#world = world;
     this.#storage = storage;
-    this.#disk = replicaDisk(storage, pacer, undefined, this.#received);
+    this.#disk = replicaDisk(storage, pacer);
   }
 
   get writeMs(): number {
@@ -73,10 +72,22 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     );
   }
 
-  loadSnapshot(meta: SnapshotMeta, done: Done<Store>): void {
-    const { scheduler, dice, watch } = this.#world;
+  loadSnapshot(meta: SnapshotMeta, done: Done<Store>, reserve: Reserve): void {
+    const { scheduler, dice, watch, profile, marks } = this.#world;
+    const process = this.#process;
+    const reserveInLoop: Reserve = (needed, proceed) => {
+      const bytes = profile.holdsOneStore ? process.replica.memory.bytes : needed.bytes;
+      process.run(() =>
+        reserve({ ...needed, bytes }, (error) => {
+          const { hasStore } = process.replica;
+          if (!hasStore) marks.hit('storeDroppedForSnapshot');
+          const delayMs = hasStore ? 0 : dice.disk.exponential(limits.withoutStoreMeanMs);
+          scheduler.after(delayMs, () => process.enter(() => proceed(error, undefined)));
+        }),
+      );
+    };
     this.#call<Store>(
-      (loaded) => this.#disk.loadSnapshot(meta, loaded),
+      (loaded) => this.#disk.loadSnapshot(meta, loaded, reserveInLoop),
       (error, store) => {
         if (store !== undefined) watch.snapshotLoaded(this.#process, meta, store);
         scheduler.after(dice.disk.exponential(limits.loadMeanMs), () => {
@@ -95,10 +106,12 @@ export class ProcessDisk implements SnapshotReceivingDisk {
   }
 
   receiveSnapshot(meta: SnapshotMeta, payload: Buffer, done: Done<void>): void {
+    const verifier = new SnapshotReader(meta.index, 'verify');
+    verifier.push(payload);
+    verifier.checkEnd();
     this.#process.call(
       () => saveSnapshot(this.#storage, meta, [payload]),
       (error) => {
-        this.#received.set(meta, storeOf(meta, [payload]));
         if (!this.#process.machine.reached('snapshotReceived')) done(error, undefined);
       },
     );
@@ -107,7 +120,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
   /** As src/node/verification/file-scrub.ts does when it has found damage. */
   renewLog(): void {
     const process = this.#process;
-    if (this.#isRenewing) return;
+    if (this.#isRenewing || !process.replica.hasStore) return;
     this.#isRenewing = true;
     process.replica.takeSnapshot((_, index) => {
       if (index === undefined) this.#isRenewing = false;

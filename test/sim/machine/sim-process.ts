@@ -94,7 +94,7 @@ export class SimProcess implements RunningProcess {
       },
     });
     const node = localNodeOf(machine.id, this.replica, this.changes, {
-      quota: fixedQuota(() => this.replica.store),
+      quota: fixedQuota(() => this.replica.summary),
       clientAddressOf: ({ address }) => address,
       isOutvoted: () => false,
     });

@@ -1,3 +1,4 @@
+import type { Footprint } from '../../../src/node/kv/footprint.ts';
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import { SnapshotReader } from '../../../src/node/kv/snapshot/snapshot-reader.ts';
 import { Store } from '../../../src/node/kv/store.ts';
@@ -32,6 +33,10 @@ export class ReplicaHarness {
   peersReadBatches = true;
   /** Ends the saving of a snapshot. */
   onSaving = (end: () => void): unknown => this.#deferred.push(end);
+  /** Ends the loading of a snapshot. */
+  onLoading = (end: () => void): unknown => end();
+  /** What a loaded snapshot claims to need, instead of its real size. */
+  snapshotFootprint: Footprint | undefined;
   #deferred: (() => void)[] = [];
   #timers: { readonly dueAt: number; readonly work: () => void }[] = [];
   #writing: { readonly write: Write; readonly done: Done<void> } | undefined;
@@ -172,10 +177,14 @@ export class ReplicaHarness {
           );
           this.onSaving(() => done(undefined, undefined));
         },
-        loadSnapshot: (meta, done) => {
+        loadSnapshot: (meta, done, reserve) => {
           const reader = new SnapshotReader(meta.index);
           for (const chunk of this.snapshots.get(meta.index) ?? []) reader.push(chunk);
-          this.#deferred.push(() => done(undefined, reader.finish()));
+          this.#deferred.push(() =>
+            reserve(this.snapshotFootprint ?? reader.footprint, (error) =>
+              this.onLoading(() => done(error, error ? undefined : reader.finish())),
+            ),
+          );
         },
       },
     };

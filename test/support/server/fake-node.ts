@@ -45,6 +45,7 @@ export class FakeNode implements LocalNode {
   lagMs = 0;
   hasLeader = true;
   isOutvoted = false;
+  hasStore = true;
   leaderContactMs: number | undefined = 0;
   /** The leader's clock, Unix milliseconds. */
   timeMs = 1_800_000_000_000;

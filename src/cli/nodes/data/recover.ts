@@ -1,5 +1,10 @@
 import type { OfflineData } from '../../../node/offline/offline-data.ts';
-import { planRecovery, recover } from '../../../node/offline/recover-data.ts';
+import {
+  planRecovery,
+  type Recoverable,
+  recover,
+  recoverable,
+} from '../../../node/offline/recover-data.ts';
 import { formatHostPort } from '../../../shared/host-port.ts';
 import { count } from '../../../shared/quantity.ts';
 import {
@@ -51,25 +56,26 @@ without this node: there would be two clusters. What the directory held is kept 
 async function recoverData(run: LocalRun<DataOptions & ConfirmOptions>): Promise<void> {
   requireAnswer(run, 'making a new cluster of this node');
   const { config } = await placeOf(run);
-  const data = await dataOf(run);
+  const data = await dataOf(run).then(recoverable);
   const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random, Date.now());
-  if (!run.options.quiet) await writeLines(run.stderr, consequences(data));
+  const keys = plan.state.items.size;
+  if (!run.options.quiet) await writeLines(run.stderr, consequences(data, keys));
   await confirm(run, `Make a new cluster of ${data.nodeId} alone?`);
   const aside = await recover(data, plan);
-  const { nodeId, store } = data;
+  const { nodeId } = data;
   const { revision } = plan.state;
   await printResult(run, {
     lines: [
-      `OK ${nodeId} is cluster ${plan.cluster.id}, with ${count(store.keys, 'key')} of revision ${revision}`,
+      `OK ${nodeId} is cluster ${plan.cluster.id}, with ${count(keys, 'key')} of revision ${revision}`,
       `what it held before is in ${aside}`,
       `start it as always; others join with an empty data-dir and --start-join-addrs, the bind-addr of ${nodeId}`,
     ],
     record: {
       node: nodeId,
       cluster: clusterRecord(plan.cluster),
-      keys: store.keys,
+      keys,
       rev: revision,
-      rev_before: store.revision,
+      rev_before: data.state.revision,
       last: positionRecord(data.last),
       removed: otherServers(data),
       aside,
@@ -78,10 +84,10 @@ async function recoverData(run: LocalRun<DataOptions & ConfirmOptions>): Promise
 }
 
 /** What the user must know to decide on the recovery. */
-function consequences(data: OfflineData): string[] {
-  const { nodeId, last, store } = data;
+function consequences(data: Recoverable<OfflineData>, keys: number): string[] {
+  const { nodeId, last } = data;
   const others = otherServers(data);
-  const held = `${nodeId} holds ${count(store.keys, 'key')} of revision ${store.revision}, up to ${positionText(last)}.`;
+  const held = `${nodeId} holds ${count(keys, 'key')} of revision ${data.state.revision}, up to ${positionText(last)}.`;
   if (others.length === 0) return [held];
   return [
     held,
@@ -90,12 +96,12 @@ function consequences(data: OfflineData): string[] {
   ];
 }
 
-function unacknowledgedText({ last, commitIndex }: OfflineData): string {
+function unacknowledgedText({ last, commitIndex }: Recoverable<OfflineData>): string {
   if (commitIndex >= last.index) return '';
   const some = commitIndex === 0 ? 'the last entries' : `entries from ${commitIndex + 1} on`;
   return `, and ${some} may never have been acknowledged`;
 }
 
-function otherServers({ nodeId, servers }: OfflineData): string[] {
+function otherServers({ nodeId, servers }: Recoverable<OfflineData>): string[] {
   return servers.map(({ id }) => id).filter((id) => id !== nodeId);
 }

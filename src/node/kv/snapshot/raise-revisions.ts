@@ -30,14 +30,18 @@ export function unusedRevision(known: number, timeMs: number): number {
 /**
  * The same state after the jump. The last change of every key gets an unused revision, in the same order, so that no
  * condition from before holds. Versions and the revisions of creation stay.
+ *
+ * It removes the keys from `state` as it copies them, because two stores may not fit into memory.
  */
 export function raiseRevisions(state: StateView, timeMs: number): StateView {
   const changes = Float64Array.from(modRevisionsOf(state.items)).sort();
   const revision = unusedRevision(state.revision + changes.length, timeMs);
   const items = new Items();
-  for (const [key, item] of state.items.entries()) {
-    const modRevision = revision - countAbove(changes, item.modRevision);
-    items.write(key, pack(key, { ...item, modRevision }));
+  for (const part of state.items.drain()) {
+    for (const [key, item] of part.entries()) {
+      const modRevision = revision - countAbove(changes, item.modRevision);
+      items.write(key, pack(key, { ...item, modRevision }));
+    }
   }
   const lastLeaseId = Math.max(state.lastLeaseId, revision);
   const timeline = restoredTimeline(revision, timeMs);

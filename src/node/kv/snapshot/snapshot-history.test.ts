@@ -97,7 +97,9 @@ describe('the history', () => {
     const state = store.state();
     const history = { ...state.history, eventsAt: (at: number) => state.history.eventsAt(3 - at) };
     const bytes = Buffer.concat([...encodeSnapshot({ ...state, history })]);
-    expect(() => new SnapshotReader(2).push(bytes)).toThrow('is an impossible event');
+    for (const mode of ['load', 'verify'] as const) {
+      expect(() => new SnapshotReader(2, mode).push(bytes)).toThrow('is an impossible event');
+    }
   });
 });
 

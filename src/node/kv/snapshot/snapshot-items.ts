@@ -1,5 +1,6 @@
 import { limits } from '../../../shared/size-limits.ts';
 import { stringBytesMax } from '../../../shared/stored-bytes.ts';
+import type { Footprint } from '../footprint.ts';
 import { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { fingerprintOfBytes } from '../tree/packed-item.ts';
@@ -11,7 +12,8 @@ import { add, nothing, type Summary, summaryOfShape, widthInOrder } from '../tre
  * a record goes into its page as it is, and no string or object is made of it.
  */
 export class ItemsReader {
-  readonly #items = new Items();
+  #items = new Items();
+  #discarded = 0;
   /** The items of the next leaf. */
   readonly #bytes = Buffer.allocUnsafeSlow(widthInOrder * stringBytesMax);
   #used = 0;
@@ -22,7 +24,18 @@ export class ItemsReader {
   #lastKeyBytes = 0;
 
   get size(): number {
-    return this.#items.size + this.#slots.length;
+    return this.#discarded + this.#items.size + this.#slots.length;
+  }
+
+  /** Without the unfinished leaf. */
+  get footprint(): Footprint {
+    return this.#items.footprint;
+  }
+
+  /** Frees the items so far. They still count in `size`, and later keys must still come after them. */
+  discard(): void {
+    this.#discarded += this.items.size;
+    this.#items = new Items();
   }
 
   /** All that were added so far. */

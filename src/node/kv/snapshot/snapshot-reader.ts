@@ -3,11 +3,12 @@ import { RecordSplitter } from '../../../api/record-splitter.ts';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { invariant } from '../../../shared/invariant.ts';
 import { limits as storeLimits } from '../../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
 import { readLimits, readStagedKey, readStagedLease } from '../commands/command-message.ts';
 import { unknownItem } from '../commands/command-versions.ts';
-import { leastHeapBytes } from '../footprint.ts';
+import { type Footprint, leastHeapBytes, together, withLeases } from '../footprint.ts';
 import { revisionsMaxOf } from '../history/history.ts';
 import { noLeases } from '../leases.ts';
 import { readSpans } from '../retention/leased-spans.ts';
@@ -21,7 +22,7 @@ import { readSubjects, subjectsAt } from '../subjects.ts';
 import { steadyTimeline, type Timeline } from '../time/timeline.ts';
 import { KeyRecord } from '../tree/key-record.ts';
 import { type ItemRecord, pack, readItemRecord } from '../tree/packed-item.ts';
-import { UndoReader } from './snapshot-history.ts';
+import { UndoChecker, UndoReader } from './snapshot-history.ts';
 import { ItemsReader } from './snapshot-items.ts';
 import { outcomeOfMessage } from './snapshot-outcome.ts';
 import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
@@ -32,6 +33,10 @@ const { SnapshotRecord } = mokv.v1;
  * Builds a store from the pieces of a snapshot. It reads the format of mokv and that of mökv, which has no header, no
  * revisions and no order. Throws CORRUPT. The caller must check first that the bytes are complete and intact, because
  * the beginning of a snapshot of mökv is a valid snapshot, too.
+ *
+ * In the mode `verify` it makes the same checks, but discards the data after each piece. It keeps only the sessions,
+ * the ids of leases, and the keys of the history (for mökv: all keys). No check may depend on anything else, or a
+ * follower would accept a snapshot that it cannot load.
  */
 export class SnapshotReader {
   readonly #appliedIndex: number;
@@ -41,7 +46,9 @@ export class SnapshotReader {
   readonly #sessions = new ClientSessions();
   #retention = new Retention();
   #staged = new StagedRestore();
-  readonly #events = new UndoReader(() => this.#keys.items);
+  readonly #events: UndoReader | UndoChecker;
+  readonly #leaseIds = new Set<number>();
+  readonly #counts = { kept: 0, staged: 0 };
   /** The client whose requests are being read; they can take several records. */
   #client: Client | undefined;
   #records = 0;
@@ -51,8 +58,9 @@ export class SnapshotReader {
   );
 
   /** `appliedIndex` is the last entry that the snapshot contains. The snapshot itself does not name it. */
-  constructor(appliedIndex: number) {
+  constructor(appliedIndex: number, mode: 'load' | 'verify' = 'load') {
     this.#appliedIndex = appliedIndex;
+    this.#events = mode === 'load' ? new UndoReader(() => this.#keys.items) : new UndoChecker();
   }
 
   /** The number of keys read so far. */
@@ -64,6 +72,17 @@ export class SnapshotReader {
   get heapBytes(): number {
     const { keys = 0, leases = 0 } = this.#header?.counts ?? {};
     return leastHeapBytes(keys, leases);
+  }
+
+  /** The memory of what has been loaded so far. */
+  get footprint(): Footprint {
+    return [
+      withLeases(this.#keys.footprint, this.#leases.size),
+      this.#retention.kept.footprint,
+      this.#staged.footprint,
+      { bytes: this.#sessions.bytes, heapBytes: this.#sessions.bytes },
+      ...(this.#events instanceof UndoReader ? [this.#events.footprint] : []),
+    ].reduce(together);
   }
 
   /** Whether the pieces so far began as a snapshot of mokv does. */
@@ -79,14 +98,21 @@ export class SnapshotReader {
         ? corrupt(`record ${this.#records}: ${error.message}`, error)
         : error;
     }
+    if (this.#isVerifying && this.hasHeader) this.#discard();
   }
 
-  finish(): Store {
+  /** Checks that the pieces so far are a whole snapshot. */
+  checkEnd(): void {
     const where = `after ${this.#records} records`;
     if (!this.#splitter.isBetweenRecords) throw corrupt(`it ends inside a record, ${where}`);
     this.#finishClient();
+    this.#checkCounts(this.#header ?? headerOfMigration(this.keys), where);
+  }
+
+  finish(): Store {
+    invariant(this.#events instanceof UndoReader, 'only a loaded snapshot becomes a store');
+    this.checkEnd();
     const header = this.#header ?? headerOfMigration(this.keys);
-    this.#checkCounts(header, where);
     const changes = this.#events.changes(header.history.compactedRevision, header.state.revision);
     return new Store({
       ...header.state,
@@ -100,14 +126,25 @@ export class SnapshotReader {
     });
   }
 
+  get #isVerifying(): boolean {
+    return this.#events instanceof UndoChecker;
+  }
+
+  #discard(): void {
+    this.#keys.discard();
+    this.#leases.clear();
+    this.#retention = new Retention();
+    this.#staged = new StagedRestore();
+  }
+
   #checkCounts({ counts }: Header, where: string): void {
-    const found = [this.#keys, this.#leases, this.#sessions, this.#staged].map(({ size }) => size);
-    const [keys, leases, clients, staged] = found;
+    const [keys, leases, clients] = [this.#keys.size, this.#leaseIds.size, this.#sessions.size];
+    const { kept, staged } = this.#counts;
     if (keys !== counts.keys) {
       throw corrupt(`it ends ${where}, its header announces ${counts.keys} keys`);
     }
     const same = leases === counts.leases && clients === counts.clients && staged === counts.staged;
-    if (!same || this.#events.size !== counts.events || this.#retention.size !== counts.kept)
+    if (!same || this.#events.size !== counts.events || kept !== counts.kept)
       throw corrupt(`it ends ${where}, its header announces more or less`);
   }
 
@@ -142,8 +179,8 @@ export class SnapshotReader {
     const { lease, client, staged, stagedLease, kept, stagedKept } = record;
     if (lease) this.#addLease(lease);
     else if (client) this.#addClient(client);
-    else if (kept) this.#addKept(this.#retention, kept);
-    else if (stagedKept) this.#addKept(this.#staged.retention, stagedKept);
+    else if (kept) this.#addKept('kept', kept);
+    else if (stagedKept) this.#addKept('staged', stagedKept);
     else if (staged || stagedLease) this.#addStaged(record);
     else this.#addItemRecord(itemRecordOf(record), header);
   }
@@ -158,7 +195,7 @@ export class SnapshotReader {
   #addEvent(record: ItemRecord, { state, history }: Header): void {
     const { eventRevision: revision } = record;
     const isInHistory = history.compactedRevision < revision && revision <= state.revision;
-    if (!(isInHistory && this.#events.add(record))) {
+    if (!(isInHistory && this.#events.add(record, history.compactedRevision))) {
       throw corrupt(`record ${this.#records} is an impossible event`);
     }
   }
@@ -181,8 +218,9 @@ export class SnapshotReader {
       owner: byteStringOf(owner ?? noBytes),
       ...(alias && { alias }),
     };
-    const added = this.#leases.set(id, term, false);
-    if (!added) throw corrupt(`record ${this.#records} repeats a lease`);
+    if (this.#leaseIds.has(id)) throw corrupt(`record ${this.#records} repeats a lease`);
+    this.#leaseIds.add(id);
+    this.#leases.set(id, term);
   }
 
   #addClient(record: mokv.v1.ISnapshotClient): void {
@@ -202,15 +240,17 @@ export class SnapshotReader {
     this.#client = undefined;
   }
 
-  #addKept(retention: Retention, record: Uint8Array): void {
+  #addKept(part: 'kept' | 'staged', record: Uint8Array): void {
+    this.#counts[part] += 1;
     try {
-      retention.load(record);
+      (part === 'kept' ? this.#retention : this.#staged.retention).load(record);
     } catch (error) {
       this.#refuse(messageOf(error));
     }
   }
 
   #addStaged({ staged, stagedLease }: mokv.v1.SnapshotRecord): void {
+    this.#counts.staged += 1;
     try {
       this.#staged.add({
         keys: staged ? [readStagedKey(staged)] : [],
@@ -225,7 +265,7 @@ export class SnapshotReader {
   #addMigrated(key: ByteString, value: Buffer): void {
     this.#refuse(flawOf(key.length, value.length) ?? unknownItem({ key, value }));
     const { items, size } = this.#keys;
-    items.write(key, pack(key, { ...itemOfMigration, value }));
+    items.write(key, pack(key, { ...itemOfMigration, value: this.#isVerifying ? noBytes : value }));
     if (items.size === size) throw corrupt(`record ${this.#records} repeats a key`);
   }
 

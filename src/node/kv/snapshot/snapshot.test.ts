@@ -4,10 +4,11 @@ import {
   arbitraryAnyCommand,
   arbitraryBatches,
 } from '../../../../test/support/kv/arbitrary-commands.ts';
-import { applyBatches, contentOf } from '../../../../test/support/kv/store-model.ts';
+import { applyBatches, contentOf, raiseVersion } from '../../../../test/support/kv/store-model.ts';
 import { api, mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { messageOf } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import type { Command } from '../commands/command.ts';
 import { encodeBatch } from '../commands/command-codec.ts';
@@ -27,6 +28,32 @@ describe('a snapshot', () => {
         expect([restored.bytes, restored.keys]).toEqual([store.bytes, store.keys]);
       }),
     );
+  });
+
+  it('passes verification exactly if it can be loaded', () => {
+    const batches = fc.array(fc.array(arbitraryAnyCommand, { maxLength: 8 }), { maxLength: 12 });
+    const flips = fc.array(fc.tuple(fc.nat(), fc.nat(7)), { minLength: 20, maxLength: 20 });
+    fc.assert(
+      fc.property(batches, flips, (commands, places) => {
+        const store = raiseVersion(new Store());
+        applyBatches(store, commands);
+        const intact = snapshotOf(store);
+        const sizes = Array.from({ length: 40 }, () => 50);
+        verify(cut(intact, sizes));
+        for (const [place, bit] of places) {
+          const bytes = Buffer.from(intact);
+          const at = place % bytes.length;
+          bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << bit), at);
+          expect(faultOf(() => verify(cut(bytes, sizes)))).toBe(faultOf(() => restore([bytes], 1)));
+        }
+      }),
+    );
+  });
+
+  it('is verified without keeping its keys', () => {
+    const reader = new SnapshotReader(1, 'verify');
+    reader.push(snapshotOf(storeOf([manyKeys(500, 100)])));
+    expect([reader.keys, reader.footprint.bytes]).toEqual([500, 0]);
   });
 
   it('and the rest of the log give what the whole log gives', () => {
@@ -206,6 +233,7 @@ describe('a damaged snapshot', () => {
     expect(() => restore([framed(...records)], 1)).toThrow(
       expect.objectContaining({ code: 'CORRUPT', message: expect.stringContaining(message) }),
     );
+    expect(() => verify(records.map((one) => framed(one)))).toThrow(message);
   });
 
   it('that declares an enormous record is refused before memory is taken', () => {
@@ -287,6 +315,21 @@ function cut(bytes: Buffer, sizes: readonly number[]): Buffer[] {
     return piece;
   });
   return [...pieces, rest];
+}
+
+function verify(pieces: readonly Uint8Array[]): void {
+  const reader = new SnapshotReader(1, 'verify');
+  for (const piece of pieces) reader.push(piece);
+  reader.checkEnd();
+}
+
+function faultOf(read: () => unknown): string | undefined {
+  try {
+    read();
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
 }
 
 function restore(pieces: readonly Uint8Array[], appliedIndex: number): Store {

@@ -1,6 +1,6 @@
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError, withoutStack } from '../../../shared/errors.ts';
-import { overloaded } from '../../../shared/leader-errors.ts';
+import { leaderChange, loadingSnapshot, overloaded } from '../../../shared/leader-errors.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
@@ -92,6 +92,7 @@ export class StoreWrites {
   }
 
   #refusal(user: string, command: Command): MokvError | undefined {
+    if (!this.#node.hasStore) return loadingSnapshot({ reason: leaderChange });
     if (this.#inFlight >= writesMaxOf(this.#limits.writesPerUserMax)) {
       return overloaded(`${this.#inFlight} writes are waiting for their commit`, tryLater);
     }

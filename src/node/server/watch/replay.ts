@@ -82,8 +82,13 @@ export class Replay {
 
 function* remembered(node: LocalNode, first: number, last: number): Generator<RevisionChange> {
   for (let revision = first; revision <= last; revision += 1) {
-    const { history } = node;
-    if (revision <= history.compactedRevision) throw compacted(node, revision);
-    yield { revision, events: history.eventsAt(revision) };
+    yield changeAt(node, revision);
   }
+}
+
+/** A function of its own, so that a suspended replay does not keep the history of a replaced store in memory. */
+function changeAt(node: LocalNode, revision: number): RevisionChange {
+  const { history } = node;
+  if (revision <= history.compactedRevision) throw compacted(node, revision);
+  return { revision, events: history.eventsAt(revision) };
 }
