@@ -1,62 +1,109 @@
 // Whether nodes stay within their memory under the loads that need most of it: npm run bench:memory -- --help
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/shared/errors.ts';
+import { presentProgram } from '../support/processes/mokv-process.ts';
 import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
-import { loads } from './memory/loads.ts';
+import { ClientProcess } from './memory/client-process.ts';
+import { FilledStore } from './memory/filled-store.ts';
+import { type Load, loads } from './memory/loads.ts';
 import { SmallCluster } from './memory/small-cluster.ts';
+import { type Bench, mebibyte, secondsSince } from './memory/traffic.ts';
+import { fleetPrefix } from './memory/watching-fleet.ts';
 import { chosen, countOf } from './settings.ts';
 
-const mebibyte = 1024 * 1024;
-
-const usage = `Runs one load after the other on three nodes, and fails if a node goes beyond its memory. Linux only.
-  --mebibytes N  of each node (512)
-  --only NAMES   with commas between them: ${Object.keys(loads).join(', ')}
-  -- FLAGS       for mokv serve
+const usage = `Runs one load after the other on three nodes. It fails if a node exceeds its memory, if a call of a healthy
+client fails, or if a watch or a lease is lost. Linux only.
+  --mebibytes N        memory of each node (512)
+  --store-mebibytes N  fill the store with at most this size of keys and values
+  --only NAMES         comma-separated: ${Object.keys(loads).join(', ')}
+  --short              a quarter of the traffic and, without --only, fewer loads
+  --program FILE       another build of mokv than dist/mokv.js
+  -- FLAGS             for mokv serve
 `;
 
+const shortNames = 'small,backup,lagging,mixed,restore,overwrite,sets';
+
 const settings = orUsageError(() => {
+  const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
   const { values, positionals: flags } = parseArgs({
-    options: { mebibytes: { type: 'string' }, only: { type: 'string' }, help: { type: 'boolean' } },
+    options: {
+      mebibytes: text,
+      'store-mebibytes': text,
+      only: text,
+      short: flag,
+      program: text,
+      help: flag,
+    },
     allowPositionals: true,
   });
-  const mebibytes = countOf('--mebibytes', values.mebibytes ?? '512');
+  const { help, short, only = short ? shortNames : undefined, 'store-mebibytes': cap } = values;
+  const program = resolve(values.program ?? presentProgram);
+  if (!help && !existsSync(program)) throw new Error(`${program} does not exist`);
   return {
-    help: values.help,
+    help,
     flags,
-    mebibytes,
-    names: chosen('--only', values.only, Object.keys(loads)),
+    program,
+    bytes: mebibyte * countOf('--mebibytes', values.mebibytes ?? '512'),
+    capBytes: mebibyte * (cap === undefined ? Infinity : countOf('--store-mebibytes', cap)),
+    scale: short ? 1 / 4 : 1,
+    names: chosen('--only', only, Object.keys(loads)),
   };
 });
 if (settings.help) process.stdout.write(usage);
 else process.exit((await measure()) ? 0 : 1);
 
 async function measure(): Promise<boolean> {
-  const { mebibytes, flags, names } = settings;
-  await using cluster = new SmallCluster(await scratchDirectory(), mebibytes * mebibyte, flags);
+  const { bytes, program, capBytes, scale, names } = settings;
+  const flags = ['--client-auth=certificate,token', ...settings.flags];
+  await using cluster = new SmallCluster(await scratchDirectory(), { bytes, program, flags });
   await cluster.start();
   await using kv = await cluster.connect();
-  const limit = cluster.isEnforced ? 'in a control group' : 'by `memory-max` alone';
-  print(`${describeMachine()}. Each node has ${mebibytes} MiB ${limit}.\n`);
-  print('| load | peak of each node, MiB | remarks |\n| - | - | - |');
-  for (const [name, [title, run]] of Object.entries(loads)) {
-    if (!names.includes(name)) continue;
-    let peaks: number[] = [];
-    using _ = setInterval(() => {
-      peaks = cluster
-        .anonymousBytes()
-        .map((bytes, at) => Math.max(bytes / mebibyte, peaks[at] ?? 0));
-    }, 20);
-    const [outcome] = await Promise.allSettled([run(cluster, kv)]);
-    const remark = outcome.status === 'fulfilled' ? outcome.value : messageOf(outcome.reason);
-    print(
-      `| ${title} | ${peaks.map((peak) => Math.round(peak) || 'ended').join(', ')} | ${remark} |`,
-    );
-    if (outcome.status === 'fulfilled' && peaks.every((peak) => peak < mebibytes)) continue;
+  const grant = [{ action: 'read', object: `${fleetPrefix}*` }];
+  await kv.access.changeSubject({ name: 'nobody', add: true, grant }); // a fleet's second user
+  await using probe = new ClientProcess(cluster.home);
+  await probe.ask('startProbe', cluster.endpoints);
+  const bench = { cluster, kv, probe, scale, store: new FilledStore(kv, capBytes) };
+  const limit = cluster.isEnforced ? 'in a cgroup' : 'by `memory-max` alone';
+  print(`${describeMachine()}. Each node has ${bytes / mebibyte} MiB ${limit}.\n`);
+  print('| name | load | peak of each node, MiB | slowest small write, ms | s | result |');
+  print('| - | - | - | - | - | - |');
+  let hasPassed = true;
+  for (const [name, load] of Object.entries(loads)) {
+    if (!names.includes(name) || bytes < (load.bytesMin ?? 0)) continue;
+    if (await runLoad(name, load, bench)) continue;
+    hasPassed = false;
     for (const { log } of cluster.nodes) process.stderr.write(`${log.slice(-2000)}\n`);
-    return false;
+    if (!cluster.isIntact) break;
   }
-  return true;
+  return hasPassed;
+}
+
+/** Prints the load's row, and returns whether it passed. */
+async function runLoad(name: string, { title, run }: Load, bench: Bench): Promise<boolean> {
+  const { cluster, probe } = bench;
+  const startedMs = performance.now();
+  const remarks: string[] = [];
+  const failures: string[] = [];
+  let slowest = '';
+  cluster.resetPeaks();
+  try {
+    remarks.push(await cluster.whileIntact(run(bench)));
+  } catch (error) {
+    failures.push(messageOf(error));
+  }
+  if (cluster.isIntact) {
+    const report = await probe.ask('checkProbe', undefined);
+    slowest = report.slowestWriteMs.toFixed(0);
+    remarks.push(...report.remarks);
+    failures.push(...report.failures);
+  }
+  const result = [...failures.map((failure) => `FAILED: ${failure}`), ...remarks].filter(Boolean);
+  const cells = [name, title, cluster.peaks, slowest, secondsSince(startedMs), result.join('; ')];
+  print(`| ${cells.join(' | ')} |`);
+  return failures.length === 0;
 }
 
 function print(line: string): void {

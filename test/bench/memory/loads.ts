@@ -1,250 +1,288 @@
-import { once } from 'node:events';
-import { keysService, kvService, type Method } from '../../../src/api/services.ts';
-import type { KvClient } from '../../../src/client/index.ts';
-import { RawClient } from '../../support/raw-client.ts';
-import type { SmallCluster } from './small-cluster.ts';
+import { until } from '../../support/poll.ts';
+import { restoreElsewhere, saveBackup } from './backups.ts';
+import { ClientProcess } from './client-process.ts';
+import { isStoreFull, KeySet } from './filled-store.ts';
+import { repeat } from './repeat.ts';
+import {
+  type Bench,
+  burst,
+  concurrently,
+  findRoles,
+  measureOverwrites,
+  mebibyte,
+  overwrite,
+  overwriteUnread,
+  secondsSince,
+  underWrites,
+  withFleets,
+} from './traffic.ts';
 
-const kibibyte = 1024;
-const mebibyte = 1024 * kibibyte;
+export interface Load {
+  readonly title: string;
+  /** The load is skipped on nodes with less memory. */
+  readonly bytesMin?: number;
+  /** Resolves with a remark on how it went. */
+  readonly run: (bench: Bench) => Promise<string>;
+}
 
-const storeIsFull = 'the store holds';
-
-/** Resolves with a remark on how it went. */
-type Load = (cluster: SmallCluster, kv: KvClient) => Promise<string>;
-
-/** Each begins with the store as the one before has left it, and most with a store that is nearly full. */
-export const loads: Readonly<Record<string, readonly [title: string, run: Load]>> = {
-  small: ['values of 100 B until the store is full', (_, kv) => fillAnew(kv, 100)],
-  medium: ['values of 3 KiB until it is full', (_, kv) => fillAnew(kv, 3 * kibibyte)],
-  leases: [
-    'leases with a key each until it is full',
-    async (_, kv) => {
-      await kv.deleteRange({ prefix: 'k/' });
-      const ids: number[] = [];
-      await untilRefused(storeIsFull, 256, async (n) => {
-        const { id } = await kv.grantLease(3_600_000);
-        ids.push(id);
-        await kv.set(`k/${n}`, 'v', { leaseId: id });
-      });
-      await repeat(
-        256,
-        (n) => n < ids.length,
-        (n) => kv.revokeLease(ids[n] ?? 0),
-      );
-      return `${ids.length} leases`;
+/** Loads with the same shape of store are neighbors, so that they share one fill. */
+export const loads: Readonly<Record<string, Load>> = {
+  fleet: {
+    title: '2,048 connections and 20,000 watches at the leader of a small store',
+    bytesMin: 1024 * mebibyte,
+    run: holdReleasedFleet,
+  },
+  small: {
+    title: 'keys of 23 B + 100 B until the store is full',
+    run: async ({ store }) => {
+      const { most } = await store.fill('small');
+      return `${most.keys} keys, ${Math.round(most.bytes / mebibyte)} MiB${cappedNote(most)}`;
     },
-  ],
-  overwrite: [
-    '8 writers overwrite values of 100 KiB',
-    async (_, kv) => overwrite(kv, await nearlyFill(kv, 100 * kibibyte), (n) => n < 6000),
-  ],
-  previous: [
-    '300 clients get previous values of 1 MiB',
-    async (cluster, kv) => {
-      const { keys, value } = await nearlyFill(kv, mebibyte);
-      await repeat(
-        8,
-        (n) => n < 300,
-        async (n) => {
-          await using client = await cluster.connect();
-          await client.set(`k/${n % keys}`, value, { returnPrevious: true });
-        },
-      );
+  },
+  random: {
+    title: 'random overwrites of these keys',
+    run: async (bench) =>
+      measureOverwrites(bench, (await bench.store.fill('small')).keys, scaled(bench, 400_000)),
+  },
+  backup: {
+    title: 'such overwrites, and a backup by a slow reader',
+    run: async (bench) => {
+      const { keys } = await bench.store.fill('small');
+      return underWrites(bench, keys, saveBackup(bench, 15_000 * bench.scale));
+    },
+  },
+  lagging: { title: 'such overwrites, and a member that needs a snapshot', run: freezeFollower },
+  flood: {
+    title: '600 unauthenticated clients that keep reconnecting to the leader',
+    run: async (bench) => {
+      await bench.store.fill('small');
+      const { endpoint } = (await findRoles(bench)).leader;
+      await using child = new ClientProcess(bench.cluster.home);
+      const plan = { endpoint, clients: 600, ms: 10_000 * bench.scale };
+      return `${await child.ask('flood', plan)} connections`;
+    },
+  },
+  mixed: {
+    title: 'such overwrites, a full fleet, stalled readers, writers of 100 KiB, 50 Sets of 1 MiB',
+    run: mixWithSmallKeys,
+  },
+  restart: {
+    title: 'such overwrites, and a member that restarts after `kill -9`',
+    run: async (bench) => {
+      const { keys } = await bench.store.fill('small');
+      const { follower } = await findRoles(bench);
+      return underWrites(bench, keys, timed('ready', bench.cluster.restart(follower)));
+    },
+  },
+  restore: {
+    title: 'a restore of the backup into an empty cluster',
+    run: async (bench) => {
+      await bench.store.fill('small');
+      return restoreElsewhere(bench);
+    },
+  },
+  retention: {
+    title: 'overwrites and deletes under a retention rule, then such a restore',
+    run: deleteUnderRetention,
+  },
+  medium: {
+    title: 'values of 4 KiB until the store is full',
+    run: async ({ store, cluster }) => {
+      const { most } = await store.fill('medium');
+      const percent = ((100 * most.bytes) / cluster.settings.bytes).toFixed(1);
+      return `${Math.round(most.bytes / mebibyte)} MiB, ${percent}% of the memory${cappedNote(most)}`;
+    },
+  },
+  overwrite: {
+    title: '8 writers overwrite values of 100 KiB',
+    run: async (bench) =>
+      measureOverwrites(bench, (await bench.store.fill('large')).keys, scaled(bench, 4000)),
+  },
+  previous: {
+    title: '300 clients get previous values of 1 MiB',
+    run: async ({ cluster, store, scale }) => {
+      const { huge } = await store.fill('large');
+      const swap = async (): Promise<void> => {
+        await using client = await cluster.connect();
+        await client.set(huge.randomKey(), huge.value, { returnPrevious: true });
+      };
+      await repeat(8, (n) => n < 300 * scale, swap);
       return '';
     },
-  ],
-  sets: [
-    '900 Sets of 1 MiB at once, at all nodes',
-    async (cluster, kv) => {
-      const { keys, value } = await nearlyFill(kv, mebibyte);
-      return burst(cluster, 900, kvService.set, (n) => ({ key: `k/${n % keys}`, value }));
+  },
+  sets: {
+    title: 'concurrent Sets of 1 MiB, at all nodes',
+    run: async (bench) =>
+      burst(bench, 'set', (await bench.store.fill('large')).huge, 400 * sizeOf(bench)),
+  },
+  gets: {
+    title: 'concurrent Gets of 1 MiB, at all nodes',
+    run: async (bench) => burst(bench, 'get', (await bench.store.fill('large')).huge, 3000),
+  },
+  tiny: {
+    title: 'concurrent Gets of a small value, at all nodes',
+    run: async (bench) => {
+      await bench.store.fill('large');
+      const keys = new KeySet('k/tiny/', 1);
+      await bench.store.import(keys, 1);
+      return burst(bench, 'get', keys, 30_000);
     },
-  ],
-  gets: [
-    '3,000 Gets of 1 MiB at once, at all nodes',
-    async (cluster, kv) => {
-      const { keys } = await nearlyFill(kv, mebibyte);
-      return burst(cluster, 3000, kvService.get, (n) => ({ key: `k/${n % keys}` }));
+  },
+  readers: {
+    title: 'those 8 writers, and 300 watches and 300 lists that read nothing',
+    run: async (bench) =>
+      overwriteUnread(bench, (await bench.store.fill('large')).keys, scaled(bench, 1200)),
+  },
+  together: {
+    title: 'those writers and readers, a full fleet, and Sets and Gets of 1 MiB',
+    run: async (bench) => {
+      const { keys, huge } = await bench.store.fill('large');
+      return withFullFleet(bench, () =>
+        concurrently(
+          overwriteUnread(bench, keys, scaled(bench, 300)),
+          burst(bench, 'set', huge, 150),
+          burst(bench, 'get', huge, 1000),
+        ),
+      );
     },
-  ],
-  tiny: [
-    '30,000 Gets of a small value at once, at all nodes',
-    async (cluster, kv) => {
-      await nearlyFill(kv, mebibyte);
-      await kv.set('k/small', 'v');
-      return burst(cluster, 30_000, kvService.get, () => ({ key: 'k/small' }));
+  },
+  member: {
+    title: 'those 8 writers, and a new member',
+    run: async (bench) => {
+      const { keys } = await bench.store.fill('large');
+      const joined = bench.cluster.addMember();
+      const remark = await underWrites(bench, keys, timed('it votes', joined));
+      await bench.cluster.kill(await joined);
+      await bench.kv.cluster.removeMember('n4', {});
+      return remark;
     },
-  ],
-  readers: [
-    'those 8 writers, and 300 watches and 300 lists that read nothing',
-    async (cluster, kv) => overwriteUnread(cluster, kv, await nearlyFill(kv, 100 * kibibyte), 1500),
-  ],
-  together: [
-    'a fleet with all the watches that it gets, beside such writers, readers, 150 Sets and 1,000 Gets of 1 MiB',
-    async (cluster, kv) => {
-      const store = await nearlyFill(kv, mebibyte);
-      const { keys, value } = store;
-      const clients = Math.floor(0.75 * cluster.connectionsMax);
-      using fleet = rawClients(cluster, clients);
-      const watches: ReturnType<typeof openStream>[] = [];
-      await untilRefused('RESOURCE_EXHAUSTED', 64, async (n) => {
-        const watch = openStream(fleet.at(n), keysService.watch, 'settings/');
-        await once(watch, 'data');
-        watches.push(watch);
-      });
-      // The other clients of this load need room, too.
-      for (const watch of watches.splice(-900)) watch.cancel();
-      const remarks = await Promise.all([
-        overwriteUnread(cluster, kv, store, 300),
-        burst(cluster, 150, kvService.set, (n) => ({ key: `k/${n % keys}`, value })),
-        burst(cluster, 1000, kvService.get, (n) => ({ key: `k/${n % keys}` })),
-      ]);
-      const watchesOfNode = Math.round(watches.length / cluster.nodes.length);
-      return [`${clients} clients and ${watchesOfNode} watches a node`, ...remarks].join('; ');
-    },
-  ],
-  member: [
-    'those 8 writers, and a new member',
-    async (cluster, kv) => {
-      const store = await nearlyFill(kv, 100 * kibibyte);
-      const started = performance.now();
-      let isJoining = true;
-      const joined = cluster.addMember().finally(() => {
-        isJoining = false;
-      });
-      const [rate] = await Promise.all([overwrite(kv, store, () => isJoining), joined]);
-      return `${rate}; it votes after ${secondsSince(started)} s`;
-    },
-  ],
+  },
+  // It comes last, because revoking the leases would take as long as granting them.
+  leases: { title: 'leases with a key each until the store is full', run: fillWithLeases },
 };
 
-interface Filled {
-  readonly keys: number;
-  readonly value: Buffer;
+/** The memory of a node, as a multiple of 512 MiB. */
+function sizeOf({ cluster }: Bench): number {
+  return cluster.settings.bytes / (512 * mebibyte);
 }
 
-async function fillAnew(kv: KvClient, valueBytes: number): Promise<string> {
-  await kv.deleteRange({ prefix: 'k/' });
-  const value = Buffer.alloc(valueBytes, 'v');
-  await untilRefused(storeIsFull, Math.min(512, Math.ceil(mebibyte / valueBytes)), (n) =>
-    kv.set(`k/${n}`, value),
-  );
-  const { keys, storeBytes } = await kv.cluster.leaderStatus({});
-  return `${keys} keys, ${Math.round(storeBytes / mebibyte)} MiB`;
+/** A larger node needs more writes to fill its log and to save snapshots. */
+function scaled(bench: Bench, count: number): number {
+  return Math.ceil(count * sizeOf(bench) * bench.scale);
 }
 
-async function nearlyFill(kv: KvClient, valueBytes: number): Promise<Filled> {
-  await fillAnew(kv, valueBytes);
-  const { keys: most } = await kv.cluster.leaderStatus({});
-  const keys = Math.floor(0.9 * most);
-  for (let n = keys; n < most; n += 1) await kv.delete(`k/${n}`);
-  return { keys, value: Buffer.alloc(valueBytes, 'w') };
+function cappedNote({ isFull }: { readonly isFull: boolean }): string {
+  return isFull ? '' : ' (capped)';
 }
 
-async function untilRefused(
-  reason: string,
-  callers: number,
-  call: (n: number) => Promise<unknown>,
-): Promise<void> {
-  let isFull = false;
-  const failed = (error: Error): void => {
-    if (!error.message.includes(reason)) throw error;
-    isFull = true;
-  };
-  await repeat(
-    callers,
-    () => !isFull,
-    (n) => call(n).catch(failed),
-  );
+async function timed(what: string, work: Promise<unknown>): Promise<string> {
+  const startedMs = performance.now();
+  await work;
+  return `${what} after ${secondsSince(startedMs)} s`;
 }
 
-async function overwrite(
-  kv: KvClient,
-  { keys, value }: Filled,
-  goesOn: (n: number) => boolean,
-): Promise<string> {
-  const started = performance.now();
-  const writes = await repeat(8, goesOn, (n) => kv.set(`k/${n % keys}`, value));
-  const seconds = (performance.now() - started) / 1000;
-  return `${Math.round((writes * value.length) / mebibyte / seconds)} MiB/s`;
-}
-
-/** Opens 300 watches and 300 lists on the way, so that each list holds the store as it was at another time. */
-async function overwriteUnread(
-  cluster: SmallCluster,
-  kv: KvClient,
-  store: Filled,
-  writes: number,
-): Promise<string> {
-  using clients = rawClients(cluster);
-  return await overwrite(kv, store, (n) => {
-    if (n >= writes) return false;
-    const reader = (300 * n) / writes;
-    for (const method of Number.isInteger(reader) ? [keysService.watch, keysService.range] : [])
-      openStream(clients.at(reader), method, 'k/');
-    return true;
+/** What 0.2.0 admits on any node. */
+async function holdReleasedFleet(bench: Bench): Promise<string> {
+  const keys = new KeySet('k/', 100);
+  await bench.store.clear();
+  await bench.store.import(keys, Math.min(12 * mebibyte, bench.store.capBytes));
+  const { endpoint } = (await findRoles(bench)).leader;
+  // The benchmark and its probe have a connection each.
+  const plan = { endpoint, connections: 2048 - 2, watches: 20_000, spareConnections: 0 };
+  return withFleets(bench, [plan], async ([size]) => {
+    if (size?.connections !== plan.connections || size.watches !== plan.watches) {
+      throw new Error(`admitted only ${size?.connections} connections, ${size?.watches} watches`);
+    }
+    return overwrite(bench, keys, (n) => n < 100_000 * bench.scale);
   });
 }
 
-function openStream(
-  { channel }: RawClient,
-  method: typeof keysService.watch | typeof keysService.range,
-  prefix: string,
-) {
-  const request = method.requestSerialize({ range: { prefix } });
-  const same = (bytes: Buffer): Buffer => bytes;
-  return channel.makeServerStreamRequest(method.path, same, same, request).on('error', () => {});
+/** Every node gets all the connections and watches that it admits, less room for the other clients of the load. */
+function withFullFleet(bench: Bench, work: () => Promise<string>): Promise<string> {
+  const plans = bench.cluster.nodes.map(({ endpoint }) => ({
+    endpoint,
+    connections: Number.MAX_SAFE_INTEGER,
+    watches: Number.MAX_SAFE_INTEGER,
+    spareConnections: 64,
+  }));
+  return withFleets(bench, plans, work);
 }
 
-async function burst<Shape>(
-  cluster: SmallCluster,
-  count: number,
-  method: Method<Shape, unknown, unknown, unknown>,
-  requestOf: (n: number) => Shape,
-): Promise<string> {
-  using clients = rawClients(cluster);
-  const failures: string[] = [];
-  const started = performance.now();
-  await repeat(
-    count,
-    (n) => n < count,
-    (n) =>
-      clients
-        .at(n)
-        .unary(method, requestOf(n), 600_000)
-        .catch((error: Error) => failures.push(error.message)),
-  );
-  return failures.length === 0
-    ? `answered in ${secondsSince(started)} s`
-    : `${failures.length} failed, such as: ${failures[0]}`;
-}
-
-function secondsSince(startedMs: number): number {
-  return Math.round((performance.now() - startedMs) / 1000);
-}
-
-/** Connections to each node. They repeat no call. */
-function rawClients({ nodes, home }: SmallCluster, perNode = 10) {
-  const clients = Array.from({ length: perNode }, () =>
-    nodes.map(({ endpoint }) => new RawClient(endpoint, home)),
-  ).flat();
-  return {
-    at: (n: number) => clients[n % clients.length] as RawClient,
-    [Symbol.dispose]: () => {
-      for (const client of clients) client.close();
-    },
+async function mixWithSmallKeys(bench: Bench): Promise<string> {
+  const { keys } = await bench.store.fill('small');
+  const large = new KeySet('k/extra/large/', 100 * 1024, 8);
+  const huge = new KeySet('k/extra/huge/', mebibyte, 1);
+  await using _ = {
+    [Symbol.asyncDispose]: async () => void (await bench.kv.deleteRange({ prefix: 'k/extra/' })),
   };
+  return await withFullFleet(bench, () => {
+    const others = concurrently(
+      overwriteUnread(bench, keys, scaled(bench, 40_000)),
+      burst(bench, 'set', huge, 50),
+    );
+    return underWrites(bench, large, others);
+  });
 }
 
-async function repeat(
-  callers: number,
-  goesOn: (n: number) => boolean,
-  call: (n: number) => Promise<unknown>,
-): Promise<number> {
-  let next = 0;
-  const caller = async (): Promise<void> => {
-    while (goesOn(next)) await call(next++);
+/** The follower still holds its full store when the snapshot arrives. */
+async function freezeFollower(bench: Bench): Promise<string> {
+  const { cluster, kv, store } = bench;
+  const { keys } = await store.fill('small');
+  const { leader, follower } = await findRoles(bench);
+  const countSnapshots = (): number => follower.log.split('"snapshot restored"').length;
+  const before = countSnapshots();
+  follower.signal('SIGSTOP');
+  try {
+    // More than the log that a leader keeps for a silent follower, and than the sockets hold.
+    const filler = new KeySet('k/extra/', 100 * 1024, 1);
+    await overwrite(bench, filler, (n) => n < 300);
+    await kv.deleteRange({ prefix: filler.prefix });
+    // It is rejected while another snapshot is being written.
+    const at = { host: '127.0.0.1', port: leader.ports.rpc };
+    const compact = () => kv.cluster.compact({ at }).catch(() => undefined);
+    await until('the leader to cut its log', compact, 120_000);
+  } finally {
+    follower.signal('SIGCONT');
+  }
+  const caughtUp = timed('caught up', cluster.untilCaughtUp(follower, kv));
+  const remark = await underWrites(bench, keys, caughtUp);
+  await until('the follower to log a snapshot', () => countSnapshots() > before || undefined);
+  return remark;
+}
+
+/** Overwrites fill the last tenth with versions, and each deleted key then keeps its value too. */
+async function deleteUnderRetention(bench: Bench): Promise<string> {
+  const { kv, store } = bench;
+  const { keys } = await store.fill('small');
+  await kv.retention.set(keys.prefix, { versions: 3 });
+  try {
+    await overwrite(bench, keys, (n) => n < keys.count / 4).catch(ignoreStoreFull);
+    // One command may delete 10,000 keys that have a rule.
+    for (let n = 0; n < keys.count; n += 5000) {
+      await kv.deleteRange({ start: keys.key(n), end: keys.key(n + 5000) });
+    }
+    const { storeBytes, storeBytesMax } = await kv.cluster.leaderStatus({});
+    const size = `${Math.round(storeBytes / mebibyte)} of ${Math.round(storeBytesMax / mebibyte)} MiB`;
+    return `${size} after the deletes; ${await restoreElsewhere(bench)}`;
+  } finally {
+    await kv.retention.remove(keys.prefix);
+    await store.clear();
+  }
+}
+
+async function fillWithLeases({ kv, store }: Bench): Promise<string> {
+  await store.clear();
+  const keys = new KeySet('k/', 1);
+  const addLease = async (n: number): Promise<void> => {
+    const { id } = await kv.grantLease(3_600_000);
+    await kv.set(keys.key(n), keys.value, { leaseId: id });
+    keys.count += 1;
   };
-  await Promise.all(Array.from({ length: callers }, caller));
-  return next;
+  // A cap allows about as many leases as small keys.
+  await repeat(256, (n) => n < store.capBytes / 123, addLease).catch(ignoreStoreFull);
+  return `${keys.count} leases`;
+}
+
+function ignoreStoreFull(error: unknown): void {
+  if (!isStoreFull(error)) throw error;
 }

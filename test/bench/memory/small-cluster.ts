@@ -1,87 +1,185 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { connect, type KvClient } from '../../../src/client/index.ts';
-import { fleetLimitsOf } from '../../../src/node/config/fleet-limits.ts';
-import { budgetOf } from '../../../src/node/memory/budget.ts';
+import { until } from '../../support/poll.ts';
 import type { NodeProcess } from '../../support/processes/mokv-process.ts';
-import {
-  createGossipCluster,
-  createJoiner,
-  untilVoters,
-} from '../../support/processes/node-clusters.ts';
+import { createGossipCluster, createJoiner } from '../../support/processes/node-clusters.ts';
 import { clientFilesIn } from '../systems/client-files.ts';
 
-/** Nodes with little memory each. The kernel enforces that where this process may make control groups inside its own. */
+/** Only a hang takes this long. */
+const deadlineMs = 600_000;
+
+interface NodeSettings {
+  readonly bytes: number;
+  readonly program: string;
+  readonly flags: readonly string[];
+}
+
+interface Member {
+  readonly node: NodeProcess;
+  readonly group: string | undefined;
+  isRunning: boolean;
+  peakBytes: number;
+}
+
+/** Nodes with little memory each. The kernel enforces the limit if this process may create cgroups inside its own. */
 export class SmallCluster {
   readonly home: string;
-  readonly nodes: NodeProcess[] = [];
-  readonly #bytes: number;
-  readonly #flags: readonly string[];
-  readonly #groups: string[] = [];
+  readonly settings: NodeSettings;
+  readonly #members: Member[] = [];
+  readonly #broken = new AbortController();
+  readonly #sampler = setInterval(() => this.#sample(), 20);
 
-  constructor(home: string, bytes: number, flags: readonly string[]) {
+  constructor(home: string, settings: NodeSettings) {
     this.home = home;
-    this.#bytes = bytes;
-    this.#flags = flags;
+    this.settings = settings;
+    process.prependListener('exit', this.#removeAll);
+  }
+
+  get nodes(): NodeProcess[] {
+    return this.#members.map(({ node }) => node);
+  }
+
+  get endpoints(): string {
+    return this.nodes.map(({ endpoint }) => endpoint).join();
   }
 
   get isEnforced(): boolean {
-    return this.#groups.length > 0;
+    return this.#members.every(({ group }) => group !== undefined);
   }
 
-  get connectionsMax(): number {
-    const budget = budgetOf({ bytes: this.#bytes, heapBytes: this.#bytes });
-    return fleetLimitsOf(budget, Number.POSITIVE_INFINITY, undefined).connections;
+  /** Whether no node has died or exceeded its memory. */
+  get isIntact(): boolean {
+    return !this.#broken.signal.aborted;
   }
 
-  async start(): Promise<void> {
-    for (const node of await createGossipCluster(this.home, this.#flags)) await this.#run(node);
+  /** The most memory of each node that the kernel could not reclaim, in MiB. */
+  get peaks(): string {
+    return this.#members.map(({ peakBytes }) => Math.round(peakBytes / 2 ** 20)).join(', ');
   }
 
-  /** Resolves when the new node has caught up and votes. */
-  async addMember(): Promise<void> {
-    await this.#run(
-      await createJoiner(this.home, `n${this.nodes.length + 1}`, this.nodes, this.#flags),
-    );
+  /** Also forgets a fourth member that has been removed. */
+  resetPeaks(): void {
+    for (const member of this.#members.splice(3)) remove(member);
+    for (const member of this.#members) member.peakBytes = 0;
   }
 
-  connect(): Promise<KvClient> {
-    const endpoints = this.nodes.map(({ endpoint }) => endpoint).join();
-    return connect(endpoints, { ...clientFilesIn(join(this.home, '.mokv')), timeoutMs: 120_000 });
-  }
-
-  /** The memory of each node that the kernel cannot reclaim; NaN for one that has ended. */
-  anonymousBytes(): number[] {
-    return this.nodes.map(({ pid }) => {
-      const file = `/proc/${pid}/status`;
-      const status = existsSync(file) ? readFileSync(file, 'utf8') : '';
-      return 1024 * Number(/RssAnon:\s+(\d+)/.exec(status)?.[1]);
+  /** Rejects as soon as a node dies or exceeds its memory. */
+  whileIntact<Result>(work: Promise<Result>): Promise<Result> {
+    const { signal } = this.#broken;
+    return new Promise((resolve, reject) => {
+      const fail = (): void => reject(signal.reason);
+      work.then(resolve, reject).finally(() => signal.removeEventListener('abort', fail));
+      if (signal.aborted) fail();
+      else signal.addEventListener('abort', fail);
     });
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.end('SIGKILL')));
-    for (const group of this.#groups) rmdirSync(group);
+  async start(): Promise<void> {
+    for (const node of await createGossipCluster(this.home, this.settings.flags)) this.#add(node);
+    await this.whileIntact(this.#untilVoters());
   }
 
-  async #run(created: NodeProcess): Promise<void> {
-    const group = limitedGroup(`mokv-${process.pid}-${this.nodes.length}`, this.#bytes);
-    const node = group === undefined ? created.with(`--memory-max=${this.#bytes}`) : created;
-    if (group !== undefined) {
-      this.#groups.push(group);
-      node.prefix = ['sh', '-c', 'echo $$ >"$0/cgroup.procs" && exec "$@"', group];
+  /** Resolves when the new node has caught up and votes. */
+  async addMember(): Promise<NodeProcess> {
+    const name = `n${this.nodes.length + 1}`;
+    const node = this.#add(await createJoiner(this.home, name, this.nodes, this.settings.flags));
+    await this.#untilVoters();
+    return node;
+  }
+
+  async kill(node: NodeProcess): Promise<void> {
+    for (const member of this.#members) if (member.node === node) member.isRunning = false;
+    await node.end('SIGKILL');
+  }
+
+  async restart(node: NodeProcess): Promise<void> {
+    await this.kill(node);
+    for (const member of this.#members) if (member.node === node) this.#spawn(member);
+    await untilReady(node);
+  }
+
+  /** Waits until the node has applied everything that is committed now. */
+  async untilCaughtUp(node: NodeProcess, kv: KvClient): Promise<void> {
+    const { commitIndex } = await kv.cluster.leaderStatus({});
+    const hasApplied = async () => {
+      // A node that loads a snapshot may be unable to check the caller's permissions.
+      const status = await kv.cluster.statusAt(node.endpoint, {}).catch(() => undefined);
+      return (status?.ready && status.appliedIndex >= commitIndex) || undefined;
+    };
+    await until(`${node.endpoint} to catch up`, hasApplied, deadlineMs);
+  }
+
+  connect(): Promise<KvClient> {
+    const files = clientFilesIn(join(this.home, '.mokv'));
+    return connect(this.endpoints, { ...files, timeoutMs: 120_000 });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#sampler);
+    await Promise.all(this.nodes.map((node) => this.kill(node)));
+    process.off('exit', this.#removeAll);
+    this.#removeAll();
+  }
+
+  readonly #removeAll = (): void => {
+    for (const member of this.#members.splice(0)) remove(member);
+  };
+
+  #add(created: NodeProcess): NodeProcess {
+    const { bytes, program } = this.settings;
+    const group = createGroup(`${basename(this.home)}-${created.ports.rpc}`, bytes);
+    const node = group === undefined ? created.with(`--memory-max=${bytes}`) : created;
+    node.program = program;
+    if (group) node.prefix = ['sh', '-c', 'echo $$ >"$0/cgroup.procs" && exec "$@"', group];
+    const member = { node, group, isRunning: false, peakBytes: 0 };
+    this.#members.push(member);
+    this.#spawn(member);
+    return node;
+  }
+
+  #spawn(member: Member): void {
+    member.isRunning = true;
+    member.node.spawn().once('exit', (code, signal) => {
+      if (!member.isRunning) return;
+      member.isRunning = false;
+      const oom = member.group && readFileSync(join(member.group, 'memory.oom_control'), 'utf8');
+      const isOom = /^oom_kill [1-9]/m.test(oom ?? '');
+      this.#fail(member, isOom ? 'was OOM-killed' : `exited with ${code ?? signal}`);
+    });
+  }
+
+  async #untilVoters(): Promise<void> {
+    for (const node of this.nodes) await untilReady(node);
+    await using kv = await this.connect();
+    const allVote = async () => {
+      const { servers } = await kv.cluster.leaderStatus({});
+      return servers.filter(({ voter }) => voter).length === this.nodes.length || undefined;
+    };
+    await until('all members to vote', allVote, deadlineMs);
+  }
+
+  #sample(): void {
+    for (const member of this.#members.filter(({ isRunning }) => isRunning)) {
+      const status = readFileSync(`/proc/${member.node.pid}/status`, 'utf8');
+      const bytes = 1024 * Number(/RssAnon:\s+(\d+)/.exec(status)?.[1] ?? 0);
+      member.peakBytes = Math.max(member.peakBytes, bytes);
+      if (bytes > this.settings.bytes) this.#fail(member, 'exceeded its memory');
     }
-    this.nodes.push(node);
-    await node.start();
-    await untilVoters(
-      node,
-      this.nodes.map((_, place) => `n${place + 1}`),
-    );
+  }
+
+  #fail(member: Member, what: string): void {
+    this.#broken.abort(new Error(`n${this.#members.indexOf(member) + 1} ${what}`));
   }
 }
 
+async function untilReady(node: NodeProcess): Promise<void> {
+  const isReady = async () => (await node.isReady()) || undefined;
+  await until(`${node.endpoint} to be ready`, isReady, deadlineMs);
+}
+
 /** It needs cgroup v1: in v2 a group with processes cannot limit the groups inside it. */
-function limitedGroup(name: string, bytes: number): string | undefined {
+function createGroup(name: string, bytes: number): string | undefined {
   const own = /:memory:(.*)/.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
   if (own === undefined) return undefined;
   const group = join('/sys/fs/cgroup/memory', own, name);
@@ -90,6 +188,20 @@ function limitedGroup(name: string, bytes: number): string | undefined {
   } catch {
     return undefined;
   }
-  writeFileSync(join(group, 'memory.limit_in_bytes'), `${bytes}`);
+  // The second file exists if the kernel accounts for swap, which would hide an overrun.
+  for (const file of ['memory.limit_in_bytes', 'memory.memsw.limit_in_bytes']) {
+    if (existsSync(join(group, file))) writeFileSync(join(group, file), `${bytes}`);
+  }
   return group;
+}
+
+/** It is synchronous, so that it also works when the benchmark is interrupted. */
+function remove({ node, group }: Member): void {
+  void node.end('SIGKILL');
+  if (group === undefined) return;
+  const pause = new Int32Array(new SharedArrayBuffer(4));
+  for (let left = 500; left > 0 && readFileSync(join(group, 'tasks'), 'utf8') !== ''; left -= 1) {
+    Atomics.wait(pause, 0, 0, 10);
+  }
+  rmdirSync(group);
 }

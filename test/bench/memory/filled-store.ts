@@ -1,0 +1,98 @@
+import type { ImportedItem, KvClient } from '../../../src/client/index.ts';
+import { MokvError } from '../../../src/shared/errors.ts';
+
+const kibibyte = 1024;
+const mebibyte = 1024 * kibibyte;
+
+/** Keys of 23 bytes that are numbered from 0, and have values of one size. */
+export class KeySet {
+  readonly prefix: string;
+  readonly value: Buffer;
+  count: number;
+
+  constructor(prefix: string, valueBytes: number, count = 0) {
+    this.prefix = prefix;
+    this.value = Buffer.alloc(valueBytes, 'v');
+    this.count = count;
+  }
+
+  key(n: number): string {
+    return this.prefix + `${n}`.padStart(23 - this.prefix.length, '0');
+  }
+
+  randomKey(): string {
+    return this.key(Math.floor(Math.random() * this.count));
+  }
+}
+
+interface Fill {
+  readonly keys: KeySet;
+  /** Values of 1 MiB. Only the large store has any. */
+  readonly huge: KeySet;
+  /** The number of `keys`, and the size of all keys and values, before a full store was trimmed. */
+  readonly most: { readonly keys: number; readonly bytes: number; readonly isFull: boolean };
+}
+
+const valueBytes = { small: 100, medium: 4 * kibibyte, large: 100 * kibibyte } as const;
+
+type Shape = keyof typeof valueBytes;
+
+export function isStoreFull(error: unknown): boolean {
+  return error instanceof MokvError && error.metadata?.reason === 'store-full';
+}
+
+/** Keeps the keys below `k/` from one load to the next, as long as the loads ask for the same shape. */
+export class FilledStore {
+  readonly capBytes: number;
+  readonly #kv: KvClient;
+  #present: { readonly shape: Shape; readonly fill: Fill } | undefined;
+
+  constructor(kv: KvClient, capBytes: number) {
+    this.#kv = kv;
+    this.capBytes = capBytes;
+  }
+
+  /** Fills the store until it rejects writes, and then deletes a tenth. With a cap it may stop earlier. */
+  async fill(shape: Shape): Promise<Fill> {
+    if (this.#present?.shape === shape) return this.#present.fill;
+    await this.clear();
+    const huge = new KeySet('k/huge/', mebibyte);
+    if (shape === 'large') {
+      const { storeBytesMax } = await this.#kv.cluster.leaderStatus({});
+      await this.import(huge, Math.min(storeBytesMax || Infinity, this.capBytes) / 3);
+    }
+    const keys = new KeySet('k/', valueBytes[shape]);
+    const isFull = !(await this.import(keys, this.capBytes - huge.count * mebibyte));
+    const { storeBytes: bytes } = await this.#kv.cluster.leaderStatus({});
+    const most = { keys: keys.count, bytes, isFull };
+    if (isFull) {
+      keys.count -= Math.ceil(bytes / 10 / (23 + keys.value.length));
+      await this.#kv.deleteRange({ start: keys.key(keys.count), end: keys.key(most.keys) });
+    }
+    this.#present = { shape, fill: { keys, huge, most } };
+    return this.#present.fill;
+  }
+
+  async clear(): Promise<void> {
+    this.#present = undefined;
+    await this.#kv.deleteRange({ prefix: 'k/' });
+  }
+
+  /** Imports keys and values of this size, and sets their count. Returns false if the store became full first. */
+  async import(keys: KeySet, bytes: number): Promise<boolean> {
+    const count = Math.ceil(bytes / (23 + keys.value.length));
+    function* items(): Generator<ImportedItem> {
+      for (let n = 0; n < count; n += 1) yield { key: keys.key(n), value: keys.value };
+    }
+    try {
+      await this.#kv.import(items(), { patienceMs: 120_000 });
+      keys.count = count;
+      return true;
+    } catch (error) {
+      if (!isStoreFull(error)) throw error;
+      const range = { start: keys.key(0), end: `${keys.prefix}:` };
+      keys.count = (await this.#kv.count(range)).count;
+      return false;
+    }
+  }
+}

@@ -1,0 +1,66 @@
+import { once } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import { etcdserverpb } from '../../../src/api/gen/etcd.js';
+import { kvService } from '../../../src/api/services.ts';
+import { until } from '../../support/poll.ts';
+import { LightClient, messageHeader, tlsOf } from './light-client.ts';
+import { repeat } from './repeat.ts';
+
+const loginPath = '/etcdserverpb.Auth/Authenticate';
+const callsPerConnection = 32;
+/** Just below what a node accepts without a credential. */
+const requestBytes = 8000;
+
+const get = kvService.get.requestSerialize({ key: 'k' });
+const unfinished = Buffer.concat([messageHeader(requestBytes), Buffer.alloc(requestBytes - 1)]);
+
+const behaviors: readonly ((client: LightClient) => Promise<unknown>)[] = [
+  (client) => client.unary(kvService.get.path, get),
+  (client) => {
+    const login = { name: 'root', password: `${Math.random()}` };
+    return client.unary(loginPath, etcdserverpb.AuthRequest.encode(login).finish());
+  },
+  (client) => {
+    const { stream, failure } = client.open(loginPath);
+    stream.resume().write(unfinished);
+    return failure;
+  },
+];
+
+/**
+ * Clients without a credential, which reconnect when their calls are over. A third each reads a key, sends wrong
+ * passwords, and leaves requests unfinished. Resolves with the number of connections that the node accepted.
+ */
+export async function flood(
+  home: string,
+  plan: { readonly endpoint: string; readonly clients: number; readonly ms: number },
+): Promise<number> {
+  const tls = tlsOf(home);
+  const open = new Set<LightClient>();
+  let isOver = false;
+  let accepted = 0;
+  const visit = async (behave: (client: LightClient) => Promise<unknown>): Promise<void> => {
+    const client = new LightClient(plan.endpoint, tls);
+    open.add(client);
+    const calls = async (): Promise<void> => {
+      await client.connected();
+      accepted += 1;
+      await Promise.all(Array.from({ length: callsPerConnection }, () => behave(client)));
+    };
+    // The node is free to close these connections at any time.
+    await Promise.race([calls(), once(client.session, 'close')]).catch(() => {});
+    open.delete(client);
+    client.close();
+  };
+  const callers = plan.clients / behaviors.length;
+  const flooding = behaviors.map((behave) => repeat(callers, () => !isOver, () => visit(behave)));
+  try {
+    await until('the flood to build up', () => accepted >= plan.clients || undefined, 120_000);
+    await delay(plan.ms);
+  } finally {
+    isOver = true;
+    for (const client of open) client.close();
+    await Promise.all(flooding);
+  }
+  return accepted;
+}
