@@ -4427,6 +4427,12 @@ export namespace mokv {
 
             /** StatusResponse storeClockMs */
             storeClockMs?: (number|null);
+
+            /** StatusResponse memory */
+            memory?: (mokv.v1.IMemoryUsage|null);
+
+            /** StatusResponse clients */
+            clients?: (mokv.v1.IClientUsage|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4567,6 +4573,12 @@ export namespace mokv {
             /** StatusResponse storeClockMs. */
             public storeClockMs?: (number|null);
 
+            /** StatusResponse memory. */
+            public memory?: (mokv.v1.IMemoryUsage|null);
+
+            /** StatusResponse clients. */
+            public clients?: (mokv.v1.IClientUsage|null);
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -4591,6 +4603,276 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a MemoryUsage. */
+        interface IMemoryUsage {
+
+            /** MemoryUsage poolBytes */
+            poolBytes?: (number|null);
+
+            /** MemoryUsage consumers */
+            consumers?: (mokv.v1.IMemoryConsumer[]|null);
+
+            /** MemoryUsage queues */
+            queues?: (mokv.v1.ICallQueue[]|null);
+
+            /** MemoryUsage clientRejections */
+            clientRejections?: (number|null);
+
+            /** MemoryUsage cancelledReaders */
+            cancelledReaders?: (number|null);
+
+            /** MemoryUsage applyPausedMs */
+            applyPausedMs?: (number|null);
+        }
+
+        /** Represents a MemoryUsage. */
+        class MemoryUsage implements IMemoryUsage {
+
+            /**
+             * Constructs a new MemoryUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IMemoryUsage);
+
+            /** MemoryUsage poolBytes. */
+            public poolBytes: number;
+
+            /** MemoryUsage consumers. */
+            public consumers: mokv.v1.IMemoryConsumer[];
+
+            /** MemoryUsage queues. */
+            public queues: mokv.v1.ICallQueue[];
+
+            /** MemoryUsage clientRejections. */
+            public clientRejections: number;
+
+            /** MemoryUsage cancelledReaders. */
+            public cancelledReaders: number;
+
+            /** MemoryUsage applyPausedMs. */
+            public applyPausedMs: number;
+
+            /**
+             * Creates a new MemoryUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MemoryUsage instance
+             */
+            public static create(properties?: mokv.v1.IMemoryUsage): mokv.v1.MemoryUsage;
+
+            /**
+             * Encodes the specified MemoryUsage message. Does not implicitly {@link mokv.v1.MemoryUsage.verify|verify} messages.
+             * @param message MemoryUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IMemoryUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MemoryUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns MemoryUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MemoryUsage;
+        }
+
+        /** Properties of a MemoryConsumer. */
+        interface IMemoryConsumer {
+
+            /** MemoryConsumer name */
+            name?: (string|null);
+
+            /** MemoryConsumer usedBytes */
+            usedBytes?: (number|null);
+
+            /** MemoryConsumer limitBytes */
+            limitBytes?: (number|null);
+        }
+
+        /** Represents a MemoryConsumer. */
+        class MemoryConsumer implements IMemoryConsumer {
+
+            /**
+             * Constructs a new MemoryConsumer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IMemoryConsumer);
+
+            /** MemoryConsumer name. */
+            public name: string;
+
+            /** MemoryConsumer usedBytes. */
+            public usedBytes: number;
+
+            /** MemoryConsumer limitBytes. */
+            public limitBytes: number;
+
+            /**
+             * Creates a new MemoryConsumer instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MemoryConsumer instance
+             */
+            public static create(properties?: mokv.v1.IMemoryConsumer): mokv.v1.MemoryConsumer;
+
+            /**
+             * Encodes the specified MemoryConsumer message. Does not implicitly {@link mokv.v1.MemoryConsumer.verify|verify} messages.
+             * @param message MemoryConsumer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IMemoryConsumer, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MemoryConsumer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns MemoryConsumer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MemoryConsumer;
+        }
+
+        /** Properties of a CallQueue. */
+        interface ICallQueue {
+
+            /** CallQueue name */
+            name?: (string|null);
+
+            /** CallQueue usedBytes */
+            usedBytes?: (number|null);
+
+            /** CallQueue waiting */
+            waiting?: (number|null);
+
+            /** CallQueue rejections */
+            rejections?: (number|null);
+
+            /** CallQueue stalls */
+            stalls?: (number|null);
+        }
+
+        /** Represents a CallQueue. */
+        class CallQueue implements ICallQueue {
+
+            /**
+             * Constructs a new CallQueue.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ICallQueue);
+
+            /** CallQueue name. */
+            public name: string;
+
+            /** CallQueue usedBytes. */
+            public usedBytes: number;
+
+            /** CallQueue waiting. */
+            public waiting: number;
+
+            /** CallQueue rejections. */
+            public rejections: number;
+
+            /** CallQueue stalls. */
+            public stalls: number;
+
+            /**
+             * Creates a new CallQueue instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CallQueue instance
+             */
+            public static create(properties?: mokv.v1.ICallQueue): mokv.v1.CallQueue;
+
+            /**
+             * Encodes the specified CallQueue message. Does not implicitly {@link mokv.v1.CallQueue.verify|verify} messages.
+             * @param message CallQueue message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ICallQueue, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallQueue message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns CallQueue
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CallQueue;
+        }
+
+        /** Properties of a ClientUsage. */
+        interface IClientUsage {
+
+            /** ClientUsage connections */
+            connections?: (number|null);
+
+            /** ClientUsage streams */
+            streams?: (number|null);
+
+            /** ClientUsage watches */
+            watches?: (number|null);
+
+            /** ClientUsage leases */
+            leases?: (number|null);
+
+            /** ClientUsage pendingWrites */
+            pendingWrites?: (number|null);
+        }
+
+        /** Represents a ClientUsage. */
+        class ClientUsage implements IClientUsage {
+
+            /**
+             * Constructs a new ClientUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IClientUsage);
+
+            /** ClientUsage connections. */
+            public connections: number;
+
+            /** ClientUsage streams. */
+            public streams: number;
+
+            /** ClientUsage watches. */
+            public watches: number;
+
+            /** ClientUsage leases. */
+            public leases: number;
+
+            /** ClientUsage pendingWrites. */
+            public pendingWrites: number;
+
+            /**
+             * Creates a new ClientUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClientUsage instance
+             */
+            public static create(properties?: mokv.v1.IClientUsage): mokv.v1.ClientUsage;
+
+            /**
+             * Encodes the specified ClientUsage message. Does not implicitly {@link mokv.v1.ClientUsage.verify|verify} messages.
+             * @param message ClientUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IClientUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ClientUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientUsage;
         }
 
         /** Properties of an Alarm. */

@@ -11459,6 +11459,8 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [lagMs] StatusResponse lagMs
              * @property {number|null} [wallClockMs] StatusResponse wallClockMs
              * @property {number|null} [storeClockMs] StatusResponse storeClockMs
+             * @property {mokv.v1.IMemoryUsage|null} [memory] StatusResponse memory
+             * @property {mokv.v1.IClientUsage|null} [clients] StatusResponse clients
              */
 
             /**
@@ -11825,6 +11827,22 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.storeClockMs = null;
 
+            /**
+             * StatusResponse memory.
+             * @member {mokv.v1.IMemoryUsage|null|undefined} memory
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.memory = null;
+
+            /**
+             * StatusResponse clients.
+             * @member {mokv.v1.IClientUsage|null|undefined} clients
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.clients = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -11977,6 +11995,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 47, wireType 0 =*/376).uint64(message.wallClockMs);
                 if (message.storeClockMs != null && Object.hasOwnProperty.call(message, "storeClockMs"))
                     writer.uint32(/* id 48, wireType 0 =*/384).uint64(message.storeClockMs);
+                if (message.memory != null && Object.hasOwnProperty.call(message, "memory"))
+                    $root.mokv.v1.MemoryUsage.encode(message.memory, writer.uint32(/* id 49, wireType 2 =*/394).fork(), q + 1).ldelim();
+                if (message.clients != null && Object.hasOwnProperty.call(message, "clients"))
+                    $root.mokv.v1.ClientUsage.encode(message.clients, writer.uint32(/* id 50, wireType 2 =*/402).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -12196,6 +12218,14 @@ export const mokv = $root.mokv = (() => {
                             message.storeClockMs = reader.uint64();
                             break;
                         }
+                    case 49: {
+                            message.memory = $root.mokv.v1.MemoryUsage.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 50: {
+                            message.clients = $root.mokv.v1.ClientUsage.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -12210,6 +12240,715 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.MemoryUsage = (function() {
+
+            /**
+             * Properties of a MemoryUsage.
+             * @memberof mokv.v1
+             * @interface IMemoryUsage
+             * @property {number|null} [poolBytes] MemoryUsage poolBytes
+             * @property {Array.<mokv.v1.IMemoryConsumer>|null} [consumers] MemoryUsage consumers
+             * @property {Array.<mokv.v1.ICallQueue>|null} [queues] MemoryUsage queues
+             * @property {number|null} [clientRejections] MemoryUsage clientRejections
+             * @property {number|null} [cancelledReaders] MemoryUsage cancelledReaders
+             * @property {number|null} [applyPausedMs] MemoryUsage applyPausedMs
+             */
+
+            /**
+             * Constructs a new MemoryUsage.
+             * @memberof mokv.v1
+             * @classdesc Represents a MemoryUsage.
+             * @implements IMemoryUsage
+             * @constructor
+             * @param {mokv.v1.IMemoryUsage=} [properties] Properties to set
+             */
+            function MemoryUsage(properties) {
+                this.consumers = [];
+                this.queues = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * MemoryUsage poolBytes.
+             * @member {number} poolBytes
+             * @memberof mokv.v1.MemoryUsage
+             * @instance
+             */
+            MemoryUsage.prototype.poolBytes = 0;
+
+            /**
+             * MemoryUsage consumers.
+             * @member {Array.<mokv.v1.IMemoryConsumer>} consumers
+             * @memberof mokv.v1.MemoryUsage
+             * @instance
+             */
+            MemoryUsage.prototype.consumers = $util.emptyArray;
+
+            /**
+             * MemoryUsage queues.
+             * @member {Array.<mokv.v1.ICallQueue>} queues
+             * @memberof mokv.v1.MemoryUsage
+             * @instance
+             */
+            MemoryUsage.prototype.queues = $util.emptyArray;
+
+            /**
+             * MemoryUsage clientRejections.
+             * @member {number} clientRejections
+             * @memberof mokv.v1.MemoryUsage
+             * @instance
+             */
+            MemoryUsage.prototype.clientRejections = 0;
+
+            /**
+             * MemoryUsage cancelledReaders.
+             * @member {number} cancelledReaders
+             * @memberof mokv.v1.MemoryUsage
+             * @instance
+             */
+            MemoryUsage.prototype.cancelledReaders = 0;
+
+            /**
+             * MemoryUsage applyPausedMs.
+             * @member {number} applyPausedMs
+             * @memberof mokv.v1.MemoryUsage
+             * @instance
+             */
+            MemoryUsage.prototype.applyPausedMs = 0;
+
+            /**
+             * Creates a new MemoryUsage instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.MemoryUsage
+             * @static
+             * @param {mokv.v1.IMemoryUsage=} [properties] Properties to set
+             * @returns {mokv.v1.MemoryUsage} MemoryUsage instance
+             */
+            MemoryUsage.create = function create(properties) {
+                return new MemoryUsage(properties);
+            };
+
+            /**
+             * Encodes the specified MemoryUsage message. Does not implicitly {@link mokv.v1.MemoryUsage.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.MemoryUsage
+             * @static
+             * @param {mokv.v1.IMemoryUsage} message MemoryUsage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            MemoryUsage.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.poolBytes != null && Object.hasOwnProperty.call(message, "poolBytes"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.poolBytes);
+                if (message.consumers != null && message.consumers.length)
+                    for (let i = 0; i < message.consumers.length; ++i)
+                        $root.mokv.v1.MemoryConsumer.encode(message.consumers[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.queues != null && message.queues.length)
+                    for (let i = 0; i < message.queues.length; ++i)
+                        $root.mokv.v1.CallQueue.encode(message.queues[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.clientRejections != null && Object.hasOwnProperty.call(message, "clientRejections"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.clientRejections);
+                if (message.cancelledReaders != null && Object.hasOwnProperty.call(message, "cancelledReaders"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.cancelledReaders);
+                if (message.applyPausedMs != null && Object.hasOwnProperty.call(message, "applyPausedMs"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.applyPausedMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a MemoryUsage message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.MemoryUsage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.MemoryUsage} MemoryUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            MemoryUsage.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.MemoryUsage();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.poolBytes = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.consumers && message.consumers.length))
+                                message.consumers = [];
+                            message.consumers.push($root.mokv.v1.MemoryConsumer.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.queues && message.queues.length))
+                                message.queues = [];
+                            message.queues.push($root.mokv.v1.CallQueue.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 4: {
+                            message.clientRejections = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.cancelledReaders = reader.uint64();
+                            break;
+                        }
+                    case 6: {
+                            message.applyPausedMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return MemoryUsage;
+        })();
+
+        v1.MemoryConsumer = (function() {
+
+            /**
+             * Properties of a MemoryConsumer.
+             * @memberof mokv.v1
+             * @interface IMemoryConsumer
+             * @property {string|null} [name] MemoryConsumer name
+             * @property {number|null} [usedBytes] MemoryConsumer usedBytes
+             * @property {number|null} [limitBytes] MemoryConsumer limitBytes
+             */
+
+            /**
+             * Constructs a new MemoryConsumer.
+             * @memberof mokv.v1
+             * @classdesc Represents a MemoryConsumer.
+             * @implements IMemoryConsumer
+             * @constructor
+             * @param {mokv.v1.IMemoryConsumer=} [properties] Properties to set
+             */
+            function MemoryConsumer(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * MemoryConsumer name.
+             * @member {string} name
+             * @memberof mokv.v1.MemoryConsumer
+             * @instance
+             */
+            MemoryConsumer.prototype.name = "";
+
+            /**
+             * MemoryConsumer usedBytes.
+             * @member {number} usedBytes
+             * @memberof mokv.v1.MemoryConsumer
+             * @instance
+             */
+            MemoryConsumer.prototype.usedBytes = 0;
+
+            /**
+             * MemoryConsumer limitBytes.
+             * @member {number} limitBytes
+             * @memberof mokv.v1.MemoryConsumer
+             * @instance
+             */
+            MemoryConsumer.prototype.limitBytes = 0;
+
+            /**
+             * Creates a new MemoryConsumer instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.MemoryConsumer
+             * @static
+             * @param {mokv.v1.IMemoryConsumer=} [properties] Properties to set
+             * @returns {mokv.v1.MemoryConsumer} MemoryConsumer instance
+             */
+            MemoryConsumer.create = function create(properties) {
+                return new MemoryConsumer(properties);
+            };
+
+            /**
+             * Encodes the specified MemoryConsumer message. Does not implicitly {@link mokv.v1.MemoryConsumer.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.MemoryConsumer
+             * @static
+             * @param {mokv.v1.IMemoryConsumer} message MemoryConsumer message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            MemoryConsumer.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.usedBytes != null && Object.hasOwnProperty.call(message, "usedBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.usedBytes);
+                if (message.limitBytes != null && Object.hasOwnProperty.call(message, "limitBytes"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.limitBytes);
+                return writer;
+            };
+
+            /**
+             * Decodes a MemoryConsumer message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.MemoryConsumer
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.MemoryConsumer} MemoryConsumer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            MemoryConsumer.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.MemoryConsumer();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.usedBytes = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.limitBytes = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return MemoryConsumer;
+        })();
+
+        v1.CallQueue = (function() {
+
+            /**
+             * Properties of a CallQueue.
+             * @memberof mokv.v1
+             * @interface ICallQueue
+             * @property {string|null} [name] CallQueue name
+             * @property {number|null} [usedBytes] CallQueue usedBytes
+             * @property {number|null} [waiting] CallQueue waiting
+             * @property {number|null} [rejections] CallQueue rejections
+             * @property {number|null} [stalls] CallQueue stalls
+             */
+
+            /**
+             * Constructs a new CallQueue.
+             * @memberof mokv.v1
+             * @classdesc Represents a CallQueue.
+             * @implements ICallQueue
+             * @constructor
+             * @param {mokv.v1.ICallQueue=} [properties] Properties to set
+             */
+            function CallQueue(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * CallQueue name.
+             * @member {string} name
+             * @memberof mokv.v1.CallQueue
+             * @instance
+             */
+            CallQueue.prototype.name = "";
+
+            /**
+             * CallQueue usedBytes.
+             * @member {number} usedBytes
+             * @memberof mokv.v1.CallQueue
+             * @instance
+             */
+            CallQueue.prototype.usedBytes = 0;
+
+            /**
+             * CallQueue waiting.
+             * @member {number} waiting
+             * @memberof mokv.v1.CallQueue
+             * @instance
+             */
+            CallQueue.prototype.waiting = 0;
+
+            /**
+             * CallQueue rejections.
+             * @member {number} rejections
+             * @memberof mokv.v1.CallQueue
+             * @instance
+             */
+            CallQueue.prototype.rejections = 0;
+
+            /**
+             * CallQueue stalls.
+             * @member {number} stalls
+             * @memberof mokv.v1.CallQueue
+             * @instance
+             */
+            CallQueue.prototype.stalls = 0;
+
+            /**
+             * Creates a new CallQueue instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.CallQueue
+             * @static
+             * @param {mokv.v1.ICallQueue=} [properties] Properties to set
+             * @returns {mokv.v1.CallQueue} CallQueue instance
+             */
+            CallQueue.create = function create(properties) {
+                return new CallQueue(properties);
+            };
+
+            /**
+             * Encodes the specified CallQueue message. Does not implicitly {@link mokv.v1.CallQueue.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.CallQueue
+             * @static
+             * @param {mokv.v1.ICallQueue} message CallQueue message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CallQueue.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.usedBytes != null && Object.hasOwnProperty.call(message, "usedBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.usedBytes);
+                if (message.waiting != null && Object.hasOwnProperty.call(message, "waiting"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.waiting);
+                if (message.rejections != null && Object.hasOwnProperty.call(message, "rejections"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.rejections);
+                if (message.stalls != null && Object.hasOwnProperty.call(message, "stalls"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.stalls);
+                return writer;
+            };
+
+            /**
+             * Decodes a CallQueue message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.CallQueue
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.CallQueue} CallQueue
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CallQueue.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.CallQueue();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.usedBytes = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.waiting = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.rejections = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.stalls = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return CallQueue;
+        })();
+
+        v1.ClientUsage = (function() {
+
+            /**
+             * Properties of a ClientUsage.
+             * @memberof mokv.v1
+             * @interface IClientUsage
+             * @property {number|null} [connections] ClientUsage connections
+             * @property {number|null} [streams] ClientUsage streams
+             * @property {number|null} [watches] ClientUsage watches
+             * @property {number|null} [leases] ClientUsage leases
+             * @property {number|null} [pendingWrites] ClientUsage pendingWrites
+             */
+
+            /**
+             * Constructs a new ClientUsage.
+             * @memberof mokv.v1
+             * @classdesc Represents a ClientUsage.
+             * @implements IClientUsage
+             * @constructor
+             * @param {mokv.v1.IClientUsage=} [properties] Properties to set
+             */
+            function ClientUsage(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ClientUsage connections.
+             * @member {number} connections
+             * @memberof mokv.v1.ClientUsage
+             * @instance
+             */
+            ClientUsage.prototype.connections = 0;
+
+            /**
+             * ClientUsage streams.
+             * @member {number} streams
+             * @memberof mokv.v1.ClientUsage
+             * @instance
+             */
+            ClientUsage.prototype.streams = 0;
+
+            /**
+             * ClientUsage watches.
+             * @member {number} watches
+             * @memberof mokv.v1.ClientUsage
+             * @instance
+             */
+            ClientUsage.prototype.watches = 0;
+
+            /**
+             * ClientUsage leases.
+             * @member {number} leases
+             * @memberof mokv.v1.ClientUsage
+             * @instance
+             */
+            ClientUsage.prototype.leases = 0;
+
+            /**
+             * ClientUsage pendingWrites.
+             * @member {number} pendingWrites
+             * @memberof mokv.v1.ClientUsage
+             * @instance
+             */
+            ClientUsage.prototype.pendingWrites = 0;
+
+            /**
+             * Creates a new ClientUsage instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ClientUsage
+             * @static
+             * @param {mokv.v1.IClientUsage=} [properties] Properties to set
+             * @returns {mokv.v1.ClientUsage} ClientUsage instance
+             */
+            ClientUsage.create = function create(properties) {
+                return new ClientUsage(properties);
+            };
+
+            /**
+             * Encodes the specified ClientUsage message. Does not implicitly {@link mokv.v1.ClientUsage.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ClientUsage
+             * @static
+             * @param {mokv.v1.IClientUsage} message ClientUsage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ClientUsage.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.connections != null && Object.hasOwnProperty.call(message, "connections"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.connections);
+                if (message.streams != null && Object.hasOwnProperty.call(message, "streams"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.streams);
+                if (message.watches != null && Object.hasOwnProperty.call(message, "watches"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.watches);
+                if (message.leases != null && Object.hasOwnProperty.call(message, "leases"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.leases);
+                if (message.pendingWrites != null && Object.hasOwnProperty.call(message, "pendingWrites"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.pendingWrites);
+                return writer;
+            };
+
+            /**
+             * Decodes a ClientUsage message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ClientUsage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ClientUsage} ClientUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ClientUsage.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ClientUsage();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.connections = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.streams = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.watches = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.leases = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.pendingWrites = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ClientUsage;
         })();
 
         v1.Alarm = (function() {

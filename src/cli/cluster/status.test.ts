@@ -205,6 +205,7 @@ it('gives programs the same numbers', () => {
           "valid_from_ms": 0,
         },
       ],
+      "clients": null,
       "cluster": {
         "id": null,
         "version": 1,
@@ -221,6 +222,7 @@ it('gives programs the same numbers', () => {
         "last_index": 48215,
         "snapshot_index": 40000,
       },
+      "memory": null,
       "node": {
         "behind": null,
         "commit": null,
@@ -307,3 +309,32 @@ function leaderOf(
     peers: peers.filter(({ id }) => id !== 'n1'),
   });
 }
+
+describe('the use of memory', () => {
+  const MiB = 2 ** 20;
+  const used = { log: 30, store: 345, incoming: 0, history: 15, sessions: 2, clients: 22 };
+  const queue = { name: 'requests', usedBytes: 0, waiting: 12, rejections: 1, stalls: 2 };
+  const memory = {
+    poolBytes: 784 * MiB,
+    consumers: Object.entries(used).map(([name, size]) => ({ name, usedBytes: size * MiB })),
+    queues: [queue, queue],
+  };
+  const clients = { connections: 16_384, watches: 100_000, leases: 100_000, pendingWrites: 4096 };
+
+  it('shows the largest consumers that fit 80 columns', () => {
+    const lines = screenOf({ memory, clients }).split('\n').slice(8, 11);
+    expect(lines).toEqual([
+      'memory:      414M of 784M pool: store 345M, log 30M, clients 22M, history 15M',
+      'memory:      ! 24 calls waiting for memory',
+      'clients:     16384 connected, 100000 watches, 100000 leases, 4096 pending writes',
+    ]);
+  });
+
+  it('is null for an older node', () => {
+    const status = mokv.v1.StatusResponse.create(healthy);
+    expect(statusRecord({ status, leader: undefined })).toMatchObject({
+      memory: null,
+      clients: null,
+    });
+  });
+});

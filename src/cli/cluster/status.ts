@@ -23,6 +23,7 @@ import type { Declaration, Run } from '../command-context.ts';
 import { fieldLines, printResult } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import { backupAge } from './backup-check.ts';
+import { usageFields, usageRecord, usageSchemas } from './status-usage.ts';
 
 const limits = {
   /**
@@ -88,6 +89,7 @@ export function statusScreen({ status, leader }: StatusView, now: number): strin
     log: logText(status),
     store: storeText(status),
     load: `${status.operationsPerSecond} ops/s, memory ${formatBytes(status.rssBytes)}`,
+    ...usageFields(status),
     certificate: [certificateText(status, now), ...refusals],
     backup: backupTexts(status, now),
     cluster: status.clusterId || 'without an id yet',
@@ -131,6 +133,7 @@ export function statusRecord({ status, leader }: StatusView): object {
       revision: status.revision,
       compacted_revision: status.compactedRevision,
     },
+    ...usageRecord(status),
     certificate_expiry_ms: status.certificateExpiryMs,
     certificates: certificatesInForce(status).map(({ use, subject, validFromMs, expiryMs }) => ({
       use,
@@ -274,6 +277,7 @@ function statusSchema(parts: SchemaParts) {
       revision: z.number(),
       compacted_revision: z.number().describe('later changes are known to this node'),
     }),
+    ...usageSchemas(parts),
     certificate_expiry_ms: unixMs,
     certificates: z
       .array(

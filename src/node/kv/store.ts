@@ -225,6 +225,10 @@ export class Store {
     return this.#keys.leases.get(name);
   }
 
+  get leaseCount(): number {
+    return this.#keys.leases.size;
+  }
+
   /** They come in the order of their ids. */
   leases(): Iterable<Lease> {
     return this.#keys.leases.all();

@@ -10,6 +10,7 @@ export type StoreSummary = Pick<
   | 'appliedIndex'
   | 'revision'
   | 'keys'
+  | 'leaseCount'
   | 'bytes'
   | 'footprint'
   | 'stagedBytes'
@@ -31,6 +32,7 @@ export function summaryOf(store: Store): StoreSummary {
     appliedIndex: store.appliedIndex,
     revision: store.revision,
     keys: store.keys,
+    leaseCount: store.leaseCount,
     bytes: store.bytes,
     footprint: store.footprint,
     stagedBytes: store.stagedBytes,

@@ -123,5 +123,6 @@ export interface NodeStatus {
   readonly appliedIndex: number;
   readonly revision: number;
   readonly keys: number;
+  readonly leases: number;
   readonly storeBytes: number;
 }

@@ -115,8 +115,8 @@ export function localNodeOf(
 }
 
 function statusOf(replica: Replica): NodeStatus {
-  const { appliedIndex, revision, keys, bytes: storeBytes } = replica.summary;
-  return { raft: replica.status(), appliedIndex, revision, keys, storeBytes };
+  const { appliedIndex, revision, keys, leaseCount: leases, bytes: storeBytes } = replica.summary;
+  return { raft: replica.status(), appliedIndex, revision, keys, leases, storeBytes };
 }
 
 export function promised<Result>(start: (done: Done<Result>) => void): Promise<Result> {

@@ -10,10 +10,12 @@ import type { Forwarding } from '../forwarding/forwarding.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { NodeLogger } from '../observability/logger.ts';
+import { registerFamilies } from '../observability/metric-families.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
 import type { Readiness } from '../observability/readiness.ts';
+import { readUsage, usageMetrics } from '../observability/resource-usage.ts';
 import { Authentication } from '../server/access/authentication.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
@@ -109,6 +111,8 @@ export async function startServices(
     limits: config.limits,
   });
   shutdown.add(() => store.close());
+  const usage = () => readUsage({ node, memory, store });
+  registerFamilies(options.metrics.registry, usageMetrics(usage));
   const batches = { store, statistics: options.statistics };
   const gates = gatesOf(options, { ...access, memory });
   const served = {
@@ -127,7 +131,7 @@ export async function startServices(
         leaderCalls: options.forwarding,
         tls: () => tlsStatusOf(certificates),
         revocations: () => revocationsOf(options),
-
+        usage,
         ownElectionTimeoutMs: config.electionTimeoutMs,
         auditFailure: () => options.audit.failure,
       }),

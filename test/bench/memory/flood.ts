@@ -53,7 +53,13 @@ export async function flood(
     client.close();
   };
   const callers = plan.clients / behaviors.length;
-  const flooding = behaviors.map((behave) => repeat(callers, () => !isOver, () => visit(behave)));
+  const flooding = behaviors.map((behave) =>
+    repeat(
+      callers,
+      () => !isOver,
+      () => visit(behave),
+    ),
+  );
   try {
     await until('the flood to build up', () => accepted >= plan.clients || undefined, 120_000);
     await delay(plan.ms);

@@ -228,6 +228,7 @@ export class FakeNode implements LocalNode {
       appliedIndex: this.#store.appliedIndex,
       revision: this.#store.revision,
       keys: this.#store.keys,
+      leases: this.#store.leaseCount,
       storeBytes: this.#store.bytes,
     };
   }

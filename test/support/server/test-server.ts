@@ -9,6 +9,7 @@ import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
+import { readUsage } from '../../../src/node/observability/resource-usage.ts';
 import { Crowd } from '../../../src/node/pacer/crowd.ts';
 import { Authentication } from '../../../src/node/server/access/authentication.ts';
 import {
@@ -160,6 +161,7 @@ export class TestServer {
           ...operators,
           tls: () => ({ certificateExpiryMs: 42 }),
           revocations: () => undefined,
+          usage: () => readUsage({ node, memory: this.memory, store }),
           ownElectionTimeoutMs: 1000,
         },
         authorization: this.#access,

@@ -9,6 +9,7 @@ import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
+import type { ResourceUsage } from '../../observability/resource-usage.ts';
 import type { Currency, PeerStatus } from '../../raft/status.ts';
 import type { StopVerdict } from '../../raft/voter-health.ts';
 import type { Authorization } from '../access/authorization.ts';
@@ -32,6 +33,7 @@ export interface ClusterServiceOptions {
   readonly ownElectionTimeoutMs: number;
   readonly authorization: Pick<Authorization, 'inForce'>;
   readonly tls: () => TlsStatus;
+  readonly usage: () => ResourceUsage;
   /** Undefined if the node has no revocation lists. */
   readonly revocations: () => mokv.v1.IRevocationLists | undefined;
   /** Why audit records are not written; undefined while they are. */
@@ -192,6 +194,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     wallClockMs: Date.now(),
     storeClockMs: node.timeMs,
     ...options.tls(),
+    ...options.usage(),
     revocations: options.revocations() ?? null,
     configurationIndex: raft.configurationIndex,
     peers: raft.peers.map(peerProgress),

@@ -154,6 +154,14 @@ describe('mokv.v1.Cluster', () => {
       snapshotIndex: 0,
       configurationIndex: 1,
       peers: [],
+      memory: expect.objectContaining({ clientRejections: 0 }),
+      clients: {
+        connections: expect.any(Number),
+        streams: 0,
+        watches: 0,
+        leases: 0,
+        pendingWrites: 0,
+      },
       accessRules: {
         digest: expect.stringMatching(/^[0-9a-f]{64}$/),
         refusal: '',

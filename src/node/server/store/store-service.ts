@@ -114,6 +114,10 @@ export class StoreService {
     });
   }
 
+  get pendingWrites(): number {
+    return this.#writes.inFlight;
+  }
+
   /** The barriers, for those who need a current node and read no key. */
   get reads(): Pick<StoreReads, 'barrier' | 'barrierFor'> {
     return this.#reads;

@@ -56,6 +56,11 @@ export class StoreWrites {
     this.#leases = leases;
   }
 
+  /** The writes that wait for their commit. */
+  get inFlight(): number {
+    return this.#inFlight;
+  }
+
   /** Rejects like LocalNode.propose, and with RESOURCE_EXHAUSTED and OUTCOME_UNKNOWN at the limits. */
   propose(user: string, command: Command): Promise<CommandOutcome> {
     return new Promise((applied, failed) => this.begin(user, command, { applied, failed }));
