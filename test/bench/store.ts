@@ -47,16 +47,17 @@ function report(name: string, operations: number, { totalMs, longestMs, cpuMs }:
 }
 
 function* batches(
-  type: 'set' | 'delete',
+  nextValue: (() => Buffer) | 'delete',
   keys: () => number,
   batchSize: number,
   count: number,
-  nextValue: () => Buffer = () => value,
 ): Generator<Uint8Array> {
   for (let batch = 0; batch < count / batchSize; batch += 1) {
     const commands = Array.from({ length: batchSize }, () => {
       const key = keyAt(keys());
-      return type === 'set' ? { type, key, value: nextValue() } : { type, key };
+      return nextValue === 'delete'
+        ? ({ type: 'delete', key } as const)
+        : ({ type: 'set', key, value: nextValue() } as const);
     });
     yield encodeBatch(0, commands);
   }
@@ -102,21 +103,22 @@ const inserts = (): number => {
   return (next * 7_368_787) % keyCount;
 };
 const overwrites = (): number => Math.floor(random() * keyCount);
+const sameValue = (): Buffer => value;
 const shorterValue = (): Buffer => value.subarray(Math.floor(random() * 32));
 
 report(
   'insert, batches of 100',
   keyCount,
-  timed(applied(store, [...batches('set', inserts, 100, keyCount)])),
+  timed(applied(store, [...batches(sameValue, inserts, 100, keyCount)])),
 );
 for (const batchSize of [1, 100, 500]) {
-  const entries = [...batches('set', overwrites, batchSize, 200_000)];
+  const entries = [...batches(sameValue, overwrites, batchSize, 200_000)];
   report(`overwrite, batches of ${batchSize}`, 200_000, timed(applied(store, entries)));
 }
-const resized = [...batches('set', overwrites, 100, keyCount, shorterValue)];
+const resized = [...batches(shorterValue, overwrites, 100, keyCount)];
 report('overwrite with another length', keyCount, timed(applied(store, resized)));
 const held = store.state();
-const entries = [...batches('set', overwrites, 100, 200_000)];
+const entries = [...batches(sameValue, overwrites, 100, 200_000)];
 report('overwrite while a view is held', 200_000, timed(applied(store, entries)));
 
 const chunks: Uint8Array[] = [];

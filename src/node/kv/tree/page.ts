@@ -18,6 +18,8 @@ export type Slot = number | PackedItem;
 export type Owner = symbol;
 
 const record = new KeyRecord();
+/** Grows to twice the largest page of a leaf. */
+let scratch = Buffer.alloc(0);
 
 /**
  * Packed items in one piece of memory outside of V8's heap, so that the garbage collector sees one object instead of
@@ -97,19 +99,25 @@ export class Page {
 
   /** Adds items of another page, and returns their slots in this one. */
   addFrom(source: Page, slots: readonly Slot[]): Slot[] {
-    // Neighbours in the source are copied together.
-    let [from, to] = [0, 0];
-    const copy = () => source.#bytes.copy(this.#bytes, this.#used - (to - from), from, to);
+    // The items are gathered in the scratch buffer, because a copy within one buffer is much cheaper than one between two.
+    if (scratch.length < 2 * source.capacity) scratch = Buffer.allocUnsafeSlow(2 * source.capacity);
+    const buffer = scratch;
+    buffer.set(source.#bytes);
+    const start = this.#used;
+    let [from, to, end] = [0, 0, source.capacity];
     const added = slots.map((slot) => {
       if (typeof slot !== 'number') return slot;
+      // Neighbors in the source are copied together.
       if (startOf(slot) !== to) {
-        copy();
+        buffer.copyWithin(end, from, to);
+        end += to - from;
         from = startOf(slot);
       }
       to = startOf(slot) + lengthOf(slot);
       return this.#take(lengthOf(slot));
     });
-    copy();
+    buffer.copyWithin(end, from, to);
+    buffer.copy(this.#bytes, start, source.capacity, end + to - from);
     return added;
   }
 
