@@ -42,6 +42,10 @@ describe('a snapshot file', () => {
     const fileBytes = await save(path, parts);
     const data = Buffer.concat(parts.flatMap(({ data: piece }) => (piece ? [piece] : [])));
     expect(await readSnapshotFile(path)).toEqual({
+      size: expect.objectContaining({
+        shortItems: { items: 3, bytes: 7, expiring: 0 },
+        storeBytes: 7,
+      }),
       ...{
         origin,
         fileBytes,

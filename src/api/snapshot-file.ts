@@ -1,6 +1,12 @@
 import { createHash, type Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
+import {
+  type BackupSize,
+  countItem,
+  emptyBackupSize,
+  versionSuffixBytes,
+} from '../shared/backup-size.ts';
 import { bufferOf } from '../shared/byte-string.ts';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { fileErrorOf } from '../shared/file-error.ts';
@@ -32,6 +38,7 @@ export interface SnapshotContents {
   readonly expiringKeys: number;
   /** The size of the rules of retention and the kept versions. */
   readonly keptBytes: number;
+  readonly size: BackupSize;
   readonly users: number;
   readonly roles: number;
   /** The SHA-256 of all data, as RestoreSnapshot takes it. */
@@ -221,6 +228,7 @@ class RecordCounter {
   #valueBytes = 0;
   #expiringKeys = 0;
   #keptBytes = 0;
+  readonly #size = emptyBackupSize();
   #subjects: readonly mokv.v1.IStoredSubject[] = [];
 
   constructor(path: string) {
@@ -248,6 +256,7 @@ class RecordCounter {
       valueBytes: this.#valueBytes,
       expiringKeys: this.#expiringKeys,
       keptBytes: this.#keptBytes,
+      size: this.#size,
       users: this.#subjects.filter(({ isRole }) => !isRole).length,
       roles: this.#subjects.filter(({ isRole }) => isRole).length,
     };
@@ -261,12 +270,25 @@ class RecordCounter {
       this.#subjects = record.header.subjects?.subjects ?? [];
       return;
     }
-    this.#keptBytes += record.kept?.length ?? 0;
-    if (record.kept) return;
+    if (record.kept) this.#takeKept(record.kept);
+    else this.#takeKey(record);
+  }
+
+  #takeKey({ key, value, stamp, expiresAtMs }: mokv.v1.SnapshotRecord): void {
     this.#keys += 1;
-    this.#keyBytes += record.key.length;
-    this.#valueBytes += record.value.length;
-    if (record.expiresAtMs > 0) this.#expiringKeys += 1;
+    this.#keyBytes += key.length;
+    this.#valueBytes += value.length;
+    if (expiresAtMs > 0) this.#expiringKeys += 1;
+    countItem(this.#size, key.length + value.length, stamp.length, expiresAtMs > 0);
+  }
+
+  /** A node stores the record of a version under its key and revision. */
+  #takeKept(record: Uint8Array): void {
+    this.#keptBytes += record.length;
+    const { version } = mokv.v1.Kept.decode(StrictReader.over(bufferOf(record)));
+    if (!version) return;
+    const bytes = (version.key?.length ?? 0) + versionSuffixBytes + record.length;
+    countItem(this.#size, bytes, 0, Boolean(version.dropAtMs));
   }
 }
 

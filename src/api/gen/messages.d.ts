@@ -7187,6 +7187,12 @@ export namespace mokv {
 
             /** RestoreStart dryRun */
             dryRun?: (boolean|null);
+
+            /** RestoreStart size */
+            size?: (mokv.v1.IBackupSize|null);
+
+            /** RestoreStart discardExisting */
+            discardExisting?: (boolean|null);
         }
 
         /** Represents a RestoreStart. */
@@ -7200,6 +7206,12 @@ export namespace mokv {
 
             /** RestoreStart dryRun. */
             public dryRun: boolean;
+
+            /** RestoreStart size. */
+            public size?: (mokv.v1.IBackupSize|null);
+
+            /** RestoreStart discardExisting. */
+            public discardExisting?: (boolean|null);
 
             /**
              * Creates a new RestoreStart instance using the specified properties.
@@ -7225,6 +7237,120 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RestoreStart;
+        }
+
+        /** Properties of a BackupSize. */
+        interface IBackupSize {
+
+            /** BackupSize shortItems */
+            shortItems?: (mokv.v1.IItemTotals|null);
+
+            /** BackupSize longItems */
+            longItems?: (mokv.v1.IItemTotals|null);
+
+            /** BackupSize storeBytes */
+            storeBytes?: (number|null);
+        }
+
+        /** Represents a BackupSize. */
+        class BackupSize implements IBackupSize {
+
+            /**
+             * Constructs a new BackupSize.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IBackupSize);
+
+            /** BackupSize shortItems. */
+            public shortItems?: (mokv.v1.IItemTotals|null);
+
+            /** BackupSize longItems. */
+            public longItems?: (mokv.v1.IItemTotals|null);
+
+            /** BackupSize storeBytes. */
+            public storeBytes: number;
+
+            /**
+             * Creates a new BackupSize instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupSize instance
+             */
+            public static create(properties?: mokv.v1.IBackupSize): mokv.v1.BackupSize;
+
+            /**
+             * Encodes the specified BackupSize message. Does not implicitly {@link mokv.v1.BackupSize.verify|verify} messages.
+             * @param message BackupSize message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IBackupSize, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupSize message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns BackupSize
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupSize;
+        }
+
+        /** Properties of an ItemTotals. */
+        interface IItemTotals {
+
+            /** ItemTotals items */
+            items?: (number|null);
+
+            /** ItemTotals bytes */
+            bytes?: (number|null);
+
+            /** ItemTotals expiring */
+            expiring?: (number|null);
+        }
+
+        /** Represents an ItemTotals. */
+        class ItemTotals implements IItemTotals {
+
+            /**
+             * Constructs a new ItemTotals.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IItemTotals);
+
+            /** ItemTotals items. */
+            public items: number;
+
+            /** ItemTotals bytes. */
+            public bytes: number;
+
+            /** ItemTotals expiring. */
+            public expiring: number;
+
+            /**
+             * Creates a new ItemTotals instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ItemTotals instance
+             */
+            public static create(properties?: mokv.v1.IItemTotals): mokv.v1.ItemTotals;
+
+            /**
+             * Encodes the specified ItemTotals message. Does not implicitly {@link mokv.v1.ItemTotals.verify|verify} messages.
+             * @param message ItemTotals message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IItemTotals, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ItemTotals message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ItemTotals
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ItemTotals;
         }
 
         /** Properties of a RestoreSnapshotResponse. */
@@ -10196,6 +10322,9 @@ export namespace mokv {
 
             /** StateLimits sessionsBytes */
             sessionsBytes?: (number|null);
+
+            /** StateLimits ceiling */
+            ceiling?: (mokv.v1.IStoreCeiling|null);
         }
 
         /** Represents a StateLimits. */
@@ -10212,6 +10341,9 @@ export namespace mokv {
 
             /** StateLimits sessionsBytes. */
             public sessionsBytes: number;
+
+            /** StateLimits ceiling. */
+            public ceiling?: (mokv.v1.IStoreCeiling|null);
 
             /**
              * Creates a new StateLimits instance using the specified properties.
@@ -10237,6 +10369,63 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StateLimits;
+        }
+
+        /** Properties of a StoreCeiling. */
+        interface IStoreCeiling {
+
+            /** StoreCeiling bytes */
+            bytes?: (number|null);
+
+            /** StoreCeiling heapBytes */
+            heapBytes?: (number|null);
+
+            /** StoreCeiling storeBytes */
+            storeBytes?: (number|null);
+        }
+
+        /** Represents a StoreCeiling. */
+        class StoreCeiling implements IStoreCeiling {
+
+            /**
+             * Constructs a new StoreCeiling.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IStoreCeiling);
+
+            /** StoreCeiling bytes. */
+            public bytes: number;
+
+            /** StoreCeiling heapBytes. */
+            public heapBytes: number;
+
+            /** StoreCeiling storeBytes. */
+            public storeBytes: number;
+
+            /**
+             * Creates a new StoreCeiling instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StoreCeiling instance
+             */
+            public static create(properties?: mokv.v1.IStoreCeiling): mokv.v1.StoreCeiling;
+
+            /**
+             * Encodes the specified StoreCeiling message. Does not implicitly {@link mokv.v1.StoreCeiling.verify|verify} messages.
+             * @param message StoreCeiling message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IStoreCeiling, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoreCeiling message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns StoreCeiling
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoreCeiling;
         }
 
         /** Properties of a RequestKey. */

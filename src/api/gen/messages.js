@@ -19112,6 +19112,8 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface IRestoreStart
              * @property {boolean|null} [dryRun] RestoreStart dryRun
+             * @property {mokv.v1.IBackupSize|null} [size] RestoreStart size
+             * @property {boolean|null} [discardExisting] RestoreStart discardExisting
              */
 
             /**
@@ -19136,6 +19138,31 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             RestoreStart.prototype.dryRun = false;
+
+            /**
+             * RestoreStart size.
+             * @member {mokv.v1.IBackupSize|null|undefined} size
+             * @memberof mokv.v1.RestoreStart
+             * @instance
+             */
+            RestoreStart.prototype.size = null;
+
+            /**
+             * RestoreStart discardExisting.
+             * @member {boolean|null|undefined} discardExisting
+             * @memberof mokv.v1.RestoreStart
+             * @instance
+             */
+            RestoreStart.prototype.discardExisting = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(RestoreStart.prototype, "_discardExisting", {
+                get: $util.oneOfGetter($oneOfFields = ["discardExisting"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             /**
              * Creates a new RestoreStart instance using the specified properties.
@@ -19167,6 +19194,10 @@ export const mokv = $root.mokv = (() => {
                     throw Error("max depth exceeded");
                 if (message.dryRun != null && Object.hasOwnProperty.call(message, "dryRun"))
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.dryRun);
+                if (message.size != null && Object.hasOwnProperty.call(message, "size"))
+                    $root.mokv.v1.BackupSize.encode(message.size, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.discardExisting != null && Object.hasOwnProperty.call(message, "discardExisting"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.discardExisting);
                 return writer;
             };
 
@@ -19208,6 +19239,14 @@ export const mokv = $root.mokv = (() => {
                             message.dryRun = reader.bool();
                             break;
                         }
+                    case 2: {
+                            message.size = $root.mokv.v1.BackupSize.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 3: {
+                            message.discardExisting = reader.bool();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -19222,6 +19261,304 @@ export const mokv = $root.mokv = (() => {
             };
 
             return RestoreStart;
+        })();
+
+        v1.BackupSize = (function() {
+
+            /**
+             * Properties of a BackupSize.
+             * @memberof mokv.v1
+             * @interface IBackupSize
+             * @property {mokv.v1.IItemTotals|null} [shortItems] BackupSize shortItems
+             * @property {mokv.v1.IItemTotals|null} [longItems] BackupSize longItems
+             * @property {number|null} [storeBytes] BackupSize storeBytes
+             */
+
+            /**
+             * Constructs a new BackupSize.
+             * @memberof mokv.v1
+             * @classdesc Represents a BackupSize.
+             * @implements IBackupSize
+             * @constructor
+             * @param {mokv.v1.IBackupSize=} [properties] Properties to set
+             */
+            function BackupSize(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * BackupSize shortItems.
+             * @member {mokv.v1.IItemTotals|null|undefined} shortItems
+             * @memberof mokv.v1.BackupSize
+             * @instance
+             */
+            BackupSize.prototype.shortItems = null;
+
+            /**
+             * BackupSize longItems.
+             * @member {mokv.v1.IItemTotals|null|undefined} longItems
+             * @memberof mokv.v1.BackupSize
+             * @instance
+             */
+            BackupSize.prototype.longItems = null;
+
+            /**
+             * BackupSize storeBytes.
+             * @member {number} storeBytes
+             * @memberof mokv.v1.BackupSize
+             * @instance
+             */
+            BackupSize.prototype.storeBytes = 0;
+
+            /**
+             * Creates a new BackupSize instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.BackupSize
+             * @static
+             * @param {mokv.v1.IBackupSize=} [properties] Properties to set
+             * @returns {mokv.v1.BackupSize} BackupSize instance
+             */
+            BackupSize.create = function create(properties) {
+                return new BackupSize(properties);
+            };
+
+            /**
+             * Encodes the specified BackupSize message. Does not implicitly {@link mokv.v1.BackupSize.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.BackupSize
+             * @static
+             * @param {mokv.v1.IBackupSize} message BackupSize message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BackupSize.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.shortItems != null && Object.hasOwnProperty.call(message, "shortItems"))
+                    $root.mokv.v1.ItemTotals.encode(message.shortItems, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.longItems != null && Object.hasOwnProperty.call(message, "longItems"))
+                    $root.mokv.v1.ItemTotals.encode(message.longItems, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.storeBytes != null && Object.hasOwnProperty.call(message, "storeBytes"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.storeBytes);
+                return writer;
+            };
+
+            /**
+             * Decodes a BackupSize message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.BackupSize
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.BackupSize} BackupSize
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BackupSize.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.BackupSize();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.shortItems = $root.mokv.v1.ItemTotals.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.longItems = $root.mokv.v1.ItemTotals.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 3: {
+                            message.storeBytes = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return BackupSize;
+        })();
+
+        v1.ItemTotals = (function() {
+
+            /**
+             * Properties of an ItemTotals.
+             * @memberof mokv.v1
+             * @interface IItemTotals
+             * @property {number|null} [items] ItemTotals items
+             * @property {number|null} [bytes] ItemTotals bytes
+             * @property {number|null} [expiring] ItemTotals expiring
+             */
+
+            /**
+             * Constructs a new ItemTotals.
+             * @memberof mokv.v1
+             * @classdesc Represents an ItemTotals.
+             * @implements IItemTotals
+             * @constructor
+             * @param {mokv.v1.IItemTotals=} [properties] Properties to set
+             */
+            function ItemTotals(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ItemTotals items.
+             * @member {number} items
+             * @memberof mokv.v1.ItemTotals
+             * @instance
+             */
+            ItemTotals.prototype.items = 0;
+
+            /**
+             * ItemTotals bytes.
+             * @member {number} bytes
+             * @memberof mokv.v1.ItemTotals
+             * @instance
+             */
+            ItemTotals.prototype.bytes = 0;
+
+            /**
+             * ItemTotals expiring.
+             * @member {number} expiring
+             * @memberof mokv.v1.ItemTotals
+             * @instance
+             */
+            ItemTotals.prototype.expiring = 0;
+
+            /**
+             * Creates a new ItemTotals instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ItemTotals
+             * @static
+             * @param {mokv.v1.IItemTotals=} [properties] Properties to set
+             * @returns {mokv.v1.ItemTotals} ItemTotals instance
+             */
+            ItemTotals.create = function create(properties) {
+                return new ItemTotals(properties);
+            };
+
+            /**
+             * Encodes the specified ItemTotals message. Does not implicitly {@link mokv.v1.ItemTotals.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ItemTotals
+             * @static
+             * @param {mokv.v1.IItemTotals} message ItemTotals message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ItemTotals.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.items != null && Object.hasOwnProperty.call(message, "items"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.items);
+                if (message.bytes != null && Object.hasOwnProperty.call(message, "bytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.bytes);
+                if (message.expiring != null && Object.hasOwnProperty.call(message, "expiring"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.expiring);
+                return writer;
+            };
+
+            /**
+             * Decodes an ItemTotals message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ItemTotals
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ItemTotals} ItemTotals
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ItemTotals.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ItemTotals();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.items = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.bytes = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.expiring = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ItemTotals;
         })();
 
         v1.RestoreSnapshotResponse = (function() {
@@ -27152,6 +27489,7 @@ export const mokv = $root.mokv = (() => {
              * @interface IStateLimits
              * @property {number|null} [historyBytes] StateLimits historyBytes
              * @property {number|null} [sessionsBytes] StateLimits sessionsBytes
+             * @property {mokv.v1.IStoreCeiling|null} [ceiling] StateLimits ceiling
              */
 
             /**
@@ -27186,6 +27524,14 @@ export const mokv = $root.mokv = (() => {
             StateLimits.prototype.sessionsBytes = 0;
 
             /**
+             * StateLimits ceiling.
+             * @member {mokv.v1.IStoreCeiling|null|undefined} ceiling
+             * @memberof mokv.v1.StateLimits
+             * @instance
+             */
+            StateLimits.prototype.ceiling = null;
+
+            /**
              * Creates a new StateLimits instance using the specified properties.
              * @function create
              * @memberof mokv.v1.StateLimits
@@ -27217,6 +27563,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.historyBytes);
                 if (message.sessionsBytes != null && Object.hasOwnProperty.call(message, "sessionsBytes"))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.sessionsBytes);
+                if (message.ceiling != null && Object.hasOwnProperty.call(message, "ceiling"))
+                    $root.mokv.v1.StoreCeiling.encode(message.ceiling, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -27262,6 +27610,10 @@ export const mokv = $root.mokv = (() => {
                             message.sessionsBytes = reader.uint64();
                             break;
                         }
+                    case 3: {
+                            message.ceiling = $root.mokv.v1.StoreCeiling.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -27276,6 +27628,155 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StateLimits;
+        })();
+
+        v1.StoreCeiling = (function() {
+
+            /**
+             * Properties of a StoreCeiling.
+             * @memberof mokv.v1
+             * @interface IStoreCeiling
+             * @property {number|null} [bytes] StoreCeiling bytes
+             * @property {number|null} [heapBytes] StoreCeiling heapBytes
+             * @property {number|null} [storeBytes] StoreCeiling storeBytes
+             */
+
+            /**
+             * Constructs a new StoreCeiling.
+             * @memberof mokv.v1
+             * @classdesc Represents a StoreCeiling.
+             * @implements IStoreCeiling
+             * @constructor
+             * @param {mokv.v1.IStoreCeiling=} [properties] Properties to set
+             */
+            function StoreCeiling(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * StoreCeiling bytes.
+             * @member {number} bytes
+             * @memberof mokv.v1.StoreCeiling
+             * @instance
+             */
+            StoreCeiling.prototype.bytes = 0;
+
+            /**
+             * StoreCeiling heapBytes.
+             * @member {number} heapBytes
+             * @memberof mokv.v1.StoreCeiling
+             * @instance
+             */
+            StoreCeiling.prototype.heapBytes = 0;
+
+            /**
+             * StoreCeiling storeBytes.
+             * @member {number} storeBytes
+             * @memberof mokv.v1.StoreCeiling
+             * @instance
+             */
+            StoreCeiling.prototype.storeBytes = 0;
+
+            /**
+             * Creates a new StoreCeiling instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.StoreCeiling
+             * @static
+             * @param {mokv.v1.IStoreCeiling=} [properties] Properties to set
+             * @returns {mokv.v1.StoreCeiling} StoreCeiling instance
+             */
+            StoreCeiling.create = function create(properties) {
+                return new StoreCeiling(properties);
+            };
+
+            /**
+             * Encodes the specified StoreCeiling message. Does not implicitly {@link mokv.v1.StoreCeiling.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.StoreCeiling
+             * @static
+             * @param {mokv.v1.IStoreCeiling} message StoreCeiling message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StoreCeiling.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.bytes != null && Object.hasOwnProperty.call(message, "bytes"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.bytes);
+                if (message.heapBytes != null && Object.hasOwnProperty.call(message, "heapBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.heapBytes);
+                if (message.storeBytes != null && Object.hasOwnProperty.call(message, "storeBytes"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.storeBytes);
+                return writer;
+            };
+
+            /**
+             * Decodes a StoreCeiling message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.StoreCeiling
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.StoreCeiling} StoreCeiling
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StoreCeiling.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.StoreCeiling();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.bytes = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.heapBytes = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.storeBytes = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return StoreCeiling;
         })();
 
         v1.RequestKey = (function() {

@@ -76,6 +76,7 @@ export const command: GroupDeclaration = {
       arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
       flags: [
         flag('--with-users', 'also replace users, roles, passwords and tokens'),
+        flag('--discard-existing', 'empty the store first, if both do not fit in memory'),
         flag('--dry-run', 'have the server check everything, and change nothing'),
         ...confirmFlags,
       ],
@@ -101,6 +102,7 @@ const whatComesBack = 'removed users, revoked tokens and old passwords come back
 
 interface RestoreOptions extends ConfirmOptions, UsersOptions {
   readonly dryRun?: boolean;
+  readonly discardExisting?: boolean;
 }
 
 function saveSnapshot(run: Run<SaveFileOptions>, file: string): Promise<void> {
@@ -178,7 +180,7 @@ async function restore(
   path: string,
   contents: SnapshotContents,
 ): Promise<void> {
-  const { dryRun = false, withUsers = false } = run.options;
+  const { dryRun = false, withUsers = false, discardExisting = false } = run.options;
   const label = dryRun ? 'checking' : 'restoring';
   const task = { label, unit: 'bytes', total: contents.fileBytes } as const;
   const progress = createProgress(run, task);
@@ -189,9 +191,9 @@ async function restore(
       yield data;
     }
   }
-  const snapshot = { read, digest: contents.digest };
+  const snapshot = { read, digest: contents.digest, size: contents.size };
   const answer = await withTransferClient(run, ({ cluster }, call) =>
-    cluster.restoreSnapshot(snapshot, { ...call, dryRun, withUsers }),
+    cluster.restoreSnapshot(snapshot, { ...call, dryRun, withUsers, discardExisting }),
   ).finally(() => progress.end());
   const { revision, keys, keysBefore } = answer;
   const text = dryRun

@@ -30,6 +30,14 @@ export interface Snapshot {
   read(): AsyncIterable<Uint8Array>;
   /** The SHA-256 of all data as the file has it; by default that of the data that are read. */
   readonly digest?: Uint8Array | undefined;
+  /** Lets the server reject a snapshot that does not fit in memory before the upload. */
+  readonly size?: mokv.v1.IBackupSize | undefined;
+}
+
+interface RestoreOptions extends CallOptions {
+  readonly dryRun?: boolean;
+  readonly withUsers?: boolean;
+  readonly discardExisting?: boolean;
 }
 
 const limits = {
@@ -230,13 +238,28 @@ export class ClusterClient {
   /**
    * Replaces all keys. Nothing changes when the data do not have the digest of the snapshot. `withUsers` also replaces
    * the users and roles, so those that were removed since come back, and so do revoked tokens and old passwords.
+   *
+   * `discardExisting` is for a snapshot that does not fit in memory next to the existing data. After a dry run it
+   * empties the store, which stays empty until the restore finishes, and also if the restore fails.
    */
-  restoreSnapshot(
+  async restoreSnapshot(
     snapshot: Snapshot,
-    options: CallOptions & { readonly dryRun?: boolean; readonly withUsers?: boolean } = {},
+    options: RestoreOptions = {},
   ): Promise<mokv.v1.RestoreSnapshotResponse> {
-    const { dryRun = false, withUsers, ...call } = options;
-    const start = withUsers ? { startWithUsers: { dryRun } } : { start: { dryRun } };
+    if (!options.discardExisting || options.dryRun) return this.#upload(snapshot, options);
+    const { keysBefore } = await this.#upload(snapshot, { ...options, dryRun: true });
+    const response = await this.#upload(snapshot, options).catch((cause: unknown) => {
+      if (!(cause instanceof MokvError)) throw cause;
+      const hint = 'the existing data may have been discarded; restore the snapshot again';
+      throw new MokvError(cause.code, cause.message, { hint, metadata: cause.metadata, cause });
+    });
+    return Object.assign(response, { keysBefore });
+  }
+
+  #upload(snapshot: Snapshot, options: RestoreOptions): Promise<mokv.v1.RestoreSnapshotResponse> {
+    const { dryRun = false, withUsers, discardExisting, ...call } = options;
+    const terms = { dryRun, size: snapshot.size ?? null, discardExisting: discardExisting || null };
+    const start = withUsers ? { startWithUsers: terms } : { start: terms };
     const upload = {
       requests: () => restoreRequests(snapshot, start),
       isLast: ({ digest }: mokv.v1.IRestoreSnapshotRequest) => !dryRun && Boolean(digest),

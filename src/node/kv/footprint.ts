@@ -1,3 +1,4 @@
+import type { BackupSize, ItemTotals } from '../../shared/backup-size.ts';
 import { stringBytesMax } from '../../shared/stored-bytes.ts';
 import { pageWasteMax } from './tree/leaf-items.ts';
 import type { ItemShape } from './tree/packed-item.ts';
@@ -12,7 +13,17 @@ export interface Footprint {
   readonly heapBytes: number;
 }
 
-/** In bytes. `test/bench/footprint.ts` compares them with what stores of many shapes take. */
+export interface StoreFootprint extends Footprint {
+  /** `bytes` on a member of version 0.3.0, whose pages have more slack. */
+  readonly legacyBytes: number;
+}
+
+const legacyPageWasteMax = 1.6;
+
+/**
+ * In bytes. `test/bench/footprint.ts` compares them with what stores of many shapes take. The store compares its footprint
+ * with its ceiling, so these and `pageWasteMax` are rules of the state machine, and change only with a cluster version.
+ */
 const costs = {
   /** Tags, lengths, revisions and version of an item; its time of expiry; the id and the alias of its lease. */
   numbers: 24,
@@ -34,8 +45,6 @@ const costs = {
   /** What a key and a lease take at least. */
   keyHeapMin: 16,
   leaseHeapMin: 150,
-  usualKey: 32,
-  usualStamp: 14,
 } as const;
 
 /** Whole numbers, which the tree adds up and subtracts. */
@@ -45,7 +54,7 @@ export function itemFootprint({
   stampBytes,
   expiresAtMs,
   leaseId,
-}: ItemShape): Footprint {
+}: ItemShape): StoreFootprint {
   const content = keyBytes + valueBytes + stampBytes;
   let packed = content + costs.numbers + (expiresAtMs === 0 ? 0 : costs.expiry);
   let heapBytes = costs.leafHeap + Math.ceil(costs.separatorShare * keyBytes);
@@ -54,40 +63,54 @@ export function itemFootprint({
     heapBytes += costs.leasedKeyHeap + keyBytes;
   }
   if (packed > stringBytesMax) heapBytes += costs.bufferHeap;
-  const native =
-    content > stringBytesMax
-      ? (1 + costs.gapShare) * packed + costs.bufferNative
-      : pageWasteMax * packed;
-  return { bytes: heapBytes + costs.leafNative + Math.ceil(native), heapBytes };
+  const fixedBytes = heapBytes + costs.leafNative;
+  const isPaged = content <= stringBytesMax;
+  const bytes = fixedBytes + Math.ceil(isPaged ? pageWasteMax * packed : bufferBytesOf(1, packed));
+  const legacyBytes = isPaged ? fixedBytes + Math.ceil(legacyPageWasteMax * packed) : bytes;
+  return { bytes, heapBytes, legacyBytes };
 }
 
-export function together(one: Footprint, other: Footprint): Footprint {
-  return { bytes: one.bytes + other.bytes, heapBytes: one.heapBytes + other.heapBytes };
+function bufferBytesOf(items: number, packedBytes: number): number {
+  return (1 + costs.gapShare) * packedBytes + items * costs.bufferNative;
 }
 
-export function withLeases(items: Footprint, leases: number, withKeys = leases): Footprint {
-  const added = leases * costs.leaseHeap + withKeys * costs.leaseTreeHeap;
-  return { bytes: items.bytes + added, heapBytes: items.heapBytes + added };
+/** A lower bound for items of which only the totals are known, within a few percent of their footprint. */
+export function leastFootprintOf({
+  shortItems: short,
+  longItems: long,
+}: BackupSize): StoreFootprint {
+  const packedBytesOf = ({ items, bytes, expiring }: ItemTotals): number =>
+    bytes + items * costs.numbers + expiring * costs.expiry;
+  const items = short.items + long.items;
+  const heapBytes = items * costs.leafHeap + long.items * costs.bufferHeap;
+  const unpagedBytes =
+    heapBytes + items * costs.leafNative + bufferBytesOf(long.items, packedBytesOf(long));
+  return {
+    bytes: unpagedBytes + pageWasteMax * packedBytesOf(short),
+    heapBytes,
+    legacyBytes: unpagedBytes + legacyPageWasteMax * packedBytesOf(short),
+  };
 }
 
-export interface Contents {
-  readonly keys: number;
-  /** The size of the keys and values. */
-  readonly bytes: number;
+export function isLarger(one: Footprint, other: Footprint): boolean {
+  return one.bytes > other.bytes || one.heapBytes > other.heapBytes;
 }
 
-/** An estimate for items that are not at hand, as if all had the same size. */
-export function footprintOf({ keys, bytes }: Contents): Footprint {
-  const content = Math.ceil(bytes / Math.max(keys, 1));
-  const keyBytes = Math.min(content, costs.usualKey);
-  const each = itemFootprint({
-    keyBytes,
-    valueBytes: content - keyBytes,
-    stampBytes: costs.usualStamp,
-    expiresAtMs: 0,
-    leaseId: 0,
-  });
-  return { bytes: keys * each.bytes, heapBytes: keys * each.heapBytes };
+export function together(one: StoreFootprint, other: StoreFootprint): StoreFootprint {
+  return {
+    bytes: one.bytes + other.bytes,
+    heapBytes: one.heapBytes + other.heapBytes,
+    legacyBytes: one.legacyBytes + other.legacyBytes,
+  };
+}
+
+export function withLeases(
+  items: StoreFootprint,
+  leases: number,
+  withKeys = leases,
+): StoreFootprint {
+  const bytes = leases * costs.leaseHeap + withKeys * costs.leaseTreeHeap;
+  return together(items, { bytes, heapBytes: bytes, legacyBytes: bytes });
 }
 
 /** So many keys and leases cannot be loaded with less. */

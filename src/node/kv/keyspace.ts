@@ -3,7 +3,7 @@ import type { StoredBytes } from '../../shared/stored-bytes.ts';
 import type { LoggedOf, Refused, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
 import { incremented, type NoCounter } from './commands/increment.ts';
-import { type Footprint, withLeases } from './footprint.ts';
+import { type StoreFootprint, withLeases } from './footprint.ts';
 import { type EventPart, Events, mergeEvents } from './history/events.ts';
 import type { RevisionChange } from './history/history.ts';
 import type { KeyRange } from './key-range.ts';
@@ -51,7 +51,7 @@ export class Keyspace {
     return this.#items.bytes;
   }
 
-  get footprint(): Footprint {
+  get footprint(): StoreFootprint {
     return withLeases(this.#items.footprint, this.leases.size, this.leases.withKeys);
   }
 

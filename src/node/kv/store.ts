@@ -18,18 +18,19 @@ import type {
 } from './commands/command.ts';
 import { decodeCommands } from './commands/command-codec.ts';
 import { unknownIn } from './commands/command-versions.ts';
-import { type Footprint, together } from './footprint.ts';
+import { type StoreFootprint, together } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
 import type { KeyRange } from './key-range.ts';
 import { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
+import { withinCeiling } from './retention/ceiling.ts';
 import type { Since } from './retention/kept-record.ts';
 import type { Retention } from './retention/retention.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
 import { type Signature, Stamper } from './stamp.ts';
-import type { StateLimits } from './state-limits.ts';
+import { type StateLimits, withoutCeiling } from './state-limits.ts';
 import {
   type AppliedEntry,
   emptyState,
@@ -104,7 +105,7 @@ export class Store {
   }
 
   /** The memory that they take. */
-  get footprint(): Footprint {
+  get footprint(): StoreFootprint {
     return together(this.#keys.footprint, this.#retention.kept.footprint);
   }
 
@@ -113,7 +114,7 @@ export class Store {
     return this.#staged.bytes;
   }
 
-  get stagedFootprint(): Footprint {
+  get stagedFootprint(): StoreFootprint {
     return this.#staged.footprint;
   }
 
@@ -375,7 +376,7 @@ export class Store {
     const unknown = unknownIn(this.clusterVersion, command);
     if (unknown !== undefined) return { type: 'rejected', reason: unknown };
     return command.request === undefined
-      ? this.#execute(command)
+      ? withinCeiling(this, () => this.#execute(command))
       : this.#answerOnce(command, command.request);
   }
 
@@ -386,7 +387,7 @@ export class Store {
     const moment = { timeMs: this.#keys.timeMs, clusterVersion: this.clusterVersion };
     const answer = this.#sessions.answerTo(request, moment);
     if (answer !== undefined) return answer;
-    const outcome = this.#execute(command);
+    const outcome = withinCeiling(this, () => this.#execute(command));
     this.#sessions.remember(request, outcome, moment);
     return outcome;
   }
@@ -439,7 +440,7 @@ export class Store {
   }
 
   #setLimits(limits: StateLimits): CommandOutcome {
-    this.#limits = limits;
+    this.#limits = this.#has('exactWrites') ? limits : withoutCeiling(limits);
     this.#history.resize(limits.historyBytes);
     this.#sessions.resize(limits.sessionsBytes);
     return { type: 'done', revision: this.revision };

@@ -5,6 +5,9 @@ import { byteStringOfText } from '../../shared/byte-string.ts';
 import { loadConfig } from '../config/load-config.ts';
 import type { Command } from '../kv/commands/command.ts';
 import { Store } from '../kv/store.ts';
+import { memberBudgetOf } from '../memory/member-budget.ts';
+import { MemoryPool } from '../memory/pool.ts';
+import { StoreQuota } from '../memory/store-quota.ts';
 import { followMemberMemory, type MemberMemoryOptions, memoryTagOf } from './member-memory.ts';
 
 const MiB = 1024 * 1024;
@@ -15,16 +18,23 @@ afterEach(() => void vi.useRealTimers());
 async function leaderOf(...all: (Record<string, string> | undefined)[]) {
   const members = await Promise.all(
     all.map(async (flags, place) => {
-      const loaded =
-        flags && (await loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n' }));
-      const tags = new Map(loaded ? [['memory', memoryTagOf(loaded.config)]] : []);
-      return { id: `n${place}`, name: `n${place}`, status: 'alive', tags };
+      const name = `n${place}`;
+      const where = { env: {}, home: '/h', cwd: '/w', hostname: name };
+      const { config } = await loadConfig({ flags: flags ?? {}, ...where });
+      const memory = new MemoryPool(config.memory, config.stateLimits);
+      const budget = () => memberBudgetOf(name, memory, config.memory);
+      const tag = () => memoryTagOf(config, budget());
+      const tags = new Map(flags ? [['memory', tag()]] : []);
+      return { id: name, name, status: 'alive', tags, config, memory, budget, tag };
     }),
   );
+  const [leader] = members as [(typeof members)[0]];
+  const setTag = vi.fn((name: string, value: string) => leader.tags.set(name, value));
   const store = raiseVersion(new Store());
-  const quota: MemberMemoryOptions['quota'] = { others: [] };
+  const quota = new StoreQuota(() => store, leader.budget(), leader.config.storeBytesMax);
   const replica = {
     summary: store,
+    memory: leader.memory,
     status: () => ({ role: 'leader', configuration: { servers: members } }),
     propose: (command: Command, done: () => void) => {
       applyBatches(store, [[command]]);
@@ -33,7 +43,8 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
   };
   vi.useFakeTimers();
   followMemberMemory({
-    id: 'n0',
+    config: leader.config,
+    gossip: { setTag },
     pool: { members: () => members },
     replica,
     quota,
@@ -43,7 +54,7 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
     vi.advanceTimersByTime(5000);
     return [store.limits.historyBytes / MiB, store.limits.sessionsBytes / MiB];
   };
-  return { members, store, quota, settled };
+  return { members, leader, setTag, store, quota, settled };
 }
 
 const larger = { 'history-bytes-max': '100MiB' };
@@ -84,11 +95,58 @@ it('leaves sessions their default until they outgrow the room of a small member'
 it('counts a member once it has joined, and until it leaves', async () => {
   const { members, quota, settled } = await leaderOf({}, { 'memory-max': '256MiB' });
   const small = members[1] as (typeof members)[0];
-  const budgets = () => settled() && quota.others.map(({ bytes }) => bytes / MiB);
+  const budgets = () => settled() && quota.others.map(({ present }) => present.storeBytes / MiB);
   small.tags.set('join', 'token');
   expect(budgets()).toEqual([]);
   small.tags.delete('join');
   expect(budgets()).toEqual([32]);
   small.status = 'left';
   expect(budgets()).toEqual([]);
+});
+
+const gibibyte = { 'memory-max': '1GiB' };
+
+it('advertises a lower budget while clients borrow memory, but not for a few connections', async () => {
+  const { leader, setTag, quota, settled } = await leaderOf(gibibyte);
+  const advertisedWith = (clientBytes: number) => {
+    leader.memory.used.clients = clientBytes;
+    settled();
+    return Number.parseInt(leader.tags.get('memory') ?? '', 10);
+  };
+  const max = advertisedWith(MiB);
+  expect(setTag).not.toHaveBeenCalled();
+  const lowered = advertisedWith(300 * MiB);
+  expect(lowered).toBe(quota.own.present.storeBytes);
+  expect(lowered).toBeGreaterThanOrEqual(leader.memory.limitOf('store'));
+  expect(lowered).toBeLessThan(leader.memory.limitOf('store') + 8 * MiB);
+  expect(advertisedWith(MiB)).toBe(max);
+  expect(setTag).toHaveBeenCalledTimes(2);
+});
+
+it('counts a member that is down without its clients', async () => {
+  const { members, quota, settled } = await leaderOf(gibibyte, gibibyte);
+  const busy = members[1] as (typeof members)[0];
+  const idle = busy.budget();
+  busy.memory.used.clients = 300 * MiB;
+  busy.tags.set('memory', busy.tag());
+  expect(settled() && quota.others).toEqual([busy.budget()]);
+  expect(quota.others).not.toEqual([idle]);
+  busy.status = 'failed';
+  expect(settled() && quota.others).toEqual([idle]);
+});
+
+it('recognizes a member of 0.3.0 by its tag, and ignores one without a tag', async () => {
+  const { members, quota, settled } = await leaderOf({}, undefined, undefined);
+  members[1]?.tags.set('memory', [144 * MiB, 128 * MiB, 64 * MiB, 48 * MiB, 0].join(','));
+  expect(settled() && quota.others).toMatchObject([
+    { member: 'n1', isLegacy: true, present: { storeBytes: 144 * MiB } },
+  ]);
+});
+
+it('logs the ceiling of the smallest member once the store has a retention rule', async () => {
+  const { store, settled } = await leaderOf(gibibyte, { 'memory-max': '256MiB' });
+  expect(settled() && store.limits.ceiling).toBeUndefined();
+  const prefix = byteStringOfText('');
+  applyBatches(store, [[{ type: 'setRetention', prefix, versions: 2, deletedMs: 0 }]]);
+  expect(settled() && store.limits.ceiling).toMatchObject({ bytes: 40 * MiB, storeBytes: 0 });
 });

@@ -2,17 +2,23 @@ import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { Interval } from '../../shared/interval.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { Footprint } from '../kv/footprint.ts';
 import {
   areSameLimits,
   defaultStateLimits,
   type StateLimits,
+  type StoreCeiling,
   stateBytesMin,
 } from '../kv/state-limits.ts';
-import { storeBudgetOf } from '../memory/budget.ts';
+import {
+  fixedBudget,
+  type MemberBudget,
+  memberBudgetOf,
+  withoutClients,
+} from '../memory/member-budget.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { StoreSummary } from '../replica/store-summary.ts';
+import type { GossipAccess } from './gossip-access.ts';
 import { gossipTags, isOfOtherCluster, joinTokenOf } from './reconcile-steps.ts';
 import type { GossipPool } from './reconciler.ts';
 
@@ -20,73 +26,108 @@ const limits = {
   pollMs: 250,
   /** To forget this much takes every node some tens of milliseconds, in one step. */
   shrinkBytesMax: 16 * 1024 * 1024,
+  /** Deletes multiply the footprint of the smallest keys by less than the inverse of this, even with the longest note. */
+  ceilingShareMin: 1 / 16,
 } as const;
 
 /** What a member has room for: the budget of its store, and its limits for history and sessions. */
-interface MemberMemory extends Footprint, StateLimits {
+interface MemberMemory extends StateLimits {
+  readonly budget: MemberBudget;
   readonly isSessionsLimitSet: boolean;
 }
 
-export function memoryTagOf({ memory, stateLimits, isSessionsLimitSet }: NodeConfig): string {
-  const { bytes, heapBytes } = storeBudgetOf(memory, stateLimits);
-  const { historyBytes, sessionsBytes } = stateLimits;
-  return [bytes, heapBytes, historyBytes, sessionsBytes, Number(isSessionsLimitSet)].join(',');
+/** Version 0.3.0 sends the first five fields, and ignores the others. */
+export function memoryTagOf(
+  { stateLimits, isSessionsLimitSet }: NodeConfig,
+  { present, max, heapBytes }: MemberBudget,
+): string {
+  return [
+    present.storeBytes,
+    heapBytes,
+    stateLimits.historyBytes,
+    stateLimits.sessionsBytes,
+    Number(isSessionsLimitSet),
+    present.withRestoreBytes,
+    max.storeBytes,
+    max.withRestoreBytes,
+  ].join(',');
 }
 
-/** Undefined for a member that does not tell, such as one of an older release. */
-function memoryOfTag(tag = ''): MemberMemory | undefined {
+/** Undefined for a member without a budget, as those of 0.2.0 and earlier. */
+function memoryOfTag(member: string, tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
   const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0, isSet] = numbers;
   const isValid =
     bytes > 0 && heapBytes > 0 && Math.min(historyBytes, sessionsBytes) >= stateBytesMin;
   if (!isValid) return undefined;
-  return { bytes, heapBytes, historyBytes, sessionsBytes, isSessionsLimitSet: isSet === 1 };
+  const [withRestoreBytes, bytesMax, withRestoreBytesMax] = numbers.slice(5);
+  const budget =
+    withRestoreBytes && bytesMax && withRestoreBytesMax
+      ? {
+          member,
+          heapBytes,
+          present: { storeBytes: bytes, withRestoreBytes },
+          max: { storeBytes: bytesMax, withRestoreBytes: withRestoreBytesMax },
+          isLegacy: false,
+        }
+      : fixedBudget(member, { bytes, heapBytes }, true);
+  return { budget, historyBytes, sessionsBytes, isSessionsLimitSet: isSet === 1 };
 }
 
 export interface MemberMemoryOptions {
-  readonly id: string;
+  readonly config: NodeConfig;
   readonly pool: Pick<GossipPool, 'members'>;
-  readonly replica: Pick<Replica, 'status' | 'summary' | 'propose'>;
-  readonly quota: Pick<StoreQuota, 'others'>;
+  readonly gossip: Pick<GossipAccess, 'setTag'>;
+  readonly replica: Pick<Replica, 'status' | 'summary' | 'propose' | 'memory'>;
+  readonly quota: StoreQuota;
   readonly log: Logger;
 }
 
 /**
- * Keeps the cluster within the memory of its smallest member: the quota learns the budgets of all, and the leader logs
- * the lowest limits for history and sessions. @returns a function that ends this.
+ * Keeps the cluster within the memory of its smallest member: each node advertises its budget and learns those of the
+ * others, and the leader logs the lowest limits. @returns a function that stops this.
  */
 export function followMemberMemory(options: MemberMemoryOptions): () => void {
-  const { id, pool, replica, quota, log } = options;
-  /** A member that is down keeps its last word, because it must hold the store when it is back. */
+  const { config, pool, gossip, replica, quota, log } = options;
+  const id = config.nodeName;
+  /** A member that is down still counts, because it must hold the store when it is back. */
   const known = new Map<string, MemberMemory>();
   let isProposing = false;
+  const advertise = (): void => {
+    const before = memoryTagOf(config, quota.own);
+    quota.own = memberBudgetOf(id, replica.memory, config.memory);
+    const tag = memoryTagOf(config, quota.own);
+    if (tag !== before) gossip.setTag(gossipTags.memory, tag);
+  };
   const learn = (members: readonly string[], clusterId: string | undefined): void => {
-    for (const member of pool.members().filter((one) => !isOfOtherCluster(one, clusterId))) {
-      const memory = memoryOfTag(member.tags.get(gossipTags.memory));
+    const peers = pool.members().filter((one) => !isOfOtherCluster(one, clusterId));
+    const alive = new Set(peers.filter(({ status }) => status === 'alive').map(({ name }) => name));
+    for (const member of peers) {
+      const memory = memoryOfTag(member.name, member.tags.get(gossipTags.memory));
       if (member.status === 'left') known.delete(member.name);
       // A node that is too small to join must not stop the writes of the cluster while it tries.
       else if (memory && joinTokenOf(member) === undefined) known.set(member.name, memory);
     }
     for (const name of known.keys()) if (!members.includes(name)) known.delete(name);
-    quota.others = [...known].flatMap(([member, memory]) =>
-      member === id ? [] : { member, ...memory },
-    );
+    quota.others = [...known.values()]
+      .filter(({ budget }) => budget.member !== id)
+      .map(({ budget }) => (alive.has(budget.member) ? budget : withoutClients(budget)));
   };
   const poll = (): void => {
     const { configuration, cluster, role } = replica.status();
     const members = configuration.servers.map((server) => server.id);
+    advertise();
     learn(members, cluster?.id);
     const { clusterVersion, limits: inForce } = replica.summary;
     if (role !== 'leader' || isProposing || clusterVersion < clusterVersions.longRun) return;
-    const next = nextLimits(
-      inForce,
-      members.map((name) => wantedBy(known.get(name), replica.summary)),
-    );
+    const wanted = members.map((name) => wantedBy(known.get(name), replica.summary));
+    const ceiling = nextCeiling(replica.summary, quota);
+    const next = { ...nextLimits(inForce, wanted), ...(ceiling && { ceiling }) };
     if (areSameLimits(next, inForce)) return;
     isProposing = true;
     replica.propose({ type: 'setLimits', limits: next }, (error) => {
       isProposing = false;
-      if (error === undefined) log.info({ ...next }, 'history and sessions have new limits');
+      if (error === undefined) log.info({ ...next }, 'the state machine has new limits');
     });
   };
   const timer = new Interval(poll, limits.pollMs).unref();
@@ -104,8 +145,21 @@ function wantedBy(
   return mayStay ? { ...member, sessionsBytes: inForce.sessionsBytes } : member;
 }
 
+/** A store gets its ceiling before a rule and deletes could take it there. A small one without rules needs no entry. */
+function nextCeiling(
+  store: StoreSummary,
+  { ceiling, hasRules }: StoreQuota,
+): StoreCeiling | undefined {
+  if (ceiling === undefined || store.clusterVersion < clusterVersions.exactWrites) return undefined;
+  const isNeeded =
+    store.limits.ceiling !== undefined ||
+    hasRules ||
+    store.footprint.bytes > limits.ceilingShareMin * ceiling.bytes;
+  return isNeeded ? ceiling : undefined;
+}
+
 function nextLimits(inForce: StateLimits, wanted: readonly StateLimits[]): StateLimits {
-  const next = (name: keyof StateLimits): number =>
+  const next = (name: 'historyBytes' | 'sessionsBytes'): number =>
     Math.max(Math.min(...wanted.map((one) => one[name])), inForce[name] - limits.shrinkBytesMax);
   return { historyBytes: next('historyBytes'), sessionsBytes: next('sessionsBytes') };
 }

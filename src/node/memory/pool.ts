@@ -67,9 +67,9 @@ export class MemoryPool {
   readonly storeMax: Footprint;
   /** The part of the clients' memory that may be on V8's heap. */
   readonly clientHeapBytesMax: number;
-  readonly #stateLimits: StateLimits;
   /** What the store and the clients share. */
-  readonly #longLivedBytes: number;
+  readonly longLivedBytes: number;
+  readonly #stateLimits: StateLimits;
   readonly #storeBytesMin: number;
 
   constructor(budget: MemoryBudget, stateLimits: StateLimits) {
@@ -77,8 +77,8 @@ export class MemoryPool {
     // A node that is too small for its settings honors them anyway, and has warned at its start. The smallest store
     // counts twice, for a restore or one slow reader.
     const neededBytes = budget.clientBytes + 2 * storeBytesMin;
-    this.#longLivedBytes = Math.max(fittingBytes, neededBytes);
-    this.bytes = budget.poolBytes + this.#longLivedBytes - fittingBytes;
+    this.longLivedBytes = Math.max(fittingBytes, neededBytes);
+    this.bytes = budget.poolBytes + this.longLivedBytes - fittingBytes;
     this.floors = budget.floors;
     this.storeMax = storeBudgetOf(budget, stateLimits);
     this.clientHeapBytesMax = Math.max(
@@ -88,7 +88,7 @@ export class MemoryPool {
     this.#stateLimits = stateLimits;
     this.#storeBytesMin = Math.min(
       limits.storeShareMin * this.storeMax.bytes,
-      this.#longLivedBytes - budget.clientBytes,
+      this.longLivedBytes - budget.clientBytes,
     );
   }
 
@@ -105,7 +105,7 @@ export class MemoryPool {
 
   /** What the clients leave for the store and a second one next to it: that of a restore, or of a snapshot. */
   get storesBytesMax(): number {
-    return Math.floor(this.#longLivedBytes - this.used.clients / clientOvershoot);
+    return Math.floor(this.longLivedBytes - this.used.clients / clientOvershoot);
   }
 
   /** The bytes that a consumer may use at present, including those that it has. */
@@ -121,7 +121,7 @@ export class MemoryPool {
       case 'sessions':
         return this.#stateLimits.sessionsBytes;
       case 'clients':
-        return Math.floor(this.#longLivedBytes - this.#storeReserveBytes);
+        return Math.floor(this.longLivedBytes - this.#storeReserveBytes);
       case 'log':
         return Math.min(
           floors.log + Math.floor(limits.logSpareShare * Math.max(this.#spareBytes, 0)),

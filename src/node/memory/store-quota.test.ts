@@ -1,17 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { defaultStateLimits } from '../kv/state-limits.ts';
 import { storeAlarms } from '../observability/store-alarms.ts';
-import { budgetOf, storeBudgetOf } from './budget.ts';
+import { budgetOf, stateLimitsOf, storeBudgetOf } from './budget.ts';
 import { checkFit } from './check-fit.ts';
+import { fixedBudget, memberBudgetOf } from './member-budget.ts';
+import { MemoryPool } from './pool.ts';
 import { StoreQuota } from './store-quota.ts';
 
 const MiB = 1024 * 1024;
-const own = { member: 'n1', bytes: 100 * MiB, heapBytes: 50 * MiB };
+const sized = (member: string, size: number, isLegacy = false) =>
+  fixedBudget(member, { bytes: size * MiB, heapBytes: 50 * MiB }, isLegacy);
+const own = sized('n1', 100);
 const memory = { bytes: 512 * MiB, heapBytes: 256 * MiB, source: 'container' } as const;
 
 /** All in MiB. */
-function held(size: number, footprint = size, heap = 0) {
-  return { bytes: size * MiB, footprint: { bytes: footprint * MiB, heapBytes: heap * MiB } };
+function held(size: number, footprint = size, heap = 0, legacy = footprint) {
+  return {
+    bytes: size * MiB,
+    footprint: { bytes: footprint * MiB, heapBytes: heap * MiB, legacyBytes: legacy * MiB },
+  };
 }
 
 function quotaOf(store: ReturnType<typeof held>, setting?: number): StoreQuota {
@@ -34,10 +41,7 @@ describe('without a setting', () => {
 
   it('the smallest member decides, and is named', () => {
     const quota = quotaOf(held(60));
-    quota.others = [
-      { ...own, member: 'n2', bytes: 50 * MiB },
-      { ...own, member: 'n3', bytes: 55 * MiB },
-    ];
+    quota.others = [sized('n2', 50), sized('n3', 55)];
     expect(quota.refusalToGrow(0)).toMatchObject({
       metadata: { reason: 'store-full' },
       hint: expect.stringContaining('give n2 more memory'),
@@ -49,6 +53,84 @@ describe('without a setting', () => {
     expect(quotaOf(held(60)).refusalToGrow(70 * MiB)?.hint).toContain('try again');
   });
 });
+
+it('a member of 0.3.0 is checked in its own units', () => {
+  const withLegacy = (store: ReturnType<typeof held>) =>
+    Object.assign(quotaOf(store), { others: [sized('n2', 50, true)] });
+  expect(withLegacy(held(20, 41, 0, 49.9)).refusalToGrow(0)).toBeUndefined();
+  expect(withLegacy(held(20, 41, 0, 50)).refusalToGrow(0)?.hint).toContain('upgrade n2');
+  const full = withLegacy(held(50));
+  expect(full.refusalToRestore(held(62))).toBeUndefined();
+  expect(full.refusalToRestore(held(51, 51, 0, 63))?.hint).toContain('upgrade n2');
+});
+
+describe('with the budget of a pool', () => {
+  /** All in MiB. */
+  function pooled(size: number, store: number, { clients = 0, staged = 0 } = {}): StoreQuota {
+    const budget = budgetOf({ bytes: size * MiB, heapBytes: 4096 * MiB });
+    const pool = new MemoryPool(budget, stateLimitsOf(budget));
+    pool.used.clients = clients * MiB;
+    const contents = { ...held(store), stagedFootprint: held(staged).footprint };
+    return new StoreQuota(() => contents, memberBudgetOf('n1', pool, budget), undefined);
+  }
+
+  it('clients lower the limit, and the error and the alarm say so', () => {
+    expect(pooled(1024, 300, { clients: 100 }).refusalToGrow(0)).toBeUndefined();
+    const quota = pooled(1024, 300, { clients: 250 });
+    const refusal = quota.refusalToGrow(0);
+    expect(refusal?.message).toContain('next to the connections and watches on n1');
+    expect(refusal?.hint).toContain('close connections or watches on n1');
+    expect(storeAlarms({ storeBytes: 300 * MiB, quota }, memory)).toMatchObject([
+      { kind: 'store-full', remedy: expect.stringContaining('close connections') },
+    ]);
+    expect(quota.refusalToRestore(held(400), true)?.hint).toContain('close connections');
+    expect(quota.ceiling).toEqual(pooled(1024, 300).ceiling);
+  });
+
+  it('clients are not blamed for a store that is full without them', () => {
+    expect(pooled(1024, 400, { clients: 250 }).refusalToGrow(0)?.hint).not.toContain('connections');
+  });
+
+  it('writes leave a staged restore its memory', () => {
+    expect(pooled(1024, 100, { staged: 380 }).refusalToGrow(0)).toBeUndefined();
+    expect(pooled(1024, 100, { staged: 380 }).refusalToGrow(30 * MiB)?.message).toContain(
+      'restore',
+    );
+    expect(pooled(1024, 130, { staged: 380 }).refusalToGrow(0)?.message).toContain('restore');
+  });
+
+  it('two full stores do not fit, unless one is discarded', () => {
+    const quota = pooled(1024, 380);
+    expect(quota.refusalToRestore(held(380))?.hint).toContain('--discard-existing');
+    expect(quota.refusalToRestore(held(380), true)).toBeUndefined();
+  });
+
+  const sizes = [256, 384, 512, 768, 1024, 2048, 4096, 8192, 16_384, 24_576, 32_768, 65_536];
+
+  it.each(sizes)('the largest store of %i MiB is restored into an empty one', (size) => {
+    const quota = pooled(size, 0, { clients: 1 });
+    expect(
+      quota.refusalToRestore(held((1.25 * quota.own.max.storeBytes) / MiB + 1)),
+    ).toBeUndefined();
+  });
+
+  it.each(sizes)('%i MiB admit what 0.3.0 did, next to all of its clients', (size) => {
+    const { store, clients } = releasedBudgetOf(size);
+    const quota = pooled(size, store - 0.1, { clients, staged: 1.25 * store });
+    expect(quota.refusalToRestore(held(1.25 * store))).toBeUndefined();
+    expect(quota.refusalToGrow(0)).toBeUndefined();
+  });
+});
+
+/** The formulas of 0.3.0 with default settings, in MiB. */
+function releasedBudgetOf(size: number): { store: number; clients: number } {
+  const scaling = Math.max(size - 256, size / 2);
+  const share = (divisor: number, most: number) => Math.min(scaling / divisor, most);
+  const clients = Math.min(Math.max((size * 3) / 16, 128), 1536);
+  const others = share(8, 1536) + share(10, 1536) + share(20, 1024) + share(10, 2048);
+  const left = size - 144 - clients - others - 64 - share(16, 128);
+  return { store: Math.max(left / 2, 32), clients };
+}
 
 it('a setting counts instead of the memory, and 0 is no limit', () => {
   const isRefused = (size: number, setting: number) =>
@@ -62,9 +144,9 @@ it('a setting counts instead of the memory, and 0 is no limit', () => {
 
 it.each([
   [120, undefined, false],
-  [130, undefined, true],
+  [131, undefined, true],
   [120, 10, false],
-  [130, 200, false],
+  [140, 200, false],
   [900, 0, false],
 ])('a restore of %i MiB with a setting of %s is refused: %s', (size, setting, isRefused) => {
   expect(quotaOf(held(0), setting).refusalToRestore(held(size)) !== undefined).toBe(isRefused);

@@ -7,6 +7,9 @@ import type { Alarm } from './alarms.ts';
 /** The same as in the alert MokvStoreNearlyFull. */
 const nearlyFullShare = 0.8;
 
+const dropWarning =
+  '; deleting keys that have a retention rule may drop the oldest retained versions of deleted keys';
+
 /** Each node judges the store by its own setting and its own memory, so the smallest member speaks up. */
 export function storeAlarms(
   { storeBytes: bytes, quota }: { readonly storeBytes: number; readonly quota: StoreQuota },
@@ -18,13 +21,22 @@ export function storeAlarms(
     message: `${holds}, and store-bytes-max is ${formatBytes(bytesMax)}`,
     remedy: quota.remedy,
   };
+  const [cause, close] = quota.isLimitedByClients(quota.own)
+    ? [' next to its connections and watches', 'close connections or watches on this node, ']
+    : ['', ''];
   const ofMemory = {
-    message: `${holds}, and the node's ${formatBytes(memory.bytes)} of memory are enough for ${formatBytes(ownBytesMax)}`,
-    remedy: `${quota.wayToShrink}, or ${wayToMoreMemory(memory)}`,
+    message: `${holds}, and the node's ${formatBytes(memory.bytes)} of memory are enough for ${formatBytes(ownBytesMax)}${cause}`,
+    remedy: `${close}${quota.wayToShrink}, or ${wayToMoreMemory(memory)}`,
   };
   if (isSet ? quota.isFull : bytes >= ownBytesMax) {
     const { message, remedy } = isSet ? ofSetting : ofMemory;
-    return [{ kind: 'store-full', message: `writes that add are refused: ${message}`, remedy }];
+    return [
+      {
+        kind: 'store-full',
+        message: `writes that add are refused: ${message}${quota.hasRules ? dropWarning : ''}`,
+        remedy,
+      },
+    ];
   }
   if (bytes >= nearlyFullShare * ownBytesMax) return [{ kind: 'store-nearly-full', ...ofMemory }];
   const isNear = isSet && bytesMax > 0 && bytes >= nearlyFullShare * bytesMax;

@@ -55,7 +55,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     nonVoter: config.nonVoter,
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
-    memory: memoryTagOf(config),
+    memory: memoryTagOf(config, parts.node.quota.own),
   };
   let pod: Pod | undefined;
   const pool = await startGossipNode({
@@ -85,10 +85,10 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     removeDeadAfterMs: config.removeDeadAfterMs,
   });
   shutdown.add(() => following.close());
-  shutdown.add(followMemberMemory({ ...parts, id, pool, quota: parts.node.quota }));
   shutdown.add(reconnectPool({ ...parts, id, raft, pool }));
   gossip.open({ pool, leave: () => leave(pool, parts) });
   shutdown.add(() => gossip.close());
+  shutdown.add(followMemberMemory({ ...parts, pool, quota: parts.node.quota }));
   gossip.subscribe({
     changed: (change) => recordPoolChange(journal, change),
     ended: () => undefined,

@@ -16,6 +16,7 @@ import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
 import { storeBudgetOf } from '../memory/budget.ts';
+import { memberBudgetOf } from '../memory/member-budget.ts';
 import { MemoryPool } from '../memory/pool.ts';
 import { StoreQuota } from '../memory/store-quota.ts';
 import { pollAlarms } from '../observability/alarms.ts';
@@ -319,11 +320,8 @@ function logMemory(config: NodeConfig, log: Logger): void {
   for (const reason of memoryWarnings(config)) log.warn({ reason }, 'the memory may not be enough');
 }
 
-function quotaOf(
-  { nodeName, memory, stateLimits, storeBytesMax }: NodeConfig,
-  replica: Replica,
-): StoreQuota {
-  const own = { member: nodeName, ...storeBudgetOf(memory, stateLimits) };
+function quotaOf({ nodeName, memory, storeBytesMax }: NodeConfig, replica: Replica): StoreQuota {
+  const own = memberBudgetOf(nodeName, replica.memory, memory);
   return new StoreQuota(() => replica.summary, own, storeBytesMax);
 }
 

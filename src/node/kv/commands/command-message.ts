@@ -417,9 +417,20 @@ function broken(rule: string): MokvError {
 }
 
 /** A limit that is too low counts as the lowest. */
-export function readLimits({ historyBytes, sessionsBytes }: mokv.v1.IStateLimits): StateLimits {
+export function readLimits({
+  historyBytes,
+  sessionsBytes,
+  ceiling,
+}: mokv.v1.IStateLimits): StateLimits {
   return {
     historyBytes: Math.max(historyBytes ?? 0, stateBytesMin),
     sessionsBytes: Math.max(sessionsBytes ?? 0, stateBytesMin),
+    ...(ceiling && {
+      ceiling: {
+        bytes: ceiling.bytes ?? 0,
+        heapBytes: ceiling.heapBytes ?? 0,
+        storeBytes: ceiling.storeBytes ?? 0,
+      },
+    }),
   };
 }

@@ -1,5 +1,6 @@
+import { versionSuffixBytes } from '../../../shared/backup-size.ts';
 import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
-import type { Footprint } from '../footprint.ts';
+import type { StoreFootprint } from '../footprint.ts';
 import { type KeyRange, rangeOfKey } from '../key-range.ts';
 import { onlyTimeOf } from '../stamp.ts';
 import { type Item, Items } from '../tree/items.ts';
@@ -29,7 +30,7 @@ export class KeptVersions {
     return this.#tree.bytes;
   }
 
-  get footprint(): Footprint {
+  get footprint(): StoreFootprint {
     return this.#tree.footprint;
   }
 
@@ -99,13 +100,10 @@ export class KeptVersions {
   }
 }
 
-/** Two NULs, and a revision in hexadecimal digits. */
-const placeSuffixBytes = 16;
-
 /** The key of a version in the tree. */
 function placeOf({ key, item }: KeptVersion): ByteString {
   return (escaped(key) +
-    item.modRevision.toString(16).padStart(placeSuffixBytes, '\0')) as ByteString;
+    item.modRevision.toString(16).padStart(versionSuffixBytes, '\0')) as ByteString;
 }
 
 function placesOf({ start, end }: KeyRange): [ByteString, ByteString | undefined] {

@@ -120,10 +120,19 @@ export class Retention {
   /** Drops the versions of keys that were deleted long enough ago. */
   ageOut(timeMs: number, keysMax: number): void {
     for (let keys = 0; keys < keysMax && this.kept.firstDropMs <= timeMs; keys += 1) {
-      const { key, endRevision, endStamp } = this.kept.dropFirst();
-      const sinceMs = endStamp ? timeOf(endStamp) : timeMs;
-      this.#raise(this.ruleOf(key), { sinceRevision: endRevision, sinceMs });
+      this.dropFirstDeleted(timeMs);
     }
+  }
+
+  get hasDeleted(): boolean {
+    return Number.isFinite(this.kept.firstDropMs);
+  }
+
+  /** Drops the versions of the deleted key that would age out first. There must be one. */
+  dropFirstDeleted(timeMs: number): void {
+    const { key, endRevision, endStamp } = this.kept.dropFirst();
+    const sinceMs = endStamp ? timeOf(endStamp) : timeMs;
+    this.#raise(this.ruleOf(key), { sinceRevision: endRevision, sinceMs });
   }
 
   /** Nothing is known of the time between a backup and its restore. The rules `beside` those of the backup stay. */

@@ -1,6 +1,6 @@
 import { limits } from '../../../shared/size-limits.ts';
 import { stringBytesMax } from '../../../shared/stored-bytes.ts';
-import type { Footprint } from '../footprint.ts';
+import type { StoreFootprint } from '../footprint.ts';
 import { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { fingerprintOfBytes } from '../tree/packed-item.ts';
@@ -28,7 +28,7 @@ export class ItemsReader {
   }
 
   /** Without the unfinished leaf. */
-  get footprint(): Footprint {
+  get footprint(): StoreFootprint {
     return this.#items.footprint;
   }
 

@@ -8,7 +8,7 @@ import { limits as storeLimits } from '../../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
 import { readLimits, readStagedKey, readStagedLease } from '../commands/command-message.ts';
 import { unknownItem } from '../commands/command-versions.ts';
-import { type Footprint, leastHeapBytes, together, withLeases } from '../footprint.ts';
+import { type Footprint, leastHeapBytes, withLeases } from '../footprint.ts';
 import { revisionsMaxOf } from '../history/history.ts';
 import { noLeases } from '../leases.ts';
 import { readSpans } from '../retention/leased-spans.ts';
@@ -76,13 +76,15 @@ export class SnapshotReader {
 
   /** The memory of what has been loaded so far. */
   get footprint(): Footprint {
-    return [
+    const parts: Footprint[] = [
       withLeases(this.#keys.footprint, this.#leases.size),
       this.#retention.kept.footprint,
       this.#staged.footprint,
       { bytes: this.#sessions.bytes, heapBytes: this.#sessions.bytes },
       ...(this.#events instanceof UndoReader ? [this.#events.footprint] : []),
-    ].reduce(together);
+    ];
+    const sum = (name: keyof Footprint): number => parts.reduce((all, part) => all + part[name], 0);
+    return { bytes: sum('bytes'), heapBytes: sum('heapBytes') };
   }
 
   /** Whether the pieces so far began as a snapshot of mokv does. */

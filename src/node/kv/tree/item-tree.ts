@@ -43,6 +43,7 @@ export function resize(node: TreeNode, key: ByteString, from: Summary, to: Summa
   node.bytes += to.bytes - from.bytes;
   node.memoryBytes += to.memoryBytes - from.memoryBytes;
   node.heapBytes += to.heapBytes - from.heapBytes;
+  node.legacyBytes += to.legacyBytes - from.legacyBytes;
   if (!isLeaf(node)) resize(childAt(node, placeOfChild(node, key)), key, from, to);
 }
 

@@ -1,5 +1,5 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
-import type { Footprint } from '../footprint.ts';
+import type { StoreFootprint } from '../footprint.ts';
 import { contains, isOneKey, type KeyRange } from '../key-range.ts';
 import { ItemRange, itemOf } from './item-range.ts';
 import {
@@ -36,6 +36,7 @@ import {
 import type { Owner } from './page.ts';
 import {
   emptyLeaf,
+  footprintOfSummary,
   leafOf,
   owned,
   type Summary,
@@ -97,8 +98,8 @@ export class Items implements ItemsView {
     return this.#root.bytes;
   }
 
-  get footprint(): Footprint {
-    return { bytes: this.#root.memoryBytes, heapBytes: this.#root.heapBytes };
+  get footprint(): StoreFootprint {
+    return footprintOfSummary(this.#root);
   }
 
   /** Whether items may lack revisions in their pages, which they get when they are read. */

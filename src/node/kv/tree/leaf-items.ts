@@ -5,7 +5,7 @@ import { bytesOfSlots, noPage, type Owner, Page, pageBytesOf, type Slot } from '
 const limits = {
   /** The size of a page for a leaf that grows, as a multiple of its items. Less room means more copies. */
   growth: 1.2,
-  /** A page that is larger than so many times its items is replaced. */
+  /** A page that is larger than so many times its items is replaced. The footprint depends on it. */
   wasteMax: 1.28,
   /** The size of the page that replaces it, which leaves room for a change in either direction. */
   shrunk: 1.1,

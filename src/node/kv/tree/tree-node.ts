@@ -1,6 +1,6 @@
 import { type ByteString, copyOf } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { itemFootprint } from '../footprint.ts';
+import { itemFootprint, type StoreFootprint } from '../footprint.ts';
 import { addItems, itemAt, type LeafItems, moveToNewPage, takeItems } from './leaf-items.ts';
 import { type ItemShape, keyOf, type PackedItem, shapeOf } from './packed-item.ts';
 import { noPage, type Owner } from './page.ts';
@@ -19,9 +19,10 @@ export interface Summary {
   size: number;
   /** The size of the keys and values. */
   bytes: number;
-  /** The two numbers of their footprint. */
+  /** The numbers of their footprint. */
   memoryBytes: number;
   heapBytes: number;
+  legacyBytes: number;
   /** How many items have a lease. */
   leased: number;
   /** The lowest `expiresAtMs`; infinite when no item has one. */
@@ -77,7 +78,7 @@ export function owned(node: TreeNode, owner: Owner): TreeNode {
 }
 
 function nodeOf(
-  { size, bytes, memoryBytes, heapBytes, leased, firstExpiryMs }: Summary,
+  { size, bytes, memoryBytes, heapBytes, legacyBytes, leased, firstExpiryMs }: Summary,
   { owner, page, slots, fingerprints }: LeafItems,
   children: TreeNode[],
   separators: readonly ByteString[],
@@ -87,6 +88,7 @@ function nodeOf(
     bytes,
     memoryBytes,
     heapBytes,
+    legacyBytes,
     leased,
     firstExpiryMs,
     owner,
@@ -122,6 +124,7 @@ export const nothing: Readonly<Summary> = {
   bytes: 0,
   memoryBytes: 0,
   heapBytes: 0,
+  legacyBytes: 0,
   leased: 0,
   firstExpiryMs: never,
 };
@@ -131,15 +134,24 @@ export function summaryOf(packed: PackedItem): Summary {
 }
 
 export function summaryOfShape(shape: ItemShape): Summary {
-  const { bytes: memoryBytes, heapBytes } = itemFootprint(shape);
+  const { bytes: memoryBytes, heapBytes, legacyBytes } = itemFootprint(shape);
   return {
     size: 1,
     bytes: shape.keyBytes + shape.valueBytes,
     memoryBytes,
     heapBytes,
+    legacyBytes,
     leased: shape.leaseId === 0 ? 0 : 1,
     firstExpiryMs: shape.expiresAtMs || never,
   };
+}
+
+export function footprintOfSummary({
+  memoryBytes,
+  heapBytes,
+  legacyBytes,
+}: Summary): StoreFootprint {
+  return { bytes: memoryBytes, heapBytes, legacyBytes };
 }
 
 export function add(node: Summary, part: Summary): void {
@@ -147,6 +159,7 @@ export function add(node: Summary, part: Summary): void {
   node.bytes += part.bytes;
   node.memoryBytes += part.memoryBytes;
   node.heapBytes += part.heapBytes;
+  node.legacyBytes += part.legacyBytes;
   node.leased += part.leased;
   if (part.firstExpiryMs < node.firstExpiryMs) node.firstExpiryMs = part.firstExpiryMs;
 }
@@ -157,6 +170,7 @@ export function subtract(node: TreeNode, part: Summary): void {
   node.bytes -= part.bytes;
   node.memoryBytes -= part.memoryBytes;
   node.heapBytes -= part.heapBytes;
+  node.legacyBytes -= part.legacyBytes;
   node.leased -= part.leased;
   if (part.firstExpiryMs === never || part.firstExpiryMs > node.firstExpiryMs) return;
   let firstMs = never;

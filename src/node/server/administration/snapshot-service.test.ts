@@ -8,6 +8,7 @@ import { clusterService } from '../../../api/services.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
+import { fixedBudget } from '../../memory/member-budget.ts';
 
 type Part = mokv.v1.ISnapshotPart;
 
@@ -90,11 +91,65 @@ describe('a snapshot over the API', () => {
     // A setting below the budgets leaves the decision to them.
     node.limitStore(1);
     const outcomeWith = async (bytes: number) => {
-      node.quota.others = [{ member: 'n2', bytes, heapBytes: bytes }];
+      node.quota.others = [fixedBudget('n2', { bytes, heapBytes: bytes })];
       return (await restored(parts, true)).code;
     };
     expect(await outcomeWith(4.6e6)).toBe('OK');
     expect(await outcomeWith(3e6)).toBe('RESOURCE_EXHAUSTED');
+  });
+
+  describe('that does not fit next to the existing data', () => {
+    let parts: readonly Part[];
+    beforeEach(async () => {
+      const { node } = server;
+      node.putAll(Array.from({ length: 3000 }, (_, at) => [`k${at}`, 'v'.repeat(100)]));
+      [, ...parts] = await saved();
+      node.put('later', 'v');
+      node.limitStore(1);
+      const space = { storeBytes: 800_000, withRestoreBytes: 1_100_000 };
+      node.quota.own = { ...node.quota.own, present: space, max: space };
+    });
+
+    async function restoreWith(start: mokv.v1.IRestoreStart, sent = parts) {
+      const requests = sent.map(({ data, digest }) =>
+        data ? { data } : { digest: digest ?? null },
+      );
+      const client = await server.connectAs('root');
+      return sendAll(client, clusterService.restoreSnapshot, [{ start }, ...requests]);
+    }
+
+    const refusal = {
+      code: 'RESOURCE_EXHAUSTED',
+      details: expect.stringContaining('next to the existing data'),
+    };
+
+    it('is rejected before any data if its size is announced', async () => {
+      const size = { shortItems: { items: 3000, bytes: 310_000 }, storeBytes: 310_000 };
+      expect(await restoreWith({ size }, [])).toMatchObject(refusal);
+      expect(server.node.commands).toEqual([]);
+    });
+
+    it('is rejected during staging otherwise, and by a dry run', async () => {
+      expect(await restoreWith({ dryRun: true })).toMatchObject(refusal);
+      expect(await restoreWith({})).toMatchObject(refusal);
+      expect(server.node.commands.at(-1)).toEqual(dropStaged);
+      expect(contents()).toHaveLength(3001);
+    });
+
+    it('is restored if the existing data is discarded first', async () => {
+      expect((await restoreWith({ discardExisting: true, dryRun: true })).code).toBe('OK');
+      expect(contents()).toHaveLength(3001);
+      expect((await restoreWith({ discardExisting: true })).code).toBe('OK');
+      expect(contents()).toHaveLength(3000);
+    });
+
+    it('discards nothing for a snapshot that is too large by itself', async () => {
+      const size = { shortItems: { items: 9000, bytes: 930_000 }, storeBytes: 930_000 };
+      expect((await restoreWith({ size, discardExisting: true }, [])).code).toBe(
+        'RESOURCE_EXHAUSTED',
+      );
+      expect(contents()).toHaveLength(3001);
+    });
   });
 
   it('stages a large message in small commands', async () => {

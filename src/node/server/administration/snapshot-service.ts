@@ -1,16 +1,19 @@
 import { randomUUID } from 'node:crypto';
-import type { mokv } from '../../../api/gen/messages.js';
+import { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
+import type { BackupSize, ItemTotals } from '../../../shared/backup-size.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { leaderChange, notYet } from '../../../shared/leader-errors.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
-import { together, withLeases } from '../../kv/footprint.ts';
+import { leastFootprintOf, together, withLeases } from '../../kv/footprint.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { RestoredSubjects } from '../../kv/subjects.ts';
+import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
+import type { Held } from '../../memory/store-quota.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Slices } from '../../pacer/pacer.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
@@ -64,7 +67,7 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
 
 /**
  * Stages the received keys on all nodes. They replace the whole store only when all of them have arrived and the
- * digest is right. If the call fails, the store stays as it was.
+ * digest is right. If the call fails, the store stays as it was, unless the caller had it discarded first.
  */
 async function restoreSnapshot(
   restore: Restore,
@@ -96,7 +99,8 @@ class Restore {
   #staging: Promise<unknown> | undefined;
   /** The term in which the first keys were staged. The leader of a later term drops them. */
   #stagedTerm: number | undefined;
-  readonly #taken = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0 } };
+  readonly #taken = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0, legacyBytes: 0 } };
+  #discardsStore = false;
 
   /** `audit` hears at the start what the caller asks for, so that the record of a failure has it too. */
   constructor(
@@ -137,12 +141,18 @@ class Restore {
     return { ...response, revision: await this.#finishRestore(backup, subjects) };
   }
 
-  async #begin({ dryRun }: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
+  async #begin(start: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
+    const { dryRun, size, discardExisting } = start;
     if (this.isDryRun !== undefined) throw malformed('it begins twice');
     const node = this.#node;
     this.isDryRun = dryRun ?? false;
     this.withUsers = withUsers;
-    this.#audit({ ...(dryRun && { dry_run: true }), ...(withUsers && { with_users: true }) });
+    this.#discardsStore = discardExisting ?? false;
+    this.#audit({
+      ...(dryRun && { dry_run: true }),
+      ...(withUsers && { with_users: true }),
+      ...(discardExisting && { discard_existing: true }),
+    });
     // A follower may not know yet the id, the version and the revision of its cluster.
     if (!dryRun || withUsers) await node.readBarrier();
     // A leader that is alone raises the version for a command that needs it.
@@ -150,6 +160,22 @@ class Restore {
     this.#version = isAlone ? clusterVersions.current : node.clusterVersion;
     this.#backup.hasRecords = this.#version >= clusterVersions.records;
     if (withUsers && this.#version < clusterVersions.users) throw notYet('users and roles');
+    if (size)
+      this.#checkQuota({
+        bytes: size.storeBytes ?? 0,
+        footprint: leastFootprintOf(readSize(size)),
+      });
+    if (discardExisting && !dryRun) await this.#discardStore();
+  }
+
+  /** Restores an empty store, which frees keys, leases and retained versions in one step. The rules stay. */
+  async #discardStore(): Promise<void> {
+    const restoreId = byteStringOfText(randomUUID());
+    await this.#step({ type: 'stageRestore', restoreId, keys: [] });
+    await this.#step({ type: 'finishRestore', restoreId, keys: 0, revision: 0 });
+    await this.#node.readBarrier();
+    // From here on the store counts again, because clients may write to it.
+    this.#discardsStore = false;
   }
 
   get #keepsVersions(): boolean {
@@ -206,24 +232,29 @@ class Restore {
   }
 
   /** The budgets of the members are known on every node, so this need not be the leader. */
-  #checkQuota({ leases, kept }: ReturnType<BackupReader['takeBatch']>): void {
+  #checkQuota(staged: Held): void {
+    const refusal = this.#node.quota.refusalToRestore(staged, this.#discardsStore);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** Returns the size of all batches so far. */
+  #count({ leases, kept }: ReturnType<BackupReader['takeBatch']>): Held {
     const taken = this.#taken;
     taken.leases += leases.length;
     const retention = new Retention();
     for (const record of kept) retention.load(record);
     taken.keptBytes += retention.kept.bytes;
     taken.kept = together(taken.kept, retention.kept.footprint);
-    const { bytes, memoryBytes, heapBytes } = this.#backup.items;
-    const refusal = this.#node.quota.refusalToRestore({
-      bytes: bytes + taken.keptBytes,
-      footprint: withLeases(together({ bytes: memoryBytes, heapBytes }, taken.kept), taken.leases),
-    });
-    if (refusal !== undefined) throw refusal;
+    const { items } = this.#backup;
+    return {
+      bytes: items.bytes + taken.keptBytes,
+      footprint: withLeases(together(footprintOfSummary(items), taken.kept), taken.leases),
+    };
   }
 
   async #stage(): Promise<void> {
     const batch = this.#backup.takeBatch();
-    this.#checkQuota(batch);
+    this.#checkQuota(this.#count(batch));
     if (this.isDryRun) return;
     const keys = batch.keys.map((key) => knownIn(this.#version, key));
     await this.#staging;
@@ -241,6 +272,12 @@ class Restore {
     // It may fail before anybody waits for it.
     this.#staging.catch(() => undefined);
   }
+}
+
+function readSize({ shortItems, longItems, storeBytes }: mokv.v1.IBackupSize): BackupSize {
+  const read = (totals: mokv.v1.IItemTotals | null | undefined): ItemTotals =>
+    new mokv.v1.ItemTotals(totals ?? {});
+  return { shortItems: read(shortItems), longItems: read(longItems), storeBytes: storeBytes ?? 0 };
 }
 
 /** What a cluster version can restore of a key. */

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
+import { fixedBudget } from '../../memory/member-budget.ts';
 import { StoreQuota } from '../../memory/store-quota.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
@@ -91,8 +92,11 @@ describe('kept versions', () => {
 
   it('let a full store delete and purge, but not grow by a touch', async () => {
     await write('app/a', 'x'.repeat(1000));
-    const held = () => ({ bytes: server.node.storeBytes, footprint: { bytes: 0, heapBytes: 0 } });
-    server.node.quota = new StoreQuota(held, { member: 'n1', bytes: 1, heapBytes: 1 }, 1000);
+    const held = () => ({
+      bytes: server.node.storeBytes,
+      footprint: { bytes: 0, heapBytes: 0, legacyBytes: 0 },
+    });
+    server.node.quota = new StoreQuota(held, fixedBudget('n1', { bytes: 1, heapBytes: 1 }), 1000);
     const request = { key: 'app/a' };
     expect((await call(root, keysService.touch, request)).code).toBe('RESOURCE_EXHAUSTED');
     expect((await call(root, kvService.delete, request)).code).toBe('OK');
