@@ -6,6 +6,7 @@ export const markNames = [
   'ackedWrite',
   'ackedDelete',
   'answeredRead',
+  'applyingPaused',
   'blankNodeWasOutsider',
   'blankVoterSawNews',
   'branchesJoined',

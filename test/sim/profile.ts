@@ -27,6 +27,8 @@ export interface Profile {
   readonly snapshotEntriesMax: number;
   /** No received snapshot fits next to the store, so a node drops its store first. */
   readonly holdsOneStore: boolean;
+  /** What views may pin. With little, applying pauses during snapshots. */
+  readonly pinnedBytesMax: number;
   readonly tickMs: number;
   /** The average times of a message and of a sync without faults. */
   readonly latencyMeanMs: number;
@@ -90,6 +92,7 @@ export function profileOf(seed: number, minutes: number): Profile {
     ),
     holdsOneStore: diceOf(seed, 'memory').chance(0.5),
     snapshotEntriesMax: Math.round(dice.magnitude(snapshotEntriesMin(sessions), 500)),
+    pinnedBytesMax: diceOf(seed, 'pinned').pick([500, 5000, 1e9, 1e9, 1e9]),
     tickMs,
     latencyMeanMs,
     syncMeanMs: dice.chance(0.3) ? dice.magnitude(1, 80) : 0.4,

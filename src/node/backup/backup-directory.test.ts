@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readSnapshotFile } from '../../api/snapshot-file.ts';
+import { drainKeys } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
 import { Reserve } from '../storage/reserve.ts';
@@ -32,7 +33,8 @@ it('saves a file whose name tells its origin', async () => {
 });
 
 it('leaves nothing of a file that does not verify', async () => {
-  const parts = snapshotParts({ ...new Store().view(), keys: 1 }, source);
+  const view = { ...new Store().view(), keys: 1 };
+  const parts = snapshotParts(view, source, drainKeys(view));
   await expect(directory.save(origin, parts, never)).rejects.toThrow('has 0 keys, and announces 1');
   expect(await readdir(dir)).toEqual([]);
 });

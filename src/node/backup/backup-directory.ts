@@ -1,7 +1,11 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { mokv } from '../../api/gen/messages.js';
-import { readSnapshotFile, snapshotBytes, writeSnapshotFile } from '../../api/snapshot-file.ts';
+import {
+  readSnapshotFile,
+  type SnapshotParts,
+  snapshotBytes,
+  writeSnapshotFile,
+} from '../../api/snapshot-file.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import { onSpareThread } from '../../shared/spare-threads.ts';
 import type { Reserve } from '../storage/reserve.ts';
@@ -46,7 +50,7 @@ export class BackupDirectory {
   /** The file gets its name when it is on disk and has been read back. After a failure nothing is left. */
   async save(
     { node, timeMs, index }: BackupOrigin,
-    parts: Iterable<mokv.v1.ISnapshotPart>,
+    parts: SnapshotParts,
     signal: AbortSignal,
   ): Promise<{ readonly file: string; readonly bytes: number }> {
     const time = new Date(timeMs).toISOString().replaceAll(/[-:]|\.\d+/g, '');

@@ -13,6 +13,7 @@ import { snapshotParts } from '../server/administration/save-snapshot.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import type { Reserve } from '../storage/reserve.ts';
 import { runBackupCommand } from './backup-command.ts';
+import { BackupData } from './backup-data.ts';
 import { BackupDirectory } from './backup-directory.ts';
 import { type BackupRecord, emptyRecord, writeRecord } from './backup-record.ts';
 import {
@@ -44,7 +45,7 @@ export interface BackupsOptions {
   readonly record: BackupRecord | undefined;
   readonly node: Pick<
     LocalNode,
-    'id' | 'isOutvoted' | 'clusterId' | 'status' | 'readBarrier' | 'view'
+    'id' | 'isOutvoted' | 'clusterId' | 'status' | 'readBarrier' | 'view' | 'views' | 'spools'
   >;
   readonly readiness: { readonly hasCaughtUp: boolean };
   readonly journal: Journal;
@@ -228,10 +229,11 @@ export class Backups {
     const origin = { node: node.id, timeMs, index: view.appliedIndex };
     let saving: Promise<{ readonly file: string; readonly bytes: number }> | undefined;
     try {
+      using data = new BackupData(node, view, { cancel: (error) => this.#step?.abort(error) });
       const { file, bytes } = await this.#inTime((signal) => {
         saving = directory
           .removePartial((name) => name === node.id)
-          .then(() => directory.save(origin, snapshotParts(view, source), signal));
+          .then(() => directory.save(origin, snapshotParts(view, source, data), signal));
         return Promise.race([
           saving,
           once(signal, 'abort').then(() => Promise.reject(signal.reason)),

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { fixedQuota } from '../../../test/support/server/quota.ts';
+import { noSpools } from '../../../test/support/server/spools.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
@@ -23,6 +24,7 @@ beforeEach(() => {
   node = localNodeOf('n1', replica, new ChangeFeed(), {
     quota: fixedQuota(() => replica.summary),
     clientAddressOf: ({ address }) => address,
+    spools: noSpools,
     isOutvoted: () => false,
   });
   loads = [];

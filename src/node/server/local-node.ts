@@ -1,4 +1,5 @@
 import type { ByteString } from '../../shared/byte-string.ts';
+import type { Spools } from '../backup/spool.ts';
 import type { ClientSession } from '../kv/client-sessions.ts';
 import type { Command, CommandOutcome, Query, RequestKey } from '../kv/commands/command.ts';
 import type { History, RevisionChange } from '../kv/history/history.ts';
@@ -81,6 +82,7 @@ export interface LocalNode extends StoreClock {
   readonly memory: MemoryPool;
   /** Whoever keeps a view across a pause registers it here. */
   readonly views: PinnedViews;
+  readonly spools: Pick<Spools, 'open'>;
   get(key: ByteString): Item | undefined;
   /** Whether the store has a key from `start` to before `end` whose time to live is over at `timeMs`. */
   hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean;

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { fixedQuota } from '../../../test/support/server/quota.ts';
+import { noSpools } from '../../../test/support/server/spools.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { ChangeFeed, localNodeOf } from './local-node.ts';
 
@@ -11,6 +12,7 @@ it('an outvoted leader proposes nothing, because the outcome would come from its
   const node = localNodeOf('n1', harness.replica, new ChangeFeed(), {
     quota: fixedQuota(() => harness.replica.store),
     clientAddressOf: ({ address }) => address,
+    spools: noSpools,
     isOutvoted: () => isOutvoted,
   });
   const command = { type: 'set', key: byteStringOfText('a'), value: Buffer.from('1') } as const;

@@ -11,6 +11,7 @@ import type { ChangeListener, LocalNode, NodeStatus } from '../server/local-node
 interface Surroundings {
   readonly clientAddressOf: LocalNode['clientAddressOf'];
   readonly quota: StoreQuota;
+  readonly spools: LocalNode['spools'];
   isOutvoted(): boolean;
 }
 
@@ -19,7 +20,7 @@ export function localNodeOf(
   id: string,
   replica: Replica,
   changes: ChangeFeed,
-  { clientAddressOf, quota, isOutvoted }: Surroundings,
+  { clientAddressOf, quota, spools, isOutvoted }: Surroundings,
 ): LocalNode {
   const leads = (): boolean => replica.leader?.id === id;
   // The outcome of a command comes from the store of the leader. An outvoted one is handing over.
@@ -31,6 +32,7 @@ export function localNodeOf(
     id,
     pacer: replica.pacer,
     quota,
+    spools,
     memory: replica.memory,
     views: replica.views,
     clientAddressOf,

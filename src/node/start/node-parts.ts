@@ -1,5 +1,6 @@
 import type { Logger } from '../../shared/logger.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
+import type { Spools } from '../backup/spool.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { MemberChanges } from '../membership/member-changes.ts';
@@ -43,6 +44,7 @@ export interface BaseParts extends StartNodeOptions {
   readonly metrics: Metrics;
   readonly memory: MemoryPool;
   readonly storage: Storage;
+  readonly spools: Spools;
   readonly audit: AuditLog;
   readonly journal: Journal;
   readonly alarms: Alarms;

@@ -8,6 +8,7 @@ import { sha256Of } from '../../shared/sha256.ts';
 import { Shutdown } from '../../shared/shutdown.ts';
 import { buildText } from '../../shared/version.ts';
 import { openAudit } from '../audit/open-audit.ts';
+import { Spools } from '../backup/spool.ts';
 import { clientBytesOf } from '../config/fleet-limits.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { memoryWarnings } from '../config/warnings.ts';
@@ -141,7 +142,7 @@ async function startParts(
   const membership = new MemberChanges(replica, (peer, term) => transport.probe(peer, term));
   const clientAddressOf = clientAddresses(config, base.gossip);
   const quota = quotaOf(config, replica);
-  const node = localNodeOf(id, replica, changes, { clientAddressOf, quota, isOutvoted });
+  const node = localNodeOf(id, replica, changes, { ...base, clientAddressOf, quota, isOutvoted });
   base.audit.clusterId = () => node.clusterId;
   const readiness = new Readiness(node);
   const parts: NodeParts = { ...base, transport, replica, node, membership, readiness, comparison };
@@ -204,7 +205,8 @@ async function openBase(
   const certificates = await followCertificates(shutdown, audited);
   const revocations = await followRevocations(shutdown, audited);
   const gossip = new GossipAccess(config.nodeName, options.onLeft);
-  const base = { ...audited, storage, authorization, certificates, revocations, gossip };
+  const spools = new Spools(config.dataDir, options.reserve);
+  const base = { ...audited, spools, storage, authorization, certificates, revocations, gossip };
   return { base, durable };
 }
 

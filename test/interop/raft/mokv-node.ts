@@ -27,6 +27,7 @@ import { messageOf } from '../../../src/shared/errors.ts';
 import { bootstrapWrite } from '../../support/raft/raft-disk.ts';
 import { memoryPool } from '../../support/server/memory-pool.ts';
 import { fixedQuota } from '../../support/server/quota.ts';
+import { noSpools } from '../../support/server/spools.ts';
 import { peersOnly } from '../../support/transport/test-transport.ts';
 import type { Contents, ControlRequest, NodeState } from './control-protocol.ts';
 
@@ -155,6 +156,7 @@ async function startNode(options: Options) {
     port: localNodeOf(id, replica, new ChangeFeed(), {
       quota: fixedQuota(() => replica.summary),
       clientAddressOf: (server) => server.address,
+      spools: noSpools,
       isOutvoted: () => false,
     }),
     membership: new MemberChanges(replica, (peer, term) => transport.probe(peer, term)),

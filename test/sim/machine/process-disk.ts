@@ -9,6 +9,7 @@ import type { Storage } from '../../../src/node/storage/storage.ts';
 import type { RunningProcess, SnapshotReceivingDisk, World } from '../world.ts';
 
 const limits = {
+  encodeMeanMs: 60,
   loadMeanMs: 5,
   /** Long enough for reads, elections and further snapshots to meet a node that has dropped its store. */
   withoutStoreMeanMs: 150,
@@ -60,11 +61,25 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     done: Done<void>,
     isUrgent: () => boolean,
   ): void {
+    const { scheduler, dice, profile } = this.#world;
+    const save = () => this.#save(meta, chunks, done, isUrgent);
+    // A small store is encoded in one step, so its pages would never stay pinned. The trials expect no pauses.
+    if (profile.pinnedBytesMax >= 1e9 || scheduler.now >= profile.safetyMs) save();
+    else scheduler.after(dice.disk.exponential(limits.encodeMeanMs), () => this.#process.run(save));
+  }
+
+  #save(
+    meta: SnapshotMeta,
+    chunks: Iterable<Uint8Array>,
+    done: Done<void>,
+    isUrgent: () => boolean,
+  ): void {
     const payload: Buffer[] = [];
     this.#call<void>(
       (saved) => this.#disk.saveSnapshot(meta, copiedTo(payload, chunks), saved, isUrgent),
       (error) => {
         if (error === undefined) {
+          if (this.#process.replica.views.pausedMs > 0) this.#world.marks.hit('applyingPaused');
           this.#world.watch.snapshotWritten(this.#process, meta, storeOf(meta, payload));
         }
         if (!this.#process.machine.reached('snapshotSaved')) done(error, undefined);

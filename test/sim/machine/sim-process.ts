@@ -20,8 +20,9 @@ import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
-import { memoryPool } from '../../support/server/memory-pool.ts';
+import { poolWithLimits } from '../../support/server/memory-pool.ts';
 import { fixedQuota } from '../../support/server/quota.ts';
+import { noSpools } from '../../support/server/spools.ts';
 import { check } from '../checkers/violation.ts';
 import type { Found, RunningProcess, SimMachine, World } from '../world.ts';
 import { ProcessDisk } from './process-disk.ts';
@@ -76,9 +77,8 @@ export class SimProcess implements RunningProcess {
       durable: opened.durable,
       now: machine.clock.now(),
     });
-    const memory = memoryPool({
-      floors: { ...memoryPool().floors, log: profile.settings.logBytesMax },
-    });
+    const pinned = profile.pinnedBytesMax;
+    const memory = poolWithLimits({ pinned }, { log: profile.settings.logBytesMax, pinned });
     this.replica = new Replica({
       id: machine.id,
       raft: this.raft,
@@ -96,6 +96,7 @@ export class SimProcess implements RunningProcess {
     const node = localNodeOf(machine.id, this.replica, this.changes, {
       quota: fixedQuota(() => this.replica.summary),
       clientAddressOf: ({ address }) => address,
+      spools: noSpools,
       isOutvoted: () => false,
     });
     node.readBarrier = () => this.#readBarrier();

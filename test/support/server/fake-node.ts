@@ -24,6 +24,7 @@ import { raiseVersion } from '../kv/store-model.ts';
 import { nodeInOrder } from '../raft/leader-status.ts';
 import { memoryPool, poolWithPinnedLimit } from './memory-pool.ts';
 import { fixedQuota } from './quota.ts';
+import { noSpools } from './spools.ts';
 
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
 export class FakeNode implements LocalNode {
@@ -32,6 +33,7 @@ export class FakeNode implements LocalNode {
   quota = fixedQuota(() => this.#store);
   memory = memoryPool();
   views = this.#viewsIn(this.memory);
+  spools = noSpools;
   term = 3;
   electionTimeoutMs = 1000;
   clusterId: string | undefined;

@@ -2,9 +2,10 @@ import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
 import { version } from '../../../shared/version.ts';
+import { BackupData } from '../../backup/backup-data.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
-import { type StoreView, treesOf } from '../../kv/store-state.ts';
+import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { LocalNode } from '../local-node.ts';
 import { checkContents } from '../refusals.ts';
@@ -21,8 +22,8 @@ export async function saveSnapshot(
   const source = { nodeId: node.id, version, term, timeMs: Date.now() };
   const slices = node.pacer.slices('bulk');
   const view = kept ? node.view() : { ...node.view(), retention: new Retention() };
-  using _view = node.views.read(treesOf(view), stream.reader);
-  for (const part of snapshotParts(view, source)) {
+  using data = new BackupData(node, view, stream.reader);
+  for await (const part of snapshotParts(view, source, data)) {
     if (stream.cancelled) return;
     if (!stream.write(part, part.data?.length ?? lengthBytes)) await stream.drained();
     if (part.data) await slices.next();
@@ -37,14 +38,15 @@ export interface SnapshotSource {
 }
 
 /** Yields the keys of a view in the form of Cluster.SaveSnapshot. Leases and client sessions are not included. */
-export function* snapshotParts(
+export async function* snapshotParts(
   view: StoreView,
   source: SnapshotSource,
-): Generator<mokv.v1.ISnapshotPart, void, undefined> {
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> = encodeKeys(view),
+): AsyncGenerator<mokv.v1.ISnapshotPart, void, undefined> {
   const { appliedIndex, revision, keys } = view;
   yield { summary: { index: appliedIndex, revision, keys, ...source } };
   const digest = createHash('sha256');
-  for (const data of encodeKeys(view)) {
+  for await (const data of chunks) {
     digest.update(data);
     yield { data };
   }

@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto';
 import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { snapshotHead } from '../../../api/snapshot-head.ts';
 import { version } from '../../../shared/version.ts';
-import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
-import { treesOf } from '../../kv/store-state.ts';
+import { BackupData } from '../../backup/backup-data.ts';
+import { drainKeys } from '../../kv/snapshot/snapshot-writer.ts';
+import { cloneView, type StoreView, treesOf } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdVersion } from './method.ts';
@@ -21,7 +22,8 @@ export async function sendSnapshot(
 ): Promise<void> {
   await store.reads.barrier();
   const view = node.view();
-  using _view = node.views.read(treesOf(view), stream.reader);
+  const counted = cloneView(view);
+  using data = new BackupData(node, view, stream.reader);
   const { appliedIndex: index, revision, keys } = view;
   const origin = {
     index,
@@ -33,12 +35,8 @@ export async function sendSnapshot(
     version,
   };
   const slices = node.pacer.slices('bulk');
-  let sizeBytes = snapshotHead(origin).length;
-  for (const data of encodeKeys(view)) {
-    if (stream.cancelled) return;
-    sizeBytes += data.length;
-    await slices.next();
-  }
+  const sizeBytes = snapshotHead(origin).length + (await encodedBytes(node, counted, stream));
+  if (stream.cancelled) return;
   let remainingBytes = Math.ceil(sizeBytes / sectorBytes) * sectorBytes;
   const digest = createHash('sha256');
   const send = async (blob: Uint8Array): Promise<void> => {
@@ -49,10 +47,27 @@ export async function sendSnapshot(
     await slices.next();
   };
   await send(snapshotHead(origin, remainingBytes - sizeBytes));
-  for (const data of encodeKeys(view)) {
+  for await (const chunk of data) {
     if (stream.cancelled) return;
-    await send(data);
+    await send(chunk);
   }
   const blob = digest.digest();
   stream.write({ blob, version: etcdVersion }, blob.length);
+}
+
+/** Empties the view. */
+async function encodedBytes(
+  { views, pacer }: EtcdContext['node'],
+  view: StoreView,
+  call: { readonly cancelled: boolean },
+): Promise<number> {
+  using _held = views.hold({ trees: treesOf(view) });
+  const slices = pacer.slices('bulk');
+  let bytes = 0;
+  for (const chunk of drainKeys(view)) {
+    if (call.cancelled) break;
+    bytes += chunk.length;
+    await slices.next(views.isUrgent ? 'call' : 'bulk');
+  }
+  return bytes;
 }

@@ -1,0 +1,113 @@
+import type { ByteString } from '../../shared/byte-string.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { overloaded } from '../../shared/leader-errors.ts';
+import { rangeOfPrefix } from '../kv/key-range.ts';
+import { drainKeys } from '../kv/snapshot/snapshot-writer.ts';
+import { type StoreView, treesOf } from '../kv/store-state.ts';
+import type { Reader } from '../memory/pinned-views.ts';
+import type { LocalNode } from '../server/local-node.ts';
+import type { Spool } from './spool.ts';
+
+type BackupSource = Pick<LocalNode, 'views' | 'spools'>;
+
+/**
+ * The chunks of a backup, encoded at the pace of their consumer. When views pin too much memory, the rest is written to
+ * a spool at full speed and read from there. Only a backup without a spool can be cancelled.
+ */
+export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
+  readonly #node: BackupSource;
+  readonly #view: StoreView;
+  readonly #chunks: Iterator<Uint8Array, void>;
+  readonly #held: Disposable;
+  #spool: Spool | undefined;
+  /** Settles when the next chunk is in the spool; undefined unless the spool is being filled. */
+  #spooling: Promise<void> | undefined;
+  /** The chunk that the spool rejected. */
+  #rejected: Uint8Array | undefined;
+  #whyNoSpool = 'too many other backups are in progress';
+  #isDisposed = false;
+
+  /** Empties the view. */
+  constructor(node: BackupSource, view: StoreView, consumer: Reader) {
+    this.#node = node;
+    this.#view = view;
+    this.#chunks = drainKeys(view);
+    const reader: Reader = {
+      ...consumer,
+      cancel: () => {
+        consumer.cancel(notSpooled(this.#whyNoSpool));
+        this[Symbol.dispose]();
+      },
+    };
+    const isSpooling = (): boolean => this.#spooling !== undefined;
+    this.#held = node.views.hold({
+      trees: treesOf(view),
+      get reader() {
+        return isSpooling() ? undefined : reader;
+      },
+      hurry: () => this.#startSpooling(),
+    });
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array, void, undefined> {
+    for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next())
+      yield chunk;
+  }
+
+  /** Frees the view even if the consumer hangs and keeps this object. */
+  [Symbol.dispose](): void {
+    if (this.#isDisposed) return;
+    this.#isDisposed = true;
+    this.#held[Symbol.dispose]();
+    this.#chunks.return?.();
+    this.#view.items.drain(Number.POSITIVE_INFINITY).next();
+    this.#view.retention.kept.drop(rangeOfPrefix('' as ByteString));
+    this.#spool?.close();
+  }
+
+  async #next(): Promise<Uint8Array | undefined> {
+    while (this.#spooling !== undefined && this.#spool?.length === 0) await this.#spooling;
+    if (this.#isDisposed) throw new MokvError('CANCELLED', 'the backup was cancelled');
+    if (this.#spool?.length) return this.#spool.read();
+    const chunk = this.#rejected ?? this.#encode();
+    this.#rejected = undefined;
+    return chunk;
+  }
+
+  #encode(): Uint8Array | undefined {
+    const { done, value } = this.#chunks.next();
+    if (!done) return value;
+    this.#held[Symbol.dispose]();
+    return undefined;
+  }
+
+  #startSpooling(): void {
+    if (this.#spool !== undefined) return;
+    this.#spool = this.#node.spools.open();
+    if (this.#spool !== undefined) void this.#fill(this.#spool);
+  }
+
+  async #fill(spool: Spool): Promise<void> {
+    const spooled = async (chunk: Uint8Array): Promise<void> => {
+      try {
+        await spool.write(chunk);
+      } catch (error) {
+        this.#rejected = chunk;
+        this.#whyNoSpool = messageOf(error);
+        this.#spooling = undefined;
+      }
+    };
+    do {
+      const chunk = this.#encode();
+      this.#spooling = chunk && spooled(chunk);
+      await this.#spooling;
+    } while (this.#spooling !== undefined);
+  }
+}
+
+function notSpooled(reason: string): MokvError {
+  return overloaded(
+    `too much of the store was overwritten during the backup, and it could not be buffered in data-dir: ${reason}`,
+    'retry when there are fewer writes, free disk space, or raise memory-max',
+  );
+}

@@ -1,0 +1,89 @@
+import { type FileHandle, open } from 'node:fs/promises';
+import { join } from 'node:path';
+import { MokvError } from '../../shared/errors.ts';
+import { serialQueue } from '../../shared/serial-queue.ts';
+import type { Reserve } from '../storage/reserve.ts';
+import { UnlinkedFile } from '../storage/unlinked-file.ts';
+
+const limits = {
+  /** Each can grow to the size of the store, and writes may have to wait for all of them. */
+  spoolsMax: 4,
+  /** The free space of the disk is checked for this much at a time. */
+  checkedBytes: 4 * 1024 * 1024,
+} as const;
+
+/** A first-in, first-out queue of chunks on disk. */
+export interface Spool {
+  /** The chunks that are written and not yet read. */
+  readonly length: number;
+  /** Rejects if the disk has no room. The earlier chunks can still be read then. */
+  write(chunk: Uint8Array): Promise<void>;
+  read(): Promise<Buffer>;
+  close(): void;
+}
+
+/** Temporary files in the data directory. They are unlinked at once, so a crash leaves no data behind. */
+export class Spools {
+  readonly #dataDir: string;
+  readonly #reserve: Pick<Reserve, 'check'>;
+  /** One call at a time, and none on a spare thread, all of which a hung backup directory may occupy. */
+  readonly #inTurn = serialQueue();
+  #count = 0;
+
+  constructor(dataDir: string, reserve: Pick<Reserve, 'check'>) {
+    this.#dataDir = dataDir;
+    this.#reserve = reserve;
+  }
+
+  /** Undefined while too many are open. */
+  open(): Spool | undefined {
+    if (this.#count >= limits.spoolsMax) return undefined;
+    this.#count += 1;
+    const lengths: number[] = [];
+    let opened: { readonly file: FileHandle; readonly unlinked: UnlinkedFile } | undefined;
+    let [readBytes, writtenBytes, checkedBytes] = [0, 0, 0];
+    const write = async (chunk: Uint8Array): Promise<void> => {
+      if (writtenBytes + chunk.length > checkedBytes) {
+        const bytes = Math.max(chunk.length, limits.checkedBytes);
+        await this.#reserve.check(this.#dataDir, bytes);
+        checkedBytes = writtenBytes + bytes;
+      }
+      opened ??= await this.#create();
+      await opened.file.writeFile(chunk);
+      writtenBytes += chunk.length;
+      lengths.push(chunk.length);
+    };
+    const read = async (): Promise<Buffer> => {
+      const chunk = Buffer.allocUnsafeSlow(lengths.shift() ?? 0);
+      const result = await opened?.file.read(chunk, 0, chunk.length, readBytes);
+      if (result?.bytesRead !== chunk.length)
+        throw new MokvError('CORRUPT', 'the temporary file of the backup is truncated');
+      readBytes += chunk.length;
+      return chunk;
+    };
+    const close = async (): Promise<void> => {
+      await this.#inTurn(async () => opened?.file.close()).catch(() => undefined);
+      await this.#inTurn(async () => opened?.unlinked.free(), 'free').catch(() => undefined);
+      this.#count -= 1;
+    };
+    return {
+      get length() {
+        return lengths.length;
+      },
+      write: (chunk) => this.#inTurn(() => write(chunk)),
+      read: () => this.#inTurn(read),
+      close: () => void close(),
+    };
+  }
+
+  async #create(): Promise<{ readonly file: FileHandle; readonly unlinked: UnlinkedFile }> {
+    const path = join(this.#dataDir, 'backup.spool');
+    const file = await open(path, 'w+', 0o600);
+    try {
+      return { file, unlinked: await UnlinkedFile.of(path) };
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,15 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Spools } from '../../../src/node/backup/spool.ts';
+import { Reserve } from '../../../src/node/storage/reserve.ts';
+
+/** For a node whose backups are never under pressure. */
+export const noSpools: Pick<Spools, 'open'> = { open: () => undefined };
+
+/** Spools in a directory of their own. */
+export function temporarySpools(reserve: Pick<Reserve, 'check'> = new Reserve()) {
+  const directory = mkdtempSync(join(tmpdir(), 'mokv-spools-'));
+  const remove = (): void => rmSync(directory, { recursive: true });
+  return { spools: new Spools(directory, reserve), directory, [Symbol.dispose]: remove };
+}
