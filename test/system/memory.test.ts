@@ -88,3 +88,21 @@ it('serves a store above its budget, and refuses one that cannot fit in one line
     'the keys to restore take more than',
   );
 });
+
+it('restores the backup of a full store whose keys were deleted under a retention rule', async () => {
+  n1 = n1.with('--memory-max=256MiB');
+  await n1.start();
+  // A retained version has its key twice.
+  const keys = Array.from({ length: 9000 }, (_, at) => `k/${at}`.padEnd(4000, '.'));
+  const stdin = keys.map((key) => JSON.stringify({ key, value: '' })).join('\n');
+  expect((await n1.run(['import', '-'], { stdin })).stderr).toContain('the store holds');
+  await n1.logged('"ceiling"');
+  expect((await n1.run(['retention', 'set', 'k/', '--versions=2'])).code).toBe(0);
+  expect((await n1.run(['delete', '--prefix=k/', '--yes'])).code).toBe(0);
+  const backup = join(home, 'backup');
+  expect((await n1.run(['snapshot', 'save', backup])).code).toBe(0);
+  expect((await n1.run(['snapshot', 'restore', backup, '--yes', '--discard-existing'])).code).toBe(
+    0,
+  );
+  expect((await n1.run(['retention', 'list'])).stdout).toMatch(/3\d\.\d MiB/);
+});
