@@ -137,7 +137,7 @@ export class PinnedViews {
 
   /** To be called every few tens of milliseconds. */
   tick(): void {
-    if (this.#isUrgent || this.#options.ports.now() >= this.#dueMs) this.#measure();
+    if (this.#isTight || this.#options.ports.now() >= this.#dueMs) this.#measure();
   }
 
   /** To be asked before each slice of entries. */
@@ -189,7 +189,7 @@ export class PinnedViews {
     pool.used.pinned = totalOf(usage);
     const headroom = this.#meter.held.size === 0 ? pool.floors.pinned : limit - pool.used.pinned;
     this.#dueBytes = this.#changedBytes + Math.max(headroom / 2, this.#meter.stepBytes);
-    this.#dueMs = ports.now() + (this.#waiting.length > 0 ? 0 : limits.intervalMs);
+    this.#dueMs = ports.now() + limits.intervalMs;
     if (!this.#isTight) for (const done of this.#waiting.splice(0)) done();
   }
 
