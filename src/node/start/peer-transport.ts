@@ -99,7 +99,7 @@ interface ReceiveOptions {
 }
 
 /** Stores a snapshot only if it can be loaded, because a node with a broken snapshot could not start. */
-export async function receiveSnapshot(
+async function receiveSnapshot(
   storage: Storage,
   meta: SnapshotMeta,
   chunks: AsyncIterable<Uint8Array>,
