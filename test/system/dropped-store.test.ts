@@ -80,7 +80,10 @@ async function replaceLog(leader: RawClient): Promise<void> {
 
 function leaveNoRoomForTwoStores(): void {
   const { limitOf } = MemoryPool.prototype;
-  vi.spyOn(MemoryPool.prototype, 'limitOf').mockImplementation(function (this: MemoryPool, consumer) {
+  vi.spyOn(MemoryPool.prototype, 'limitOf').mockImplementation(function (
+    this: MemoryPool,
+    consumer,
+  ) {
     return consumer === 'incoming' ? 0 : limitOf.call(this, consumer);
   });
 }

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import type { Option } from 'commander';
 import { loadConfig } from '../../../node/config/load-config.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
+import { keepHeapSteady } from '../../../node/memory/steady-heap.ts';
 import {
   type DataPlace,
   type OfflineData,
@@ -9,6 +10,7 @@ import {
 } from '../../../node/offline/offline-data.ts';
 import type { ClusterIdentity } from '../../../shared/cluster-identity.ts';
 import { flag } from '../../arguments/flags.ts';
+import { flagChange } from '../../bundle/flag-change.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { configVariables, workingDirectory } from '../../environment.ts';
 import { createProgress } from '../../output/progress.ts';
@@ -23,6 +25,7 @@ export interface DataOptions {
 
 export async function dataOf(run: LocalRun<DataOptions>): Promise<OfflineData> {
   const place = await placeOf(run);
+  limitGarbage(place.config);
   const progress = createProgress(run, { label: 'reading', unit: 'bytes' });
   let known = 0;
   try {
@@ -33,6 +36,16 @@ export async function dataOf(run: LocalRun<DataOptions>): Promise<OfflineData> {
   } finally {
     progress.end();
   }
+}
+
+let isGarbageLimited = false;
+
+/** A command that loads a store must fit into the memory of its node. This changes the whole process, so it runs once. */
+export function limitGarbage({ memory }: NodeConfig): void {
+  if (isGarbageLimited) return;
+  isGarbageLimited = true;
+  flagChange.publish(undefined);
+  keepHeapSteady(memory);
 }
 
 /**

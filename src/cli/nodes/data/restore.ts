@@ -19,6 +19,7 @@ import {
   clusterRecord,
   clusterSchema,
   type DataOptions,
+  limitGarbage,
   placeFlags,
   placeOf,
 } from './directory.ts';
@@ -57,6 +58,7 @@ async function restore(run: LocalRun<DataOptions & UsersOptions>, file: string):
   const { config } = await placeOf(run);
   const { nodeName, dataDir } = config;
   await refuseUsedDirectory(config);
+  limitGarbage(config);
   const { contents, plan } = await withFile(run, file, async (path) => ({
     contents: await examined(run, path),
     plan: await planRestore(config, snapshotData(path), run.options.withUsers),

@@ -189,11 +189,14 @@ const responseBytes = 64;
 
 /** Returns the seconds for which the lease lives on; 0 when it does not exist. A second renewal does no harm. */
 async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promise<number> {
-  const lease = await find(context, call, id);
-  if (lease === undefined) return 0;
+  const name = leaseNameOf(id);
+  // The leader checks the lease again, so a node without a store needs to look up only an alias.
+  const skipsLookup = typeof name === 'number' && !context.node.hasStore;
+  const leaseId = skipsLookup ? name : (await find(context, call, id))?.id;
+  if (!leaseId) return 0;
   try {
     const options = withRetry(call, { retrySafety: () => 'always' });
-    const request = { leaseId: lease.id };
+    const request = { leaseId };
     const { ttlMs } = await callLeader(
       context.leaderCalls,
       keysService.keepLease,
