@@ -7,24 +7,27 @@ import { LightClient, messageHeader, tlsOf } from './light-client.ts';
 import { repeat } from './repeat.ts';
 
 const loginPath = '/etcdserverpb.Auth/Authenticate';
-const callsPerConnection = 32;
 /** Just below what a node accepts without a credential. */
 const requestBytes = 8000;
 
 const get = kvService.get.requestSerialize({ key: 'k' });
 const unfinished = Buffer.concat([messageHeader(requestBytes), Buffer.alloc(requestBytes - 1)]);
 
+function guessPassword(client: LightClient): Promise<unknown> {
+  const login = { name: 'root', password: `${Math.random()}` };
+  return client.unary(loginPath, etcdserverpb.AuthRequest.encode(login).finish());
+}
+
+function leaveUnfinished(client: LightClient): Promise<unknown> {
+  const { stream, failure } = client.open(loginPath);
+  stream.resume().write(unfinished);
+  return failure;
+}
+
 const behaviors: readonly ((client: LightClient) => Promise<unknown>)[] = [
   (client) => client.unary(kvService.get.path, get),
-  (client) => {
-    const login = { name: 'root', password: `${Math.random()}` };
-    return client.unary(loginPath, etcdserverpb.AuthRequest.encode(login).finish());
-  },
-  (client) => {
-    const { stream, failure } = client.open(loginPath);
-    stream.resume().write(unfinished);
-    return failure;
-  },
+  (client) => Promise.all(Array.from({ length: 16 }, () => guessPassword(client))),
+  (client) => Promise.all(Array.from({ length: 32 }, () => leaveUnfinished(client))),
 ];
 
 /**
@@ -45,7 +48,7 @@ export async function flood(
     const calls = async (): Promise<void> => {
       await client.connected();
       accepted += 1;
-      await Promise.all(Array.from({ length: callsPerConnection }, () => behave(client)));
+      await behave(client);
     };
     // The node is free to close these connections at any time.
     await Promise.race([calls(), once(client.session, 'close')]).catch(() => {});
@@ -61,7 +64,7 @@ export async function flood(
     ),
   );
   try {
-    await until('the flood to build up', () => accepted >= plan.clients || undefined, 120_000);
+    await until('the flood to build up', () => accepted >= 1.5 * plan.clients || undefined, 120_000);
     await delay(plan.ms);
   } finally {
     isOver = true;
