@@ -1,5 +1,6 @@
-import type { ImportedItem, KvClient } from '../../../src/client/index.ts';
+import type { KeyRange, KvClient } from '../../../src/client/index.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { repeat } from './repeat.ts';
 
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
@@ -18,6 +19,10 @@ export class KeySet {
 
   key(n: number): string {
     return this.prefix + `${n}`.padStart(23 - this.prefix.length, '0');
+  }
+
+  rangeFrom(n: number): KeyRange {
+    return { start: this.key(n), end: `${this.prefix}:` }; // ":" follows "9"
   }
 
   randomKey(): string {
@@ -67,7 +72,7 @@ export class FilledStore {
     const most = { keys: keys.count, bytes, isFull };
     if (isFull) {
       keys.count -= Math.ceil(bytes / 10 / (23 + keys.value.length));
-      await this.#kv.deleteRange({ start: keys.key(keys.count), end: keys.key(most.keys) });
+      await this.#kv.deleteRange(keys.rangeFrom(keys.count));
     }
     this.#present = { shape, fill: { keys, huge, most } };
     return this.#present.fill;
@@ -80,18 +85,25 @@ export class FilledStore {
 
   /** Imports keys and values of this size, and sets their count. Returns false if the store became full first. */
   async import(keys: KeySet, bytes: number): Promise<boolean> {
-    const count = Math.ceil(bytes / (23 + keys.value.length));
-    function* items(): Generator<ImportedItem> {
-      for (let n = 0; n < count; n += 1) yield { key: keys.key(n), value: keys.value };
-    }
+    const itemBytes = 23 + keys.value.length;
+    const count = Math.ceil(bytes / itemBytes);
+    const partSize = Math.min(Math.ceil(mebibyte / 4 / itemBytes), 1024);
+    const importPart = (part: number) => {
+      const first = part * partSize;
+      const items = Array.from({ length: Math.min(partSize, count - first) }, (_, n) => ({
+        key: keys.key(first + n),
+        value: keys.value,
+      }));
+      return this.#kv.import(items, { patienceMs: 120_000 });
+    };
     try {
-      await this.#kv.import(items(), { patienceMs: 120_000 });
+      // One import would wait for each commit. The gaps that several leave in a full store are in its last tenth.
+      await repeat(8, (part) => part * partSize < count, importPart);
       keys.count = count;
       return true;
     } catch (error) {
       if (!isStoreFull(error)) throw error;
-      const range = { start: keys.key(0), end: `${keys.prefix}:` };
-      keys.count = (await this.#kv.count(range)).count;
+      keys.count = (await this.#kv.count(keys.rangeFrom(0))).count;
       return false;
     }
   }

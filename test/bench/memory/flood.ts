@@ -64,7 +64,11 @@ export async function flood(
     ),
   );
   try {
-    await until('the flood to build up', () => accepted >= 1.5 * plan.clients || undefined, 120_000);
+    await until(
+      'the flood to build up',
+      () => accepted >= 1.5 * plan.clients || undefined,
+      120_000,
+    );
     await delay(plan.ms);
   } finally {
     isOver = true;
