@@ -15,12 +15,18 @@ let store: Store;
 let pool: MemoryPool;
 let views: PinnedViews;
 let nowMs: number;
+let timers: (() => void)[];
 
 beforeEach(() => {
   store = raiseVersion(new Store());
   pool = poolWithPinnedLimit(40 * valueBytes);
   nowMs = 0;
-  const ports = { now: () => nowMs, defer: (work: () => void) => work(), later: () => undefined };
+  timers = [];
+  const ports = {
+    now: () => nowMs,
+    defer: (work: () => void) => work(),
+    later: (_: number, work: () => void) => timers.push(work),
+  };
   views = new PinnedViews({ pool, store: () => store, ports, wake: () => undefined });
   overwrite(0, keys);
 });
@@ -37,6 +43,7 @@ function overwrite(from: number, to: number): void {
 /** Measures, and returns how many values are pinned. */
 function pinned(): number {
   nowMs += 1000;
+  for (const work of timers.splice(0)) work();
   views.tick();
   return pool.used.pinned / valueBytes;
 }

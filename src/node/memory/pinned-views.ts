@@ -29,7 +29,11 @@ const limits = {
   throttledPauseMs: 100,
   /** The time between two measurements, and the same while applying is paused. */
   intervalMs: 250,
-  pausedIntervalMs: 4,
+  pausedIntervalMs: 5,
+  /** A pause ends sooner if the holders get the CPU, so measurements are at least this many times their duration apart. */
+  intervalPerMeasurement: 8,
+  /** A longer measurement was interrupted. */
+  measurementMsMax: 10,
   /** A write can copy the page of its key, which has up to this many items. */
   pinnedPerWrittenByte: 64,
 } as const;
@@ -62,6 +66,7 @@ export class PinnedViews {
   /** The next measurement is due at either. */
   #dueBytes = 0;
   #dueMs = 0;
+  #measurementMs = 0;
   #isUrgent = false;
   #isTight = false;
   #writes: 'free' | 'throttled' | 'blocked' = 'free';
@@ -137,6 +142,7 @@ export class PinnedViews {
 
   /** To be called every few tens of milliseconds. */
   tick(): void {
+    if (this.#isPolling) return;
     if (this.#isTight || this.#options.ports.now() >= this.#dueMs) this.#measure();
   }
 
@@ -160,16 +166,20 @@ export class PinnedViews {
   #poll(): void {
     if (this.#isPolling) return;
     this.#isPolling = true;
-    this.#options.ports.later(limits.pausedIntervalMs, () => {
-      this.#isPolling = false;
-      this.#measure();
-      this.#options.wake();
-    });
+    this.#options.ports.later(
+      Math.max(limits.pausedIntervalMs, limits.intervalPerMeasurement * this.#measurementMs),
+      () => {
+        this.#isPolling = false;
+        this.#measure();
+        this.#options.wake();
+      },
+    );
   }
 
   #measure(): void {
     const { pool, ports } = this.#options;
     const limit = pool.limitOf('pinned');
+    const startMs = ports.now();
     this.#meter.begin();
     let usage = this.#meter.usage();
     this.#isUrgent = totalOf(usage) > limits.hurryShare * limit;
@@ -189,7 +199,8 @@ export class PinnedViews {
     pool.used.pinned = totalOf(usage);
     const headroom = this.#meter.held.size === 0 ? pool.floors.pinned : limit - pool.used.pinned;
     this.#dueBytes = this.#changedBytes + Math.max(headroom / 2, this.#meter.stepBytes);
-    this.#dueMs = ports.now() + limits.intervalMs;
+    this.#dueMs = startMs + limits.intervalMs;
+    this.#measurementMs = Math.min(ports.now() - startMs, limits.measurementMsMax);
     if (!this.#isTight) for (const done of this.#waiting.splice(0)) done();
   }
 
