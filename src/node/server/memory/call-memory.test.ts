@@ -214,11 +214,11 @@ it.each([
   const slowReader = async () => {
     const stream = open(session, request).end(request.body);
     await once(stream, 'response');
-    overwrite(5);
+    overwrite(20);
     return stream;
   };
-  overwrite(5);
-  server.node.limitPinned(7 * value.length);
+  overwrite(20);
+  server.node.limitPinned(23 * value.length);
   const readers = [await slowReader(), await slowReader()];
   expect(await Promise.all(readers.map(statusOf))).toEqual([
     expect.stringMatching(/was overwritten/),
