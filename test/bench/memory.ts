@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/shared/errors.ts';
+import { count } from '../../src/shared/quantity.ts';
 import { presentProgram } from '../support/processes/mokv-process.ts';
 import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
@@ -83,14 +84,17 @@ async function measure(): Promise<boolean> {
 
 /** Prints the load's row, and returns whether it passed. */
 async function runLoad(name: string, { title, run }: Load, bench: Bench): Promise<boolean> {
-  const { cluster, probe } = bench;
+  const { cluster, probe, kv } = bench;
   const startedMs = performance.now();
   const remarks: string[] = [];
   const failures: string[] = [];
   let slowest = '';
   cluster.resetPeaks();
   try {
+    const before = await kv.cluster.leaderStatus({});
     remarks.push(await cluster.whileIntact(run(bench)));
+    const { term } = await kv.cluster.leaderStatus({});
+    if (term > before.term) remarks.push(count(term - before.term, 'election'));
   } catch (error) {
     failures.push(messageOf(error));
   }
