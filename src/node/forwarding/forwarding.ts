@@ -19,7 +19,8 @@ import {
   type RetrySafety,
 } from '../server/grpc/leader-calls.ts';
 import type { Rpc } from '../server/grpc/rpc.ts';
-import { UserSemaphore, writesMaxOf } from '../server/store/store-limits.ts';
+import { UserSemaphore } from '../server/memory/user-semaphore.ts';
+import { writesMaxOf } from '../server/store/store-limits.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { lostLeader } from './leader-connection.ts';
 import { LeaderConnections, type LeaderConnectionsOptions } from './leader-connections.ts';

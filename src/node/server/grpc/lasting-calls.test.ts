@@ -186,7 +186,7 @@ describe('a fleet that fills its memory', () => {
     expect(Object.keys(keepAlives).sort()).toEqual(['answered', refusal]);
     expect(await put(await connectAs('app'))).toBe('answered');
     await connectAs('app');
-    expect(await put(await connectAs('app'))).toMatch(/connections-max.* memory/);
+    expect(await put(await connectAs('app'))).toMatch(/as many as its memory allows.* memory-max/);
     expect(await put(session)).toBe('answered');
 
     cancel(watches);

@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { clientCosts } from '../../memory/budget.ts';
 import { clientOvershoot, type MemoryPool } from '../../memory/pool.ts';
-import { type ServiceLimits, UserSemaphore } from '../store/store-limits.ts';
+import { UserSemaphore } from './user-semaphore.ts';
 
 /**
  * Each kind is admitted up to this multiple of the clients' limit. Watches are rejected first, so that no number of
@@ -12,7 +12,10 @@ const levels = { watch: 1, keepAlive: (1 + clientOvershoot) / 2, connection: cli
 /** A call that lasts as long as its caller likes. Whatever waits for changes, such as a lock, counts as a watch. */
 export type LastingKind = 'watch' | 'keepAlive';
 
-export type WatchLimits = Pick<ServiceLimits, 'watchesPerUserMax' | 'watchesMax'>;
+export interface WatchLimits {
+  readonly watchesPerUserMax: number;
+  readonly watchesMax: number;
+}
 
 /** Connections that yield their slot and their memory to other clients. */
 export interface Evictable {
@@ -35,6 +38,8 @@ export class ClientMemory {
   readonly limits: WatchLimits;
   readonly #pool: MemoryPool;
   readonly #watchSlots: UserSemaphore;
+  /** The least that the clients have used since the last watch was admitted. */
+  #admittedBytes = 0;
 
   constructor(pool: MemoryPool, limits: WatchLimits) {
     this.#pool = pool;
@@ -50,8 +55,7 @@ export class ClientMemory {
 
   /** How many more connections fit. The listener rejects others. */
   get freeConnections(): number {
-    const pool = this.#pool;
-    const freeBytes = levels.connection * pool.limitOf('clients') - pool.used.clients;
+    const freeBytes = this.#limitFor('connection') - this.#pool.used.clients;
     return Math.floor(freeBytes / clientCosts.connectionBytes);
   }
 
@@ -78,6 +82,7 @@ export class ClientMemory {
     const slot = this.#watchSlots.take(user);
     this.watches += 1;
     this.#report();
+    this.#admittedBytes = this.#pool.used.clients;
     return {
       [Symbol.dispose]: () => {
         slot[Symbol.dispose]();
@@ -92,8 +97,16 @@ export class ClientMemory {
     return this.streams * clientCosts.streamBytes + this.watches * clientCosts.watchBytes;
   }
 
+  /** A growing store lowers the limit below the watches that are open. The other kinds keep their margin above those. */
+  #limitFor(kind: keyof typeof levels): number {
+    const bytes = this.#pool.limitOf('clients');
+    return kind === 'watch' ? bytes : levels[kind] * Math.max(bytes, this.#admittedBytes);
+  }
+
   #report(): void {
-    this.#pool.used.clients = this.connections * clientCosts.connectionBytes + this.#heapBytes;
+    const bytes = this.connections * clientCosts.connectionBytes + this.#heapBytes;
+    this.#pool.used.clients = bytes;
+    this.#admittedBytes = Math.min(this.#admittedBytes, bytes);
   }
 
   /** Evictable connections do not count, and one is closed if the memory is full. */
@@ -102,7 +115,7 @@ export class ClientMemory {
     const { size = 0, closing = 0 } = this.evictable ?? {};
     const evictableBytes = (size + closing) * clientCosts.connectionBytes;
     const fits =
-      pool.used.clients - evictableBytes < levels[kind] * pool.limitOf('clients') &&
+      pool.used.clients - evictableBytes < this.#limitFor(kind) &&
       this.#heapBytes < levels[kind] * pool.clientHeapBytesMax;
     if (fits && (this.freeConnections + closing >= 0 || this.evictable?.evictOne())) return;
     this.rejections += 1;

@@ -16,6 +16,7 @@ import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { ClientMemory } from '../memory/client-memory.ts';
+import { UserSemaphore } from '../memory/user-semaphore.ts';
 import { checkContents } from '../refusals.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import { auditsKeys, type Ending, recordUses } from './key-audit.ts';
@@ -32,7 +33,7 @@ import {
   type SessionList,
 } from './sessions.ts';
 import { StoreLeases } from './store-leases.ts';
-import { checkOperation, type ServiceLimits, UserSemaphore } from './store-limits.ts';
+import { checkOperation, type ServiceLimits } from './store-limits.ts';
 import { type Consistency, type Found, type Seen, StoreReads } from './store-reads.ts';
 import { StoreRetention } from './store-retention.ts';
 import { StoreWrites, type WriteListener } from './store-writes.ts';

@@ -25,6 +25,8 @@ export interface ConnectionUse {
   readonly limit: 'connections-max' | 'connections-per-addr-max';
   readonly open: number;
   readonly max: number;
+  /** `max` is below the configured limit, because the memory is short. */
+  readonly isByMemory?: boolean;
 }
 
 /**
@@ -119,9 +121,15 @@ export class ConnectionPlaces {
   #use(openOfAddress: number): ConnectionUse[] {
     const fitting = this.#open + (this.#limits.memory?.freeConnections ?? Number.POSITIVE_INFINITY);
     const { connectionsMax, connectionsPerAddressMax } = loweredTo(fitting, this.#limits);
+    const cause = fitting < this.#limits.connectionsMax && { isByMemory: true };
     return [
-      { limit: 'connections-max', open: this.#open, max: connectionsMax },
-      { limit: 'connections-per-addr-max', open: openOfAddress, max: connectionsPerAddressMax },
+      { limit: 'connections-max', open: this.#open, max: connectionsMax, ...cause },
+      {
+        limit: 'connections-per-addr-max',
+        open: openOfAddress,
+        max: connectionsPerAddressMax,
+        ...cause,
+      },
     ];
   }
 
@@ -141,8 +149,15 @@ function loweredTo(connectionsMax: number, wanted: ConnectionLimits): Connection
   return { ...wanted, connectionsMax, connectionsPerAddressMax: Math.ceil(connectionsMax * share) };
 }
 
-export function tooManyConnections({ limit, open }: ConnectionUse): MokvError {
+export function tooManyConnections({ limit, open, isByMemory }: ConnectionUse): MokvError {
   const whose = limit === 'connections-max' ? '' : ' from this address';
+  if (isByMemory) {
+    return new MokvError(
+      'RESOURCE_EXHAUSTED',
+      `the node has ${open} connections${whose}, as many as its memory allows next to its store and watches`,
+      { hint: 'close some, ask another server, shrink the store, or raise memory-max' },
+    );
+  }
   return new MokvError(
     'RESOURCE_EXHAUSTED',
     `the node has ${open} connections${whose}, as many as ${limit} allows`,

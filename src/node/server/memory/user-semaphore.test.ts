@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { UserSemaphore } from './store-limits.ts';
+import { UserSemaphore } from './user-semaphore.ts';
 
 it('lets calls wait for a place while the line moves, and then names the limit', async () => {
   vi.useFakeTimers();

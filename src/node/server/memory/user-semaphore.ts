@@ -1,0 +1,88 @@
+import { MokvError } from '../../../shared/errors.ts';
+
+const limits = {
+  /** Calls wait for a slot of their user until none has become free for this long. */
+  standstillMs: 2000,
+} as const;
+
+interface UserSemaphoreOptions {
+  /** What is counted, in the plural, for the error message. */
+  readonly what: string;
+  readonly perUserMax: number;
+  /** The limit for all users together. */
+  readonly totalMax?: number;
+  /** The configuration keys of these limits, for the hint. */
+  readonly perUserKey?: string;
+  readonly totalKey?: string;
+}
+
+/** The calls of a user that wait for a place. Each function takes one, or rejects its call. */
+interface Line {
+  readonly waiting: (() => void)[];
+  readonly standstill: NodeJS.Timeout;
+}
+
+/** Limits the concurrent calls of one kind, for each user and in total. */
+export class UserSemaphore {
+  readonly #options: UserSemaphoreOptions;
+  readonly #taken = new Map<string, number>();
+  readonly #lines = new Map<string, Line>();
+  #total = 0;
+
+  constructor(options: UserSemaphoreOptions) {
+    this.#options = options;
+  }
+
+  /** @throws RESOURCE_EXHAUSTED */
+  take(user: string): Disposable {
+    const {
+      what,
+      perUserKey,
+      totalKey,
+      perUserMax,
+      totalMax = Number.POSITIVE_INFINITY,
+    } = this.#options;
+    const taken = this.#taken.get(user) ?? 0;
+    if (taken >= perUserMax) {
+      throw new MokvError('RESOURCE_EXHAUSTED', `user "${user}" has ${taken} ${what} under way`, {
+        hint: perUserKey && `end some of them, or raise ${perUserKey}`,
+      });
+    }
+    if (this.#total >= totalMax) {
+      throw new MokvError('RESOURCE_EXHAUSTED', `${this.#total} ${what} are under way`, {
+        hint: totalKey ? `ask another server, or raise ${totalKey}` : 'ask another server',
+      });
+    }
+    this.#taken.set(user, taken + 1);
+    this.#total += 1;
+    return { [Symbol.dispose]: () => this.#release(user) };
+  }
+
+  /** Like `take`, but at the user's limit it waits for as long as the line moves. A fleet is one user, and calls at once. */
+  async takeInTurn(user: string): Promise<Disposable> {
+    if ((this.#taken.get(user) ?? 0) < this.#options.perUserMax) return this.take(user);
+    const { waiting } = this.#lines.get(user) ?? this.#beginLine(user);
+    const take = async (): Promise<Disposable> => this.take(user);
+    return new Promise((resolve) => waiting.push(() => resolve(take())));
+  }
+
+  #beginLine(user: string): Line {
+    const giveUp = (): void => {
+      this.#lines.delete(user);
+      for (const take of line.waiting) take();
+    };
+    const line: Line = { waiting: [], standstill: setTimeout(giveUp, limits.standstillMs).unref() };
+    this.#lines.set(user, line);
+    return line;
+  }
+
+  #release(user: string): void {
+    this.#total -= 1;
+    const taken = this.#taken.get(user) ?? 1;
+    if (taken > 1) this.#taken.set(user, taken - 1);
+    else this.#taken.delete(user);
+    const line = this.#lines.get(user);
+    line?.standstill.refresh();
+    line?.waiting.shift()?.();
+  }
+}
