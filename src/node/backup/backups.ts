@@ -10,10 +10,10 @@ import type { Member } from '../gossip/core/output.ts';
 import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
 import type { Journal } from '../observability/journal.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
+import { BackupData } from '../server/backup-data.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import type { Reserve } from '../storage/reserve.ts';
 import { runBackupCommand } from './backup-command.ts';
-import { BackupData } from './backup-data.ts';
 import { BackupDirectory } from './backup-directory.ts';
 import { type BackupRecord, emptyRecord, writeRecord } from './backup-record.ts';
 import {

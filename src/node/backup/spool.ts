@@ -2,6 +2,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
+import type { Spool } from '../server/local-node.ts';
 import type { Reserve } from '../storage/reserve.ts';
 import { UnlinkedFile } from '../storage/unlinked-file.ts';
 
@@ -11,16 +12,6 @@ const limits = {
   /** The free space of the disk is checked for this much at a time. */
   checkedBytes: 4 * 1024 * 1024,
 } as const;
-
-/** A first-in, first-out queue of chunks on disk. */
-export interface Spool {
-  /** The chunks that are written and not yet read. */
-  readonly length: number;
-  /** Rejects if the disk has no room. The earlier chunks can still be read then. */
-  write(chunk: Uint8Array): Promise<void>;
-  read(): Promise<Buffer>;
-  close(): void;
-}
 
 /** Temporary files in the data directory. They are unlinked at once, so a crash leaves no data behind. */
 export class Spools {

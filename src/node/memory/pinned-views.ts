@@ -2,7 +2,6 @@ import type { MokvError } from '../../shared/errors.ts';
 import { overloaded } from '../../shared/leader-errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { Tree } from '../kv/tree/unshared-bytes.ts';
-import type { ReplicaPorts } from '../replica/ports.ts';
 import type { MemoryPool } from './pool.ts';
 import {
   type Held,
@@ -46,7 +45,12 @@ export interface HeldView extends Disposable {
 export interface PinnedViewsOptions {
   readonly pool: MemoryPool;
   readonly store: () => Store;
-  readonly ports: Pick<ReplicaPorts, 'now' | 'defer' | 'later'>;
+  /** Those of the replica, so that the simulator controls them. */
+  readonly ports: {
+    now(): number;
+    defer(work: () => void): void;
+    later(delayMs: number, work: () => void): void;
+  };
   /** Called while applying is paused, when `mayApply` should be asked again. */
   readonly wake: () => void;
 }

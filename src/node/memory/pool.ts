@@ -13,6 +13,11 @@ const limits = {
   storeGrowth: 4 / 3,
   /** They leave an empty store this share of its maximum. */
   storeShareMin: 1 / 3,
+  /**
+   * Only this share of the unused memory is lent. What a borrower frees stays with the allocator, partly in holes
+   * that are too small for the buffers of the next one.
+   */
+  lentShare: 3 / 4,
   /** The log frees memory only after a snapshot, so it leaves part of the spare memory to calls and views. */
   logSpareShare: 1 / 2,
   /** The allocator keeps what the log has used, so the log grows to at most this multiple of its floor. */
@@ -61,6 +66,8 @@ export class MemoryPool {
     calls: 0,
     pinned: 0,
   };
+  /** How much the process can still grow, where that is known. The pool lends no more than this. */
+  headroomBytes = Number.POSITIVE_INFINITY;
   readonly bytes: number;
   readonly floors: Floors;
   /** The store's budget while clients leave it enough memory. */
@@ -93,7 +100,7 @@ export class MemoryPool {
   }
 
   /** What nobody uses or has a floor for. It is negative while borrowers have yet to give memory back. */
-  get freeBytes(): number {
+  get #freeBytes(): number {
     const { used, floors } = this;
     return (
       this.#spareBytes -
@@ -130,16 +137,17 @@ export class MemoryPool {
       case 'calls':
       case 'pinned': {
         const floor = floors[consumer];
-        return Math.max(Math.max(used[consumer], floor) + this.freeBytes, floor);
+        return Math.max(Math.max(used[consumer], floor) + this.#freeBytes, floor);
       }
     }
   }
 
-  /** What the long-lived consumers and the floors leave. */
+  /** What can be lent of the memory that the long-lived consumers and the floors leave. */
   get #spareBytes(): number {
     const { used, floors } = this;
     const longLived = used.store + used.incoming + used.history + used.sessions + used.clients;
-    return this.bytes - longLived - floors.log - floors.calls - floors.pinned;
+    const unused = this.bytes - longLived - floors.log - floors.calls - floors.pinned;
+    return Math.floor(Math.min(unused, limits.lentShare * unused, this.headroomBytes));
   }
 
   /** A store beyond its maximum, as `store-bytes-max` allows, is the operator's decision and locks no client out. */

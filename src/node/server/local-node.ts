@@ -1,5 +1,4 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import type { Spools } from '../backup/spool.ts';
 import type { ClientSession } from '../kv/client-sessions.ts';
 import type { Command, CommandOutcome, Query, RequestKey } from '../kv/commands/command.ts';
 import type { History, RevisionChange } from '../kv/history/history.ts';
@@ -82,7 +81,7 @@ export interface LocalNode extends StoreClock {
   readonly memory: MemoryPool;
   /** Whoever keeps a view across a pause registers it here. */
   readonly views: PinnedViews;
-  readonly spools: Pick<Spools, 'open'>;
+  readonly spools: { open(): Spool | undefined };
   get(key: ByteString): Item | undefined;
   /** Whether the store has a key from `start` to before `end` whose time to live is over at `timeMs`. */
   hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean;
@@ -111,6 +110,16 @@ export interface LocalNode extends StoreClock {
   /** As they stand, unaffected by later writes. */
   sessions(): Iterable<ClientSession>;
   status(): NodeStatus;
+}
+
+/** A first-in, first-out queue of chunks on disk. */
+export interface Spool {
+  /** The chunks that are written and not yet read. */
+  readonly length: number;
+  /** Rejects if the disk has no room. The earlier chunks can still be read then. */
+  write(chunk: Uint8Array): Promise<void>;
+  read(): Promise<Buffer>;
+  close(): void;
 }
 
 export interface ChangeListener {

@@ -27,6 +27,8 @@ export interface StartNodeOptions {
   readonly logger: NodeLogger;
   /** The room that other files leave to the data directory. The logger must have the same one. */
   readonly reserve: Reserve;
+  /** The node is not embedded, so all memory of the process is its own. */
+  readonly ownsProcess?: boolean;
   /** No cluster can have this node as a member, because its certificates were made by this start. */
   readonly isUnknown: boolean;
   /**

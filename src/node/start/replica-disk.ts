@@ -18,6 +18,8 @@ import type { BaseParts } from './node-parts.ts';
 const limits = {
   /** The interval between two log lines. A snapshot that is loaded faster gets none. */
   intervalMs: 1000,
+  /** What an urgent snapshot writes in one turn: a few milliseconds of work. */
+  urgentBatchBytes: 1024 * 1024,
 } as const;
 
 interface OpenDataOptions {
@@ -145,16 +147,31 @@ export async function saveSnapshot(
   }
 }
 
+/** A busy node's turns of the event loop are long, so an urgent snapshot writes several chunks in each. */
 async function* withPauses(
   chunks: Iterable<Uint8Array>,
   pacer: Pacer,
   isUrgent: () => boolean,
 ): AsyncGenerator<Uint8Array> {
   const slices = pacer.slices('background');
+  let batch: Buffer | undefined;
+  let batchBytes = 0;
   for (const chunk of chunks) {
-    yield chunk;
-    await slices.next(isUrgent() ? 'call' : 'background');
+    if (batch !== undefined && batchBytes > 0 && batchBytes + chunk.length > batch.length) {
+      yield batch.subarray(0, batchBytes);
+      batchBytes = 0;
+      await slices.next('call');
+    }
+    if (batchBytes > 0 || (isUrgent() && chunk.length < limits.urgentBatchBytes / 2)) {
+      batch ??= Buffer.allocUnsafeSlow(limits.urgentBatchBytes);
+      batch.set(chunk, batchBytes);
+      batchBytes += chunk.length;
+    } else {
+      yield chunk;
+      await slices.next(isUrgent() ? 'call' : 'background');
+    }
   }
+  if (batch !== undefined && batchBytes > 0) yield batch.subarray(0, batchBytes);
 }
 
 function settle<Result>(work: Promise<Result>, done: Done<Result>): void {

@@ -17,6 +17,7 @@ import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
 import { storeBudgetOf } from '../memory/budget.ts';
+import { followHeadroom } from '../memory/headroom.ts';
 import { memberBudgetOf } from '../memory/member-budget.ts';
 import { MemoryPool } from '../memory/pool.ts';
 import { StoreQuota } from '../memory/store-quota.ts';
@@ -193,6 +194,7 @@ async function openBase(
   const memory = new MemoryPool({ ...config.memory, clientBytes }, config.stateLimits);
   const first = { ...options, log: logger.log, metrics: createMetrics(), memory, reloads: [] };
   logMemory(config, logger.log);
+  if (options.ownsProcess) shutdown.add(followHeadroom(memory, config.memory.bytes));
   await checkGossipKey(config);
   const { storage, durable } = await openData(options);
   shutdown.addWriter(() => storage.close());

@@ -7,7 +7,7 @@ export const pastMutants: readonly Mutant[] = [
     'last.user === user &&': '',
   }),
   one('the past: changes have authors before all nodes know them', `${kv}/store.ts`, {
-    'this.clusterVersion >= clusterVersions.authors': 'true',
+    "if (this.#has('authors'))\n": 'if (true)\n',
   }),
   one('the past: a snapshot loses the kept versions', `${kv}/snapshot/snapshot-reader.ts`, {
     'retention: this.#retention,': 'retention: new Retention(this.#retention.rules),',

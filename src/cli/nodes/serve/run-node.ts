@@ -111,6 +111,7 @@ async function runUntilEnd(
     );
     noteStorage('open');
     const start = startNode({
+      ownsProcess: true,
       config,
       logger,
       reserve,

@@ -7,7 +7,7 @@ const limits = {
   /** The calls in flight and the buffers of all these connections. That is room for about 7,000 concurrent logins. */
   busyBytesMax: 64 * 1024 * 1024,
   /** They get less if the pool is short of memory, so that the backlog keeps room for the calls of users. */
-  backlogShareMax: 1 / 2,
+  backlogShareMax: 1 / 4,
   /** A new connection is not evicted for this long, so that it can present its credential. */
   evictionAgeMsMin: 1000,
   /** The reads of throttled connections that may wait in the scheduler, where they delay authenticated calls. */

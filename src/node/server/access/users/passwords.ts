@@ -35,7 +35,7 @@ interface Waiter {
 }
 
 /**
- * The login queue. It hashes one password at a time, because the log's writes need the other threads, and that also
+ * The login queue. It hashes one password at a time, which bounds its memory and CPU, and also
  * limits guessing. No user is ever locked: callers with recent failures wait behind all others, and are the first to be
  * rejected when the queue is full.
  */

@@ -1,11 +1,7 @@
-import { createHmac, randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { sha256Of } from '../../../../shared/sha256.ts';
-import { onSpareThread } from '../../../../shared/spare-threads.ts';
 import type { Subject, Subjects } from '../../../kv/subjects.ts';
-
-/** Stored hashes depend on these (StoredSubject of log.proto). One takes 16 MiB, and about 40 ms. */
-const scryptCost = { N: 16_384, r: 8, p: 1 } as const;
-const hashBytes = 32;
+import { scrypt } from './scrypt-thread.ts';
 
 /**
  * 224 random bits cannot be guessed, so a fast hash is enough. A token fits into a line of 80 columns, and is too long to
@@ -28,14 +24,7 @@ export function isTokenId(text: string): boolean {
 /** Takes the salt of `stored`, so that the right password gives that hash again. Without one the salt is new. */
 export async function hashOfPassword(password: string, stored = ''): Promise<string> {
   const [, salt = randomBytes(16).toString('base64url')] = stored.split('$');
-  const hash = await onSpareThread(
-    () =>
-      new Promise<Buffer>((resolve, reject) => {
-        scrypt(password, Buffer.from(salt, 'base64url'), hashBytes, scryptCost, (error, bytes) =>
-          error ? reject(error) : resolve(bytes),
-        );
-      }),
-  );
+  const hash = await scrypt(password, Buffer.from(salt, 'base64url'));
   return `scrypt$${salt}$${hash.toString('base64url')}`;
 }
 

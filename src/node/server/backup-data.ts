@@ -5,8 +5,7 @@ import { rangeOfPrefix } from '../kv/key-range.ts';
 import { drainKeys } from '../kv/snapshot/snapshot-writer.ts';
 import { type StoreView, treesOf } from '../kv/store-state.ts';
 import type { Reader } from '../memory/pinned-views.ts';
-import type { LocalNode } from '../server/local-node.ts';
-import type { Spool } from './spool.ts';
+import type { LocalNode, Spool } from './local-node.ts';
 
 type BackupSource = Pick<LocalNode, 'views' | 'spools'>;
 

@@ -1,0 +1,39 @@
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { serialQueue } from '../../../../shared/serial-queue.ts';
+
+/** Stored hashes depend on these (StoredSubject of log.proto). One takes 16 MiB, and about 40 ms. */
+const cost = { N: 16_384, r: 8, p: 1 } as const;
+const hashBytes = 32;
+
+const program = `
+  Promise.all([import('node:crypto'), import('node:worker_threads')]).then(([crypto, { parentPort }]) =>
+    parentPort.on('message', (request) => parentPort.postMessage(crypto.scryptSync(...request))),
+  );
+`;
+
+const inTurn = serialQueue();
+let thread: Worker | undefined;
+
+/**
+ * Runs scrypt on a thread of its own, which starts with the first call. The allocator keeps the memory of a hash for
+ * the thread that computed it, so Node's pool of four threads would keep 64 MiB.
+ */
+export function scrypt(password: string, salt: Uint8Array): Promise<Buffer> {
+  return inTurn(async () => {
+    thread ??= new Worker(program, { eval: true, execArgv: [], env: {} });
+    const worker = thread;
+    worker.ref();
+    try {
+      // A copy, because the salt may be a part of a larger buffer.
+      worker.postMessage([password, Uint8Array.from(salt), hashBytes, cost]);
+      const [hash] = (await once(worker, 'message')) as [Uint8Array];
+      return Buffer.from(hash);
+    } catch (error) {
+      thread = undefined;
+      throw error;
+    } finally {
+      worker.unref();
+    }
+  });
+}
