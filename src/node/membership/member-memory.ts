@@ -127,7 +127,7 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
     isProposing = true;
     replica.propose({ type: 'setLimits', limits: next }, (error) => {
       isProposing = false;
-      if (error === undefined) log.info({ ...next }, 'the state machine has new limits');
+      if (error === undefined) log.info({ ...next }, 'history and sessions have new limits');
     });
   };
   const timer = new Interval(poll, limits.pollMs).unref();

@@ -1,3 +1,11 @@
+/** The part of `node:sqlite` that is used. The types of Node 20 lack it. */
+interface Sqlite {
+  readonly DatabaseSync: new (
+    path: string,
+    options: { readonly allowExtension: boolean },
+  ) => Disposable & { loadExtension(path: string, entryPoint?: string): void };
+}
+
 /**
  * Makes glibc return the free pages inside its heap to the kernel. On its own it returns only the top, so the holes
  * that a store of small keys leaves would stay resident, and be too small for large values.
@@ -10,7 +18,7 @@
  */
 export function trimAllocator(): void {
   try {
-    const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
+    const { DatabaseSync } = process.getBuiltinModule('node:sqlite') as Sqlite;
     using database = new DatabaseSync(':memory:', { allowExtension: true });
     database.loadExtension('libc.so.6', 'malloc_trim');
   } catch {

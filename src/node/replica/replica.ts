@@ -24,7 +24,7 @@ import { Proposals, stopping } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type SnapshotLimits, Snapshots } from './snapshots.ts';
 import type { StoreSummary } from './store-summary.ts';
-import { syncMemory } from './sync-memory.ts';
+import { reportStore, syncMemory } from './sync-memory.ts';
 
 const limits = {
   /** With longer pauses between its commands, expiry would not keep up with writers. */
@@ -461,6 +461,7 @@ export class Replica {
       this.#applier.applySome();
       this.#raft.applied(this.store.appliedIndex);
       this.#reads.applied(this.store.appliedIndex);
+      reportStore(this.memory, this.store);
       if (this.#applier.isDue) this.#wake();
     }
     for (const outcome of output.reads) this.#reads.settle(outcome, this.#applier.readableIndex);

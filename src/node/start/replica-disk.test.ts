@@ -1,6 +1,31 @@
 import { describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
-import { loadingLog } from './replica-disk.ts';
+import { Pacer } from '../pacer/pacer.ts';
+import type { SnapshotMeta } from '../raft/entry.ts';
+import type { Storage } from '../storage/storage.ts';
+import { promised } from './local-node.ts';
+import { loadingLog, replicaDisk } from './replica-disk.ts';
+
+it('writes an urgent snapshot in fewer pieces, with the same bytes', async () => {
+  const sizes = [100, 100, 300, 300, 300, 300, 2000, 100, 600, 100].map(
+    (kibibytes) => kibibytes * 1024,
+  );
+  // Like the encoder, it reuses the memory of a chunk.
+  function* chunks() {
+    const buffer = Buffer.alloc(Math.max(...sizes));
+    for (const [at, size] of sizes.entries()) yield buffer.fill(at).subarray(0, size);
+  }
+  const save = async (isUrgent: boolean) => {
+    const written: Buffer[] = [];
+    const sink = { write: (chunk: Uint8Array) => written.push(Buffer.from(chunk)), commit() {} };
+    const disk = replicaDisk({ createSnapshot: () => sink } as unknown as Storage, new Pacer());
+    await promised((done) => disk.saveSnapshot({} as SnapshotMeta, chunks(), done, () => isUrgent));
+    return written;
+  };
+  const [calm, urgent] = [await save(false), await save(true)];
+  expect([calm.length, urgent.length]).toEqual([10, 4]);
+  expect(Buffer.concat(urgent).equals(Buffer.concat(calm))).toBe(true);
+});
 
 describe('the log of a snapshot that is loaded', () => {
   it('has at most one line a second, and none for a snapshot that is loaded at once', () => {

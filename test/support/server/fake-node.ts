@@ -70,7 +70,8 @@ export class FakeNode implements LocalNode {
 
   /** Views may pin this much. */
   limitPinned(bytes: number): void {
-    this.views = this.#viewsIn(poolWithPinnedLimit(bytes));
+    this.memory = poolWithPinnedLimit(bytes);
+    this.views = this.#viewsIn(this.memory);
   }
 
   put(key: string, value: string | Uint8Array): void {

@@ -8,10 +8,8 @@ import type {
   TransactionOperation,
   Write,
 } from '../../kv/commands/command.ts';
-
 import { treesOf } from '../../kv/store-state.ts';
 import type { Reader } from '../../memory/pinned-views.ts';
-
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -51,7 +49,6 @@ export interface StoreServiceOptions {
 /** A command that changes keys. */
 export type KeyCommand = Command & (Write | Transaction);
 
-/** Reads keys after a barrier that they share, mostly at once. Fails like `StoreService.get`. */
 interface ListRequest {
   readonly range: NamedRange;
   readonly consistency?: Consistency;
@@ -59,6 +56,7 @@ interface ListRequest {
   readonly reader?: Reader;
 }
 
+/** Reads keys after a barrier that they share, mostly at once. Fails like `StoreService.get`. */
 export type KeyReader = (key: ByteString) => Found | Promise<Found>;
 
 /** Counts as one of its user's watches until it is disposed of. */

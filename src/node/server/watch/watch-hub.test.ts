@@ -71,6 +71,37 @@ describe('WatchHub', () => {
     }
   });
 
+  describe('after a delete that is too large for the history', () => {
+    const pinnedMebibytes = () => {
+      node.views.whenWithinLimit(() => {});
+      return Math.round(node.memory.used.pinned / mebibyte.length);
+    };
+    const deleteAll = () =>
+      node.apply({ type: 'deleteRange', start: byteStringOfText('k'), end: undefined });
+
+    beforeEach(() => {
+      for (const at of from(0, 70)) node.put(`k${at}`, mebibyte);
+    });
+
+    it('counts its keys as pinned until the last watch has sent them or is closed', async () => {
+      node.limitPinned(100 * mebibyte.length);
+      const [slow, closed] = [watch('k').pause(), watch('k').pause()];
+      deleteAll();
+      expect(pinnedMebibytes()).toBe(70);
+      expect(await slow.resume().all()).toHaveLength(70);
+      expect(pinnedMebibytes()).toBe(70);
+      closed.watch[Symbol.dispose]();
+      expect(pinnedMebibytes()).toBe(0);
+    });
+
+    it('ends a paused watch if the node needs the memory', async () => {
+      node.limitPinned(8 * mebibyte.length);
+      const slow = watch('k').pause();
+      deleteAll();
+      expect(await until('its end', () => slow.reason)).toMatchObject({ code: 'COMPACTED' });
+    });
+  });
+
   it('keeps 4 MiB for a reader that pauses, and takes the rest from the history', async () => {
     const [slow, fast] = [watch('').pause(), watch('')];
     for (const revision of from(1, 12)) {

@@ -7,6 +7,7 @@ import type { Pacer, Priority } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
 import { behindNode, removedNode } from '../refusals.ts';
 import { EventBatch, type WatchedEvent, watchedEvent } from './event-batch.ts';
+import { LargeRevision } from './large-revision.ts';
 import { RangeIndex } from './range-index.ts';
 import { Watch, type WatchEncoder, type WatchHost } from './watch.ts';
 
@@ -156,7 +157,8 @@ export class WatchHub {
     const { revision, events } = change;
     this.#revision = revision;
     if (events.length > limits.eventsAtOnceMax || events.bytes > limits.bytesAtOnceMax) {
-      for (const group of this.#groups.values()) group.addLarge(change);
+      const large = new LargeRevision(this.#node, change);
+      for (const group of this.#groups.values()) group.addLarge(large);
       return;
     }
     for (const event of events) {
@@ -208,12 +210,13 @@ class Group {
   }
 
   /** A watch of a single key does not keep the whole revision in memory. */
-  addLarge(change: RevisionChange): void {
+  addLarge(large: LargeRevision): void {
+    const { change } = large;
     const { start, end } = this.range;
     const count = change.events.count(start, end);
     if (count > 1) {
       this.endBatch();
-      for (const watch of this.members) watch.offerLarge(change);
+      for (const watch of this.members) watch.offerLarge(large);
     } else if (count === 1) {
       for (const event of change.events.between(start, end))
         this.add(watchedEvent(event, change.revision));

@@ -1,9 +1,9 @@
 import type { MokvError } from '../../../shared/errors.ts';
-import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
 import type { LocalNode } from '../local-node.ts';
 import { compacted } from '../refusals.ts';
 import { EventBatch } from './event-batch.ts';
+import type { LargeRevision } from './large-revision.ts';
 import { Replay } from './replay.ts';
 
 const limits = {
@@ -41,6 +41,7 @@ export interface WatchHost {
 /** The queue of a watch is a list, because it is mostly empty: with many watches, their arrays are not in the CPU's cache. */
 interface Queued {
   readonly changes: EventBatch | Replay;
+  readonly kept: Disposable | undefined;
   next: Queued | undefined;
 }
 
@@ -100,8 +101,10 @@ export class Watch implements Disposable {
   }
 
   /** A revision that is too large to be shared has events in the range. */
-  offerLarge(change: RevisionChange): void {
-    if (this.#staysFor(change.revision)) this.#push(Replay.ofRevision(change, this.range));
+  offerLarge(large: LargeRevision): void {
+    const { change } = large;
+    if (this.#staysFor(change.revision))
+      this.#push(Replay.ofRevision(change, this.range), large.keepFor(this));
   }
 
   /** The group was not told of the changes from this revision to the present one. */
@@ -159,6 +162,7 @@ export class Watch implements Disposable {
 
   [Symbol.dispose](): void {
     this.#isClosed = true;
+    for (let queued = this.#first; queued; queued = queued.next) queued.kept?.[Symbol.dispose]();
     this.#first = undefined;
     this.#last = undefined;
     this.#leave();
@@ -184,9 +188,9 @@ export class Watch implements Disposable {
     return false;
   }
 
-  #push(changes: EventBatch | Replay): void {
+  #push(changes: EventBatch | Replay, kept?: Disposable): void {
     const before = this.#last;
-    this.#last = { changes, next: undefined };
+    this.#last = { changes, kept, next: undefined };
     if (before === undefined) this.#first = this.#last;
     else {
       before.next = this.#last;
@@ -212,6 +216,7 @@ export class Watch implements Disposable {
       next instanceof Replay ? next.next() : { done: true, value: next };
     batch.seal();
     if (!done) return batch;
+    this.#first?.kept?.[Symbol.dispose]();
     this.#first = this.#first?.next;
     if (this.isDue) this.#queuedBytes -= next.bytes;
     else {

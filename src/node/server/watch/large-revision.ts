@@ -1,0 +1,45 @@
+import type { RevisionChange } from '../../kv/history/history.ts';
+import type { LocalNode } from '../local-node.ts';
+import { compacted } from '../refusals.ts';
+
+interface Recipient {
+  end(reason: unknown): void;
+}
+
+/**
+ * A revision whose events each watch reads at its own pace. If it was too large for the history, only those watches
+ * keep its deleted keys in memory, which may be a whole store. They then count as one slow reader.
+ */
+export class LargeRevision {
+  readonly change: RevisionChange;
+  readonly #node: LocalNode;
+  readonly #recipients = new Set<Recipient>();
+  #held: Disposable | undefined;
+
+  constructor(node: LocalNode, change: RevisionChange) {
+    this.#node = node;
+    this.change = change;
+  }
+
+  /** Until the result is disposed of, the watch fails with COMPACTED if the node needs the memory. */
+  keepFor(watch: Recipient): Disposable | undefined {
+    const node = this.#node;
+    const { revision, events } = this.change;
+    if (revision > node.history.compactedRevision) return undefined;
+    this.#recipients.add(watch);
+    this.#held ??= node.views.read(
+      events.parts.flatMap((part) => ('removed' in part ? [part.removed] : [])),
+      {
+        cancel: () => {
+          for (const recipient of this.#recipients) recipient.end(compacted(node, revision));
+        },
+      },
+    );
+    return {
+      [Symbol.dispose]: () => {
+        this.#recipients.delete(watch);
+        if (this.#recipients.size === 0) this.#held?.[Symbol.dispose]();
+      },
+    };
+  }
+}
