@@ -38,7 +38,7 @@ export class ClientMemory {
   readonly limits: WatchLimits;
   readonly #pool: MemoryPool;
   readonly #watchSlots: UserSemaphore;
-  /** The least that the clients have used since the last watch was admitted. */
+  /** The least that the clients have used since the last watch was admitted, up to their limit at that time. */
   #admittedBytes = 0;
 
   constructor(pool: MemoryPool, limits: WatchLimits) {
@@ -82,7 +82,7 @@ export class ClientMemory {
     const slot = this.#watchSlots.take(user);
     this.watches += 1;
     this.#report();
-    this.#admittedBytes = this.#pool.used.clients;
+    this.#admittedBytes = Math.min(this.#pool.used.clients, this.#pool.limitOf('clients'));
     return {
       [Symbol.dispose]: () => {
         slot[Symbol.dispose]();
