@@ -76,7 +76,10 @@ export const command: GroupDeclaration = {
       arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
       flags: [
         flag('--with-users', 'also replace users, roles, passwords and tokens'),
-        flag('--discard-existing', 'empty the store first, if both do not fit in memory'),
+        flag(
+          '--discard-existing',
+          'empty the store first to make room; it stays empty if the restore fails',
+        ),
         flag('--dry-run', 'have the server check everything, and change nothing'),
         ...confirmFlags,
       ],
@@ -172,7 +175,10 @@ async function confirmRestore(run: Run<RestoreOptions>, contents: SnapshotConten
   const users = run.options.withUsers
     ? `, and all users and roles by ${usersOf(contents)}, so that ${whatComesBack}`
     : '';
-  await confirm(run, `Replace ${now} by ${summaryOf(contents)}${users}?`);
+  const risk = run.options.discardExisting
+    ? 'The store is emptied first, and stays empty if the restore fails. '
+    : '';
+  await confirm(run, `${risk}Replace ${now} by ${summaryOf(contents)}${users}?`);
 }
 
 async function restore(

@@ -157,7 +157,7 @@ export class StoreQuota {
     const close = bytes > crowded.max.withRestoreBytes ? '' : `, ${closeClients(crowded)}`;
     return full(
       `the keys to restore do not fit next to the existing data: together they need ${formatBytes(bytes)} of memory or more, and ${crowded.member} has ${formatBytes(crowded.present.withRestoreBytes)}`,
-      `nothing was changed; discard the existing data first with 'mokv snapshot restore FILE --discard-existing'${close}, or ${moreMemory(crowded)}`,
+      `nothing was changed; save a backup, then discard the existing data first with 'mokv snapshot restore FILE --discard-existing'${close}, or ${moreMemory(crowded)}`,
     );
   }
 

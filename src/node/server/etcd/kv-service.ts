@@ -124,7 +124,8 @@ async function answer(
 ): Promise<MessageParts> {
   const result = await execute(context, call, request, operation);
   const query = queryOf(operation);
-  using room = query && onlyKeyOf(query) ? undefined : new ResponseRoom(call, context.node.views);
+  using room =
+    query && onlyKeyOf(query) ? undefined : new ResponseRoom(call, { views: context.node.views });
   try {
     return await new ResponseEncoder(room, context.node.pacer).encode(
       request,

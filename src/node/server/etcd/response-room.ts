@@ -1,10 +1,11 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { overloaded } from '../../../shared/leader-errors.ts';
 import { formatBytes } from '../../../shared/quantity.ts';
 import type { Tree } from '../../kv/tree/unshared-bytes.ts';
 import type { PinnedViews } from '../../memory/pinned-views.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
-import { outOfMemory, releaseSoon, sizes } from '../memory/call-memory.ts';
+import { releaseSoon, sizes } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import { messageLimits } from './method.ts';
 
@@ -19,11 +20,14 @@ export class ResponseRoom implements Disposable {
   readonly sources: Tree[] = [];
   readonly #call: Call;
   readonly #views: PinnedViews | undefined;
+  readonly #fix: string;
   #bytes = 0;
   #large: Reservation | undefined;
   #huge: Reservation | undefined;
 
-  constructor(call: Call, views?: PinnedViews) {
+  /** `fix` says how the caller can get a smaller response. */
+  constructor(call: Call, { views, fix = readLess }: { views?: PinnedViews; fix?: string } = {}) {
+    this.#fix = fix;
     this.#views = views;
     this.#call = call;
   }
@@ -69,10 +73,8 @@ export class ResponseRoom implements Disposable {
     );
     if (bytes > bytesMax) {
       queues.hugeResponses.rejections += 1;
-      throw outOfMemory(
-        `the response needs more than the ${formatBytes(bytesMax)} of memory that are free`,
-        readLess,
-      );
+      const message = `the response needs more than the ${formatBytes(bytesMax)} of memory that are free`;
+      throw overloaded(message, `${this.#fix}, or raise memory-max`);
     }
     huge.resize(bytes);
     return undefined;
@@ -90,7 +92,7 @@ export class ResponseRoom implements Disposable {
   }
 }
 
-const readLess = 'read with a limit, or by RangeStream';
+const readLess = 'read in pages with a limit';
 
 function tooLarge(): MokvError {
   const message = `the answer is larger than ${messageLimits.responseBytesMax} bytes`;

@@ -40,7 +40,9 @@ export class UnfinishedResponse implements Disposable {
 
   constructor(watchId: bigint, call: ServedCall) {
     this.watchId = watchId;
-    this.#memory = new ResponseRoom(call);
+    this.#memory = new ResponseRoom(call, {
+      fix: 'watch without prev_kv, delete fewer keys at a time',
+    });
     this.#copies = Math.max(call.responseCopies, 2);
   }
 

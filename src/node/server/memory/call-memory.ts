@@ -229,7 +229,7 @@ export function releaseSoon(reservation: Reservation): void {
   setImmediate(() => reservation[Symbol.dispose]());
 }
 
-export function outOfMemory(message: string, advice: string): MokvError {
+function outOfMemory(message: string, advice: string): MokvError {
   return overloaded(message, `nothing of this request was done; ${advice}, or raise memory-max`);
 }
 
