@@ -187,8 +187,8 @@ async function holdReleasedFleet(bench: Bench): Promise<string> {
   await bench.store.clear();
   await bench.store.import(keys, Math.min(12 * mebibyte, bench.store.capBytes));
   const { endpoint } = (await findRoles(bench)).leader;
-  // The benchmark and its probe have a connection each.
-  const plan = { endpoint, connections: 2048 - 2, watches: 20_000, spareConnections: 0 };
+  // The benchmark, its probe and the two other nodes have a connection each.
+  const plan = { endpoint, connections: 2048 - 4, watches: 20_000, spareConnections: 0 };
   return withFleets(bench, [plan], async ([size]) => {
     if (size?.connections !== plan.connections || size.watches !== plan.watches) {
       throw new Error(`admitted only ${size?.connections} connections, ${size?.watches} watches`);
