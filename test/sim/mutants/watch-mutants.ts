@@ -32,7 +32,7 @@ export const watchMutants: readonly Mutant[] = [
     'events.between(start, end)': 'events.between(start, undefined)',
   }),
   one('a watch is not offered a large revision', `${watch}/watch-hub.ts`, {
-    'for (const watch of this.members) watch.offerLarge(change);': '',
+    'for (const watch of this.members) watch.offerLarge(large);': '',
   }),
   one('a watch passes a part of a revision for the whole', `${watch}/event-batch.ts`, {
     'this.#isPartial = goesOn;': '',
