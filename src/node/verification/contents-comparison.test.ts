@@ -101,6 +101,8 @@ it.each([
   expect(alarms()).toEqual([outvoted, outvoted, outvoted]);
   expect(nodes.map(({ comparison }) => comparison.isOutvoted)).toEqual([true, false, false]);
   expect(nodes[0]?.replica.transferLeadership).toHaveBeenCalled();
+  const file = `${nodes[0]?.dataDir}/outvoted`;
+  await until('the verdict on disk', async () => (await exists(file)) || undefined);
 });
 
 it('stays outvoted after a restart in the same cluster, until it agrees again', async () => {
