@@ -1,6 +1,6 @@
 /** What every part of server/ may use. It sees the rest of the node only through the interfaces that it declares. */
 const belowServer = [
-  'node/{kv,memory,observability,pacer}/**',
+  'node/{kv,memory,observability,pacer,runtime}/**',
   'node/raft/{output,status,voter-health}.ts',
   'node/config/node-config.ts',
 ];
@@ -37,8 +37,9 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
 
   'node/': ['{shared,api,client,pki}/**', 'node:*', 'npm:{*,*/*}'],
   'node/pacer/': ['shared/**', 'node:*'],
-  'node/storage/': ['shared/**', 'node/raft/**', 'node:*', 'npm:level'],
-  'node/transport/': ['shared/**', 'node/raft/**', 'node:*'],
+  'node/runtime/': ['shared/**', 'node:*'],
+  'node/storage/': ['shared/**', 'node/{raft,runtime}/**', 'node:*', 'npm:level'],
+  'node/transport/': ['shared/**', 'node/{raft,runtime}/**', 'node:*'],
   'node/gossip/transport/': [
     'shared/**',
     'node/gossip/core/**',
@@ -61,12 +62,12 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node/server/{*,access/**,memory/**,watch/**}',
     'node:*',
   ],
-  'node/server/watch/': ['shared/**', 'node/{kv,memory,pacer}/**', 'node/server/*'],
+  'node/server/watch/': ['shared/**', 'node/{kv,memory,pacer,runtime}/**', 'node/server/*'],
 
   // These know nothing of Raft or the state machine.
   'node/audit/': [
     'shared/**',
-    'node/{observability,server}/**',
+    'node/{observability,runtime,server}/**',
     'node/config/node-config.ts',
     'node/storage/{directory,reserve}.ts',
     'node:*',
@@ -74,13 +75,13 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/tls/': [
     '{shared,api,pki}/**',
-    'node/{audit,config,observability,server,transport}/**',
+    'node/{audit,config,observability,runtime,server,transport}/**',
     'node:*',
     'npm:prom-client',
   ],
   'node/backup/': [
     '{shared,api}/**',
-    'node/{membership,observability,server,storage}/**',
+    'node/{membership,observability,runtime,server,storage}/**',
     'node/config/node-config.ts',
     'node/gossip/core/output.ts',
     'node:*',

@@ -1,6 +1,6 @@
 import type { Writer } from 'protobufjs/minimal.js';
-import { bufferOf } from '../shared/byte-string.ts';
 import { MokvError, messageOf } from '../shared/errors.ts';
+import { bufferOf } from '../shared/keys/byte-string.ts';
 import { api, google, grpc, mokv } from './gen/messages.js';
 import { StrictReader } from './strict-reader.ts';
 

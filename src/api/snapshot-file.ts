@@ -1,17 +1,17 @@
 import { createHash, type Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
+import { MokvError, messageOf } from '../shared/errors.ts';
+import { fileErrorOf } from '../shared/files/file-error.ts';
+import { replaceFiles } from '../shared/files/replace-files.ts';
+import { refuseDatabaseOfEtcd } from '../shared/formats/text.ts';
 import {
   type BackupSize,
   countItem,
   emptyBackupSize,
   versionSuffixBytes,
-} from '../shared/backup-size.ts';
-import { bufferOf } from '../shared/byte-string.ts';
-import { MokvError, messageOf } from '../shared/errors.ts';
-import { fileErrorOf } from '../shared/file-error.ts';
-import { replaceFiles } from '../shared/replace-files.ts';
-import { refuseDatabaseOfEtcd } from '../shared/text.ts';
+} from '../shared/keys/backup-size.ts';
+import { bufferOf } from '../shared/keys/byte-string.ts';
 import { mokv } from './gen/messages.js';
 import { RecordSplitter } from './record-splitter.ts';
 import { magic, type SnapshotOrigin, snapshotHead } from './snapshot-head.ts';

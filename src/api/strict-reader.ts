@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import protobuf from 'protobufjs/minimal.js';
-import { bufferOf } from '../shared/byte-string.ts';
+import { bufferOf } from '../shared/keys/byte-string.ts';
 
 type Uint64 = ReturnType<protobuf.Reader['uint64']>;
 

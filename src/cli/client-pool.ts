@@ -1,6 +1,6 @@
 import type { KvClient } from '../client/kv-client.ts';
 import type { RoutingOptions } from '../client/routing/routed-calls.ts';
-import type { HostPort } from '../shared/host-port.ts';
+import type { HostPort } from '../shared/net/host-port.ts';
 
 /** Clients that outlive a command, one for each set of endpoints and certificates. */
 export class ClientPool {

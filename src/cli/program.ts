@@ -1,6 +1,6 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { MokvError } from '../shared/errors.ts';
-import { quoted } from '../shared/quoted.ts';
+import { quoted } from '../shared/text/quoted.ts';
 import { endOfFlags } from './arguments/argv.ts';
 import { parseDuration, repeatable } from './arguments/flags.ts';
 import type { CommandContext, CommandEntry } from './command-context.ts';

@@ -1,6 +1,6 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
-import { jsonText } from '../shared/quoted.ts';
-import { withoutSecrets } from '../shared/secret-text.ts';
+import { jsonText } from '../shared/text/quoted.ts';
+import { withoutSecrets } from '../shared/text/secret-text.ts';
 import { plain } from '../terminal/styled-text.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { MokvError } from '../shared/errors.ts';
-import { fileErrorOf } from '../shared/file-error.ts';
+import { fileErrorOf } from '../shared/files/file-error.ts';
 import { splitCommandLine, wantsJson } from './arguments/argv.ts';
 import { type CommandContext, findCommand } from './command-context.ts';
 import { commandTable } from './command-table.ts';

@@ -1,4 +1,5 @@
 import { types } from 'node:util';
+import { MokvError } from '../shared/errors.ts';
 import {
   type Check,
   type Checks,
@@ -14,11 +15,10 @@ import {
   isWholeNumber,
   knownFields,
   mustBe,
-} from '../shared/check-fields.ts';
-import { counterOf } from '../shared/counter.ts';
-import { MokvError } from '../shared/errors.ts';
-import { isOtherSpelling } from '../shared/nearest-name.ts';
-import { quoted } from '../shared/quoted.ts';
+} from '../shared/formats/check-fields.ts';
+import { counterOf } from '../shared/keys/counter.ts';
+import { isOtherSpelling } from '../shared/text/nearest-name.ts';
+import { quoted } from '../shared/text/quoted.ts';
 import type {
   AnyOperation,
   AnyTransaction,

@@ -1,4 +1,5 @@
 import { types } from 'node:util';
+import { MokvError } from '../shared/errors.ts';
 import {
   type Check,
   checkFields,
@@ -9,9 +10,8 @@ import {
   isTime,
   knownFields,
   mustBe,
-} from '../shared/check-fields.ts';
-import { MokvError } from '../shared/errors.ts';
-import { type HostPort, parseEndpoint, withDefaultPort } from '../shared/host-port.ts';
+} from '../shared/formats/check-fields.ts';
+import { type HostPort, parseEndpoint, withDefaultPort } from '../shared/net/host-port.ts';
 import {
   type ClientSecurity,
   credentialsOf,

@@ -1,9 +1,9 @@
 // biome-ignore-all lint/performance/noBarrelFile: what `import ... from 'mokv'` gives is decided here, in one place.
 /** The client library of mokv. */
 export { type ErrorCode, MokvError } from '../shared/errors.ts';
-export type { HostPort } from '../shared/host-port.ts';
-export { escapePattern } from '../shared/key-pattern.ts';
-export type { PastTime } from '../shared/past-time.ts';
+export { escapePattern } from '../shared/keys/key-pattern.ts';
+export type { HostPort } from '../shared/net/host-port.ts';
+export type { PastTime } from '../shared/time/past-time.ts';
 export type { AccessClient, SubjectChange } from './administration/access-client.ts';
 export type { ClusterClient, MembersView } from './administration/cluster-client.ts';
 export type { GossipClient } from './administration/gossip-client.ts';

@@ -1,5 +1,5 @@
 import type { MokvError } from '../shared/errors.ts';
-import type { HostPort } from '../shared/host-port.ts';
+import type { HostPort } from '../shared/net/host-port.ts';
 import type { ClientState } from './routing/client-state.ts';
 
 /** The types of the client library's calls. A revision is the store's count of changes. */

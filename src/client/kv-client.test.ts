@@ -6,7 +6,7 @@ import { freePorts } from '../../test/support/free-port.ts';
 import { patientClockForFile } from '../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
 import { MokvError } from '../shared/errors.ts';
-import { parseEndpoint } from '../shared/host-port.ts';
+import { parseEndpoint } from '../shared/net/host-port.ts';
 import { type Credentials, readCredentials } from './connection/credentials.ts';
 import { KvClient } from './kv-client.ts';
 

@@ -1,9 +1,9 @@
 import { keysService, kvService } from '../api/services.ts';
-import { isMilliseconds, isWholeNumber, knownFields } from '../shared/check-fields.ts';
+import { serialQueue } from '../shared/async/serial-queue.ts';
 import { MokvError } from '../shared/errors.ts';
-import type { HostPort } from '../shared/host-port.ts';
-import type { PastTime } from '../shared/past-time.ts';
-import { serialQueue } from '../shared/serial-queue.ts';
+import { isMilliseconds, isWholeNumber, knownFields } from '../shared/formats/check-fields.ts';
+import type { HostPort } from '../shared/net/host-port.ts';
+import type { PastTime } from '../shared/time/past-time.ts';
 import { AccessClient } from './administration/access-client.ts';
 import { ClusterClient } from './administration/cluster-client.ts';
 import { GossipClient } from './administration/gossip-client.ts';

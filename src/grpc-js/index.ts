@@ -3,8 +3,8 @@
  * writes to the leader and reads to the followers, and keeps up with changes of the leader and of the members.
  */
 import { type ChannelCredentials, credentials, experimental } from '@grpc/grpc-js';
-import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../shared/pem.ts';
-import { lacksRoot, trustedPemOf } from '../shared/trusted-authorities.ts';
+import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../shared/formats/pem.ts';
+import { lacksRoot, trustedPemOf } from '../shared/net/trusted-authorities.ts';
 import { LeaderBalancer, LeaderBalancerConfig } from './leader-balancer.ts';
 import { balancerName, SeedResolver } from './seed-resolver.ts';
 

@@ -1,8 +1,8 @@
 import { Client, connectivityState, credentials, experimental, status } from '@grpc/grpc-js';
 import { api } from '../api/gen/messages.js';
 import { StrictReader } from '../api/strict-reader.ts';
-import { formatHostPort } from '../shared/host-port.ts';
-import { RepeatedTask } from '../shared/repeated-task.ts';
+import { RepeatedTask } from '../shared/async/repeated-task.ts';
+import { formatHostPort } from '../shared/net/host-port.ts';
 import { balancerName } from './seed-resolver.ts';
 import { type ReachedServer, ServerConnections } from './server-connections.ts';
 import { ServerPicker } from './server-picker.ts';

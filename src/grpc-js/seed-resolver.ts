@@ -1,7 +1,7 @@
 import { experimental, status } from '@grpc/grpc-js';
+import { anyServerName } from '../shared/cluster/names.ts';
 import { MokvError } from '../shared/errors.ts';
-import { type HostPort, parseHostPort, splitEndpoints } from '../shared/host-port.ts';
-import { anyServerName } from '../shared/names.ts';
+import { type HostPort, parseHostPort, splitEndpoints } from '../shared/net/host-port.ts';
 
 /** The name of the load-balancing policy of `mokv:` targets. */
 export const balancerName = 'mokv';

@@ -1,5 +1,5 @@
 import { type ChannelOptions, connectivityState, experimental, Metadata } from '@grpc/grpc-js';
-import { parseHostPort } from '../shared/host-port.ts';
+import { parseHostPort } from '../shared/net/host-port.ts';
 
 /** How many servers of a cluster are dialled. */
 const serversMax = 64;

@@ -6,7 +6,7 @@ import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../test/support/poll.ts';
 import { connect } from '../client/index.ts';
-import { freePorts, listenOn } from '../shared/listen.ts';
+import { freePorts, listenOn } from '../shared/net/listen.ts';
 import { type EmbeddedNodeOptions, type LogRecord, startNode } from './embed.ts';
 
 const one = Buffer.from('1');

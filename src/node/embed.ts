@@ -1,8 +1,8 @@
 import { homedir } from 'node:os';
-import { Shutdown } from '../shared/shutdown.ts';
 import { checkOptions, type EmbeddedNodeOptions } from './embed/options.ts';
 import { type EmbeddedNode, runNode } from './embed/run-node.ts';
 import { runSingleNode, withFreePorts } from './embed/single-node.ts';
+import { Shutdown } from './runtime/shutdown.ts';
 
 export type { LogMethods, LogRecord, LogTarget } from './embed/log-target.ts';
 export type { EmbeddedConfig, EmbeddedNodeOptions } from './embed/options.ts';

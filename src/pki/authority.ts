@@ -1,8 +1,8 @@
 import { createPublicKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
-import { notAfterOf } from '../shared/certificate-validity.ts';
+import { anyServerName } from '../shared/cluster/names.ts';
 import { MokvError } from '../shared/errors.ts';
-import { anyServerName } from '../shared/names.ts';
-import { keyPairIn, type PemSource } from '../shared/pem.ts';
+import { keyPairIn, type PemSource } from '../shared/formats/pem.ts';
+import { notAfterOf } from '../shared/net/certificate-validity.ts';
 import {
   checkedUserName,
   nodeIdOfPeerUri,

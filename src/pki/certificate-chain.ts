@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { notAfterOf } from '../shared/certificate-validity.ts';
+import { notAfterOf } from '../shared/net/certificate-validity.ts';
 
 /** Of several CAs that have signed the certificate, which differ in their dates only, the one that lasts longest. */
 export function issuerOf(

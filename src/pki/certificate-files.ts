@@ -1,9 +1,9 @@
 import { access, link, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../shared/file-error.ts';
-import { type PemBlock, parsePem } from '../shared/pem.ts';
-import { readPemFile, readSmallFile } from '../shared/small-file.ts';
+import { errnoCodeOf, fileErrorOf } from '../shared/files/file-error.ts';
+import { readPemFile, readSmallFile } from '../shared/files/small-file.ts';
+import { type PemBlock, parsePem } from '../shared/formats/pem.ts';
 import { type KeyedCertificate, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, writeNewFile } from './private-file.ts';
 

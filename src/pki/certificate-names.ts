@@ -1,9 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP, isIPv6 } from 'node:net';
+import { checkNodeName, isNodeName, isUserName, userNameRule } from '../shared/cluster/names.ts';
 import { MokvError } from '../shared/errors.ts';
-import { canonicalIpv6 } from '../shared/host-port.ts';
-import { checkNodeName, isNodeName, isUserName, userNameRule } from '../shared/names.ts';
-import { quoted } from '../shared/quoted.ts';
+import { canonicalIpv6 } from '../shared/net/host-port.ts';
+import { quoted } from '../shared/text/quoted.ts';
 
 const peerUriPrefix = 'mokv://peer/';
 

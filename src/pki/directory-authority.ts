@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import { privateKeyIn } from '../shared/pem.ts';
-import { readPemFile } from '../shared/small-file.ts';
+import { readPemFile } from '../shared/files/small-file.ts';
+import { privateKeyIn } from '../shared/formats/pem.ts';
 import { type LoadedAuthority, loadAuthority } from './authority.ts';
 import { authorityBase, certificatePaths, isPresent } from './certificate-files.ts';
 import { readCertificates } from './inspect-certificate.ts';

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
-import { notAfterOf, notBeforeOf } from '../shared/certificate-validity.ts';
-import { certificatesIn } from '../shared/pem.ts';
-import { readPemFile } from '../shared/small-file.ts';
+import { readPemFile } from '../shared/files/small-file.ts';
+import { certificatesIn } from '../shared/formats/pem.ts';
+import { notAfterOf, notBeforeOf } from '../shared/net/certificate-validity.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './certificate-names.ts';
 
 /** Reads the facts of all certificates in a PEM file, in their order. Keys in the file are skipped. */

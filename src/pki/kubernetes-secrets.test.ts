@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { beforeEach, expect, it } from 'vitest';
-import type { KubernetesApi, ObjectName } from '../shared/kubernetes-api.ts';
+import type { KubernetesApi, ObjectName } from '../shared/net/kubernetes-api.ts';
 import { createAuthority } from './authority.ts';
 import { nodeIdOfCertificate } from './certificate-names.ts';
 import { type CertificateSet, makeSecrets } from './kubernetes-secrets.ts';

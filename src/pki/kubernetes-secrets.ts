@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID, X509Certificate } from 'node:crypto';
 import { MokvError } from '../shared/errors.ts';
-import type { FieldManager, KubernetesApi } from '../shared/kubernetes-api.ts';
-import { certificatesIn } from '../shared/pem.ts';
+import { certificatesIn } from '../shared/formats/pem.ts';
+import type { FieldManager, KubernetesApi } from '../shared/net/kubernetes-api.ts';
 import {
   createAuthority,
   type Identity,

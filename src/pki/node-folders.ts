@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { checkNodeName } from '../shared/cluster/names.ts';
 import { MokvError } from '../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../shared/file-error.ts';
-import { checkNodeName } from '../shared/names.ts';
+import { errnoCodeOf, fileErrorOf } from '../shared/files/file-error.ts';
 import { type Identity, issueIdentity } from './authority.ts';
 import {
   authorityBase,

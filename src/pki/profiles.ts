@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { isPlainObject } from '../shared/check-fields.ts';
+import { anyServerName } from '../shared/cluster/names.ts';
 import { MokvError, messageOf } from '../shared/errors.ts';
-import { parseJson } from '../shared/json.ts';
-import { anyServerName } from '../shared/names.ts';
-import { readSmallFile } from '../shared/small-file.ts';
-import { decodeText } from '../shared/text.ts';
+import { readSmallFile } from '../shared/files/small-file.ts';
+import { isPlainObject } from '../shared/formats/check-fields.ts';
+import { parseJson } from '../shared/formats/json.ts';
+import { decodeText } from '../shared/formats/text.ts';
 
 const hourMs = 60 * 60 * 1000;
 

@@ -1,10 +1,10 @@
 import type { X509Certificate } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { notAfterOf, notBeforeOf, validityOf } from '../shared/certificate-validity.ts';
 import { MokvError } from '../shared/errors.ts';
-import { fileErrorOf } from '../shared/file-error.ts';
-import { isPrivateKey } from '../shared/pem.ts';
+import { fileErrorOf } from '../shared/files/file-error.ts';
+import { isPrivateKey } from '../shared/formats/pem.ts';
+import { notAfterOf, notBeforeOf, validityOf } from '../shared/net/certificate-validity.ts';
 import { backdateMs, type LoadedAuthority, reissueCertificate } from './authority.ts';
 import { issuerOf } from './certificate-chain.ts';
 import {

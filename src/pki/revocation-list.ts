@@ -1,7 +1,7 @@
 import { constants, type KeyObject, verify, type X509Certificate } from 'node:crypto';
 import { MokvError, messageOf } from '../shared/errors.ts';
-import { derOf, isDer, type PemBlock, parsePem } from '../shared/pem.ts';
-import { readSmallFile } from '../shared/small-file.ts';
+import { readSmallFile } from '../shared/files/small-file.ts';
+import { derOf, isDer, type PemBlock, parsePem } from '../shared/formats/pem.ts';
 import { contentOf, type DerValue, derTags, derValues, objectIdentifierOf, timeOf } from './der.ts';
 
 const limits = {

@@ -2,7 +2,7 @@ import type { Stats } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
-import { readSmallFile } from '../shared/small-file.ts';
+import { readSmallFile } from '../shared/files/small-file.ts';
 
 /** Who reads a file. */
 interface Reader {

@@ -1,5 +1,5 @@
 import { KeyObject, sign } from 'node:crypto';
-import { formatPem } from '../shared/pem.ts';
+import { formatPem } from '../shared/formats/pem.ts';
 import { derTags } from './der.ts';
 import type { Revocation } from './revocation-list.ts';
 import type { Signer } from './sign-certificate.ts';

@@ -1,5 +1,5 @@
-import { formatTime } from '../shared/quantity.ts';
-import { jsonText } from '../shared/quoted.ts';
+import { formatTime } from '../shared/text/quantity.ts';
+import { jsonText } from '../shared/text/quoted.ts';
 import { type Line, plain } from './styled-text.ts';
 
 const noAuthor = 'no author: written by an older release, or copied from etcd';

@@ -1,5 +1,5 @@
 import { MokvError } from '../shared/errors.ts';
-import { limits } from '../shared/size-limits.ts';
+import { limits } from '../shared/keys/size-limits.ts';
 import { isJson } from './json-lines.ts';
 
 /** A typed word: its value, and its place in the text. */

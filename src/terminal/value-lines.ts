@@ -1,4 +1,4 @@
-import { formatSize } from '../shared/quantity.ts';
+import { formatSize } from '../shared/text/quantity.ts';
 import { isJson, isJsonHead, jsonLines } from './json-lines.ts';
 import { type Line, plain, type Span, sliceLine, textOf } from './styled-text.ts';
 import { type Charset, expandTabs, printable, wrapLine } from './terminal-text.ts';

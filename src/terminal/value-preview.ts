@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { count } from '../shared/quantity.ts';
+import { count } from '../shared/text/quantity.ts';
 
 const limits = { previewCharacters: 256 } as const;
 

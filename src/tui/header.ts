@@ -4,7 +4,7 @@ import {
   formatContact,
   formatCount,
   formatMicros,
-} from '../shared/quantity.ts';
+} from '../shared/text/quantity.ts';
 import type { Span, Tone } from '../terminal/styled-text.ts';
 import type { Charset } from '../terminal/terminal-text.ts';
 import { clip, printable, widthOf } from '../terminal/terminal-text.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/shared/errors.ts';
-import { count } from '../../src/shared/quantity.ts';
+import { count } from '../../src/shared/text/quantity.ts';
 import { presentProgram } from '../support/processes/mokv-process.ts';
 import { orUsageError } from '../support/usage-error.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';

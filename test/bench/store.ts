@@ -5,7 +5,7 @@ import { encodeBatch } from '../../src/node/kv/commands/command-codec.ts';
 import { SnapshotReader } from '../../src/node/kv/snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from '../../src/node/kv/snapshot/snapshot-writer.ts';
 import { Store } from '../../src/node/kv/store.ts';
-import { type ByteString, byteStringOfText } from '../../src/shared/byte-string.ts';
+import { type ByteString, byteStringOfText } from '../../src/shared/keys/byte-string.ts';
 import { seededRandom } from '../../src/shared/random.ts';
 
 const keyCount = 1_000_000;

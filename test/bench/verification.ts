@@ -9,7 +9,7 @@ import { Pacer } from '../../src/node/pacer/pacer.ts';
 import { saveSnapshot } from '../../src/node/start/replica-disk.ts';
 import { reportOn } from '../../src/node/verification/contents-report.ts';
 import { FileScrub } from '../../src/node/verification/file-scrub.ts';
-import { byteStringOfText } from '../../src/shared/byte-string.ts';
+import { byteStringOfText } from '../../src/shared/keys/byte-string.ts';
 import { CapturedLog } from '../support/captured-log.ts';
 import {
   newDataDirectory,

@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { readCredentials } from '../../src/client/connection/credentials.ts';
 import { type ClientOptions, KvClient } from '../../src/client/kv-client.ts';
 import { messageOf } from '../../src/shared/errors.ts';
-import { parseEndpoint } from '../../src/shared/host-port.ts';
+import { parseEndpoint } from '../../src/shared/net/host-port.ts';
 import { until } from '../support/poll.ts';
 import type { NodeProcess } from '../support/processes/mokv-process.ts';
 import { startThreeNodes } from '../support/processes/node-clusters.ts';

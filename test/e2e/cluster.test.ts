@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { readCredentials } from '../../src/client/connection/credentials.ts';
 import { KvClient } from '../../src/client/kv-client.ts';
-import { parseEndpoint } from '../../src/shared/host-port.ts';
+import { parseEndpoint } from '../../src/shared/net/host-port.ts';
 import { until } from '../support/poll.ts';
 import type { CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
 import { createFurtherNode, rolesOf, startThreeNodes } from '../support/processes/node-clusters.ts';

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vit
 import '../../src/grpc-js/index.ts';
 import { connect } from '../../src/client/connect.ts';
 import type { AttemptTrace } from '../../src/client/routing/routed-calls.ts';
-import { listenOn } from '../../src/shared/listen.ts';
+import { listenOn } from '../../src/shared/net/listen.ts';
 import { freePorts } from '../support/free-port.ts';
 import { until } from '../support/poll.ts';
 import { mokv, type NodeProcess } from '../support/processes/mokv-process.ts';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseEndpoint } from '../../src/shared/host-port.ts';
+import { parseEndpoint } from '../../src/shared/net/host-port.ts';
 import { until } from '../support/poll.ts';
 import {
   type Cluster,

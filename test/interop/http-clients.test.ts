@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { limits } from '../../src/shared/size-limits.ts';
+import { limits } from '../../src/shared/keys/size-limits.ts';
 import { MarkedSamples } from '../support/manual/samples.ts';
 import { until } from '../support/poll.ts';
 import { canRun, hasProgram } from '../support/prerequisites.ts';

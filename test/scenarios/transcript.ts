@@ -12,7 +12,7 @@ import type {
 import type { Output, RaftEvent, ReadOutcome } from '../../src/node/raft/output.ts';
 import type { Write } from '../../src/node/raft/persistence.ts';
 import type { Currency, RaftStatus } from '../../src/node/raft/status.ts';
-import { decodeClusterIdentity } from '../../src/shared/cluster-identity.ts';
+import { decodeClusterIdentity } from '../../src/shared/cluster/cluster-identity.ts';
 
 /** Returns one line for each part of a node's output, in the words of the Raft paper. */
 export function linesOfOutput(id: string, output: Output): string[] {

@@ -1,7 +1,7 @@
 import { entryTypes, noBytes } from '../../src/node/raft/entry.ts';
 import { saveSnapshot } from '../../src/node/start/replica-disk.ts';
 import { type OpenedStorage, openStorage } from '../../src/node/storage/open-storage.ts';
-import { clusterVersions } from '../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
 import { diceOf } from './dice.ts';
 import { Clock } from './machine/clock.ts';
 import { dataDir } from './machine/data-directory.ts';

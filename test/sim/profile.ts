@@ -3,7 +3,7 @@ import {
   type RaftSettings,
   withLogBytes,
 } from '../../src/node/raft/settings.ts';
-import { clusterVersions } from '../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
 import { type Dice, diceOf } from './dice.ts';
 import type { ScheduledFault } from './faults/fault.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Logger } from '../../src/shared/logger.ts';
+import type { Logger } from '../../src/node/runtime/logger.ts';
 
 export interface LogLine {
   readonly level: 'debug' | 'info' | 'warn' | 'error';

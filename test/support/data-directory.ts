@@ -6,7 +6,7 @@ import type { HardState, Write } from '../../src/node/raft/persistence.ts';
 import { DirectoryFormat, nodeFileIn } from '../../src/node/storage/node-file.ts';
 import { type OpenedStorage, openStorage } from '../../src/node/storage/open-storage.ts';
 import type { Storage } from '../../src/node/storage/storage.ts';
-import { clusterVersions } from '../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
 
 const made: string[] = [];
 

@@ -8,8 +8,8 @@ import { type EmbeddedNode, startNode } from '../../src/node/embed.ts';
 import { PinnedViews } from '../../src/node/memory/pinned-views.ts';
 import { MemoryPool } from '../../src/node/memory/pool.ts';
 import { Replica } from '../../src/node/replica/replica.ts';
-import { formatHostPort } from '../../src/shared/host-port.ts';
-import { freePorts } from '../../src/shared/listen.ts';
+import { formatHostPort } from '../../src/shared/net/host-port.ts';
+import { freePorts } from '../../src/shared/net/listen.ts';
 import { until } from '../support/poll.ts';
 import { RawClient } from '../support/raw-client.ts';
 

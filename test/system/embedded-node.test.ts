@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { freePorts } from '../../src/shared/listen.ts';
+import { freePorts } from '../../src/shared/net/listen.ts';
 import { until } from '../support/poll.ts';
 import { hasProgram } from '../support/prerequisites.ts';
 import { CommandProcess, mokv, presentProgram } from '../support/processes/mokv-process.ts';

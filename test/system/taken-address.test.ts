@@ -6,7 +6,7 @@ import { connect } from '../../src/client/connect.ts';
 import type { ClientOptions, KvClient } from '../../src/client/kv-client.ts';
 import type { AttemptTrace } from '../../src/client/routing/routed-calls.ts';
 import { MokvError } from '../../src/shared/errors.ts';
-import { parseEndpoint } from '../../src/shared/host-port.ts';
+import { parseEndpoint } from '../../src/shared/net/host-port.ts';
 import { until } from '../support/poll.ts';
 import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
 import {

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { limits } from '../../src/shared/size-limits.ts';
+import { limits } from '../../src/shared/keys/size-limits.ts';
 import { type CommandRun, runCommand } from '../support/cli/command-run.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 

@@ -5,7 +5,7 @@ import { errorOfStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
 import { leaseMethods } from '../../src/node/server/etcd/lease-service.ts';
-import { electionTimeouts } from '../../src/shared/election-timeout.ts';
+import { electionTimeouts } from '../../src/shared/cluster/election-timeout.ts';
 import { seededRandom } from '../../src/shared/random.ts';
 import { until } from '../support/poll.ts';
 import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';

@@ -2,9 +2,9 @@ import { unreachableHint } from '../../client/connection/connection-failure.ts';
 import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
 import { devSource, type ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
 import type { MokvError } from '../../shared/errors.ts';
-import { isMissingFile } from '../../shared/file-error.ts';
-import { formatHostPort, parseEndpoint } from '../../shared/host-port.ts';
-import { shellWord } from '../../shared/shell-word.ts';
+import { isMissingFile } from '../../shared/files/file-error.ts';
+import { formatHostPort, parseEndpoint } from '../../shared/net/host-port.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
 import { type Environment, variableNames } from '../environment.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { MokvError } from '../../shared/errors.ts';
-import { shellWord } from '../../shared/shell-word.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
 import { reworded } from '../errors.ts';
 import { sortArguments } from './sort-arguments.ts';
 

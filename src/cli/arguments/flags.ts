@@ -1,5 +1,5 @@
 import { Argument, InvalidArgumentError, Option } from 'commander';
-import { millisecondsOf } from '../../shared/quantity.ts';
+import { millisecondsOf } from '../../shared/text/quantity.ts';
 
 /** Throws InvalidArgumentError, whose message commander puts after the name of the flag or argument. */
 type Parser = (text: string) => unknown;

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
-import { endOfString } from '../../shared/json.ts';
-import { limits as sizes } from '../../shared/size-limits.ts';
+import { endOfString } from '../../shared/formats/json.ts';
+import { limits as sizes } from '../../shared/keys/size-limits.ts';
 import { type InputContext, type InputLine, linesOf } from './read-input.ts';
 
 const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;

@@ -1,7 +1,7 @@
 import type { KeyRange } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { limits } from '../../shared/size-limits.ts';
+import { limits } from '../../shared/keys/size-limits.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 
 /** Throws USAGE if a server would refuse the key. */
 export function checkKey(key: string): string {

@@ -9,10 +9,10 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { MokvError } from '../../shared/errors.ts';
-import { withoutJsonComments } from '../../shared/json.ts';
-import { quoted } from '../../shared/quoted.ts';
-import type { TextPlace } from '../../shared/text.ts';
-import { type ParsedYaml, parseYamlDocument, parseYamlStream } from '../../shared/yaml.ts';
+import { withoutJsonComments } from '../../shared/formats/json.ts';
+import type { TextPlace } from '../../shared/formats/text.ts';
+import { type ParsedYaml, parseYamlDocument, parseYamlStream } from '../../shared/formats/yaml.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 
 const limits = {
   /** The length of all strings of a document, with each alias counted as what it stands for. */

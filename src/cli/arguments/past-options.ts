@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import type { KeyRange, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import { type PastTime, pastTimeOf } from '../../shared/past-time.ts';
+import { type PastTime, pastTimeOf } from '../../shared/time/past-time.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
 /** A revision or a time. */

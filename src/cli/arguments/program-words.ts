@@ -1,4 +1,4 @@
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { LocalRun } from '../command-context.ts';
 import { printNote } from '../output/output.ts';
 

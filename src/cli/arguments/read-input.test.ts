@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { limits } from '../../shared/size-limits.ts';
+import { limits } from '../../shared/keys/size-limits.ts';
 import {
   type InputContext,
   readDocument,

@@ -6,15 +6,15 @@ import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { TextDecoder } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
-import { limits as storeLimits } from '../../shared/size-limits.ts';
+import { fileErrorOf } from '../../shared/files/file-error.ts';
 import {
   decodeLines,
   decodeText,
   encodingOf,
   refuseDatabaseOfEtcd,
   withLineFeeds,
-} from '../../shared/text.ts';
+} from '../../shared/formats/text.ts';
+import { limits as storeLimits } from '../../shared/keys/size-limits.ts';
 import type { CommandContext } from '../command-context.ts';
 import { checkText } from './key-argument.ts';
 

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { closest, distance } from 'fastest-levenshtein';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { type CommandContext, shownCommands } from '../command-context.ts';
 
 /** Makes a missing or unknown subcommand an error that names the existing ones. */

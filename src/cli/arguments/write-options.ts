@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from 'commander';
 import type { Compare, Condition, RequestId } from '../../client/kv-api.ts';
-import { counterOf } from '../../shared/counter.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { requestIdOf } from '../../shared/request-id.ts';
-import { limits } from '../../shared/size-limits.ts';
+import { counterOf } from '../../shared/keys/counter.ts';
+import { requestIdOf } from '../../shared/keys/request-id.ts';
+import { limits } from '../../shared/keys/size-limits.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
 export interface RequestIdOptions {

@@ -22,8 +22,8 @@ import {
   quorumRecord,
 } from '../../client/administration/quorum.ts';
 import { agreementOnRules, refusedRules } from '../../client/administration/trust-findings.ts';
-import { endsSoon } from '../../shared/certificate-validity.ts';
-import { count, entriesText, formatContact } from '../../shared/quantity.ts';
+import { endsSoon } from '../../shared/net/certificate-validity.ts';
+import { count, entriesText, formatContact } from '../../shared/text/quantity.ts';
 import { backupCheck } from '../cluster/backup-check.ts';
 
 /** From best to worst; the index is the exit code of a Nagios plugin. */

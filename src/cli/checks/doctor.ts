@@ -14,10 +14,10 @@ import { type Finding, severities } from '../../client/administration/finding.ts
 import { reachFindings } from '../../client/administration/member-findings.ts';
 import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
-import { isOfWrongTime, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import { count } from '../../shared/quantity.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { isOfWrongTime, isVerificationError } from '../../shared/net/certificate-validity.ts';
+import { count } from '../../shared/text/quantity.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { failuresOf, outcomeOf } from '../cluster/call-nodes.ts';
 import { membersSummary } from '../cluster/member/member-table.ts';

@@ -6,7 +6,7 @@ import { freePorts } from '../../../test/support/free-port.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { listenOn } from '../../shared/listen.ts';
+import { listenOn } from '../../shared/net/listen.ts';
 
 patientClockForFile();
 

@@ -4,7 +4,7 @@ import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import type { Finding } from '../../client/administration/finding.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { orFailure } from '../errors.ts';
 
 const limits = {

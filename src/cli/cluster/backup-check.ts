@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
-import { formatAge } from '../../shared/quantity.ts';
+import { formatAge } from '../../shared/text/quantity.ts';
 
 const limits = {
   /** A backup is late, and then missing, at an age of so many periods. */

@@ -12,7 +12,7 @@ import { readSecurity, type TlsSecurity, tlsOptions } from '../../client/connect
 import type { ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
 import '../../grpc-js/index.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { orFailure, reworded, unreachableCodes } from '../errors.ts';
 import type { Driver } from './bench-load.ts';
 

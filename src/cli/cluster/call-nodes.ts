@@ -4,7 +4,7 @@ import type { CallLimits } from '../../client/connection/call-limits.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { type HostPort, parseEndpoint } from '../../shared/host-port.ts';
+import { type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag } from '../arguments/flags.ts';
 import type { LocalRun, Run } from '../command-context.ts';

@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { countVoters, quorumRecord, quorumText } from '../../client/administration/quorum.ts';
-import { formatBytes, formatContact } from '../../shared/quantity.ts';
+import { formatBytes, formatContact } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../arguments/flags.ts';

@@ -1,9 +1,9 @@
 import { InvalidArgumentError } from 'commander';
 import type { RetentionRule } from '../../client/keys/retention-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { count, formatBytes, formatTtl } from '../../shared/quantity.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { limits } from '../../shared/size-limits.ts';
+import { limits } from '../../shared/keys/size-limits.ts';
+import { count, formatBytes, formatTtl } from '../../shared/text/quantity.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../arguments/flags.ts';

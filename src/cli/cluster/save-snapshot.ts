@@ -3,7 +3,7 @@ import { type SnapshotParts, snapshotBytes, writeSnapshotFile } from '../../api/
 import { originRecord, type SnapshotOrigin } from '../../api/snapshot-head.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { count, formatBytes } from '../../shared/quantity.ts';
+import { count, formatBytes } from '../../shared/text/quantity.ts';
 import type { LocalRun } from '../command-context.ts';
 import { printResult, write } from '../output/output.ts';
 import { createProgress, type Progress } from '../output/progress.ts';

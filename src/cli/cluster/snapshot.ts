@@ -7,7 +7,7 @@ import {
 } from '../../api/snapshot-file.ts';
 import { originRecord } from '../../api/snapshot-head.ts';
 import { startingOver } from '../../client/start-over.ts';
-import { count, formatBytes } from '../../shared/quantity.ts';
+import { count, formatBytes } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
 import { withTransferClient } from '../arguments/connection-options.ts';

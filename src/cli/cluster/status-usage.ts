@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { count, formatSize } from '../../shared/quantity.ts';
+import { count, formatSize } from '../../shared/text/quantity.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
 type Usage = Pick<mokv.v1.IStatusResponse, 'memory' | 'clients'>;

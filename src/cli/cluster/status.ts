@@ -12,10 +12,16 @@ import {
   quorumText,
 } from '../../client/administration/quorum.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
-import { endsSoon } from '../../shared/certificate-validity.ts';
-import { electionTimeouts, scaled } from '../../shared/election-timeout.ts';
+import { electionTimeouts, scaled } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { count, formatAge, formatBytes, formatContact, formatDate } from '../../shared/quantity.ts';
+import { endsSoon } from '../../shared/net/certificate-validity.ts';
+import {
+  count,
+  formatAge,
+  formatBytes,
+  formatContact,
+  formatDate,
+} from '../../shared/text/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';

@@ -7,7 +7,7 @@ import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { ResolvedSecurity } from '../../client/contexts/resolve-security.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, parseWholeNumber } from '../arguments/flags.ts';
 import type { Declaration, Run } from '../command-context.ts';

@@ -11,8 +11,8 @@ import {
 import { contextNamed } from '../../client/contexts/resolve-connection.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { refuseSecret } from '../../shared/secret-text.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { refuseSecret } from '../../shared/text/secret-text.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { printResult } from '../output/output.ts';

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import { splitEndpoints } from '../../shared/host-port.ts';
+import { splitEndpoints } from '../../shared/net/host-port.ts';
 import { argument, flag } from '../arguments/flags.ts';
 import type { GroupDeclaration } from '../command-context.ts';
 import { listFormats } from '../output/output.ts';

@@ -6,16 +6,16 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import {
   defaultGossipPort,
   formatHostPort,
   type HostPort,
   parseHostPort,
   withDefaultPort,
-} from '../../shared/host-port.ts';
-import { formatAge } from '../../shared/quantity.ts';
-import { quoted } from '../../shared/quoted.ts';
+} from '../../shared/net/host-port.ts';
+import { formatAge } from '../../shared/text/quantity.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import type { Run } from '../command-context.ts';
 import type { ChildNode } from '../nodes/child-node.ts';

@@ -10,10 +10,10 @@ import {
   writeKeyedCertificate,
 } from '../../pki/certificate-files.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
+import { nodeNameOfHost } from '../../shared/cluster/names.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
-import { freePorts } from '../../shared/listen.ts';
-import { nodeNameOfHost } from '../../shared/names.ts';
+import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
+import { freePorts } from '../../shared/net/listen.ts';
 import { configVariables } from '../environment.ts';
 import type { NodeFlags } from '../nodes/child-node.ts';
 

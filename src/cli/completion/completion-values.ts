@@ -1,7 +1,7 @@
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { readContexts } from '../../client/contexts/context-file.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import { isPlainWord } from '../../shared/shell-word.ts';
+import { isPlainWord } from '../../shared/text/shell-word.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { pathTo, splitPath } from '../../terminal/key-path.ts';
 import { withClient } from '../arguments/connection-options.ts';

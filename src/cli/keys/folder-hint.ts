@@ -1,6 +1,6 @@
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { asFolder } from '../../terminal/key-path.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import { orFailure } from '../errors.ts';

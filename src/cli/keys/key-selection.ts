@@ -6,10 +6,10 @@ import {
   hasPatternCharacters,
   hasShellNegation,
   literalPrefix,
-} from '../../shared/key-pattern.ts';
-import { count } from '../../shared/quantity.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { shellWord } from '../../shared/shell-word.ts';
+} from '../../shared/keys/key-pattern.ts';
+import { count } from '../../shared/text/quantity.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
 import { argument, flag } from '../arguments/flags.ts';
 import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';

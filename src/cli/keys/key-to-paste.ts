@@ -1,4 +1,4 @@
-import { wordToPaste } from '../../shared/shell-word.ts';
+import { wordToPaste } from '../../shared/text/shell-word.ts';
 import { pathTo } from '../../terminal/key-path.ts';
 import type { CommandContext } from '../command-context.ts';
 

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { LocalRun } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { isJson, write } from '../output/output.ts';

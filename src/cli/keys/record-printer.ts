@@ -1,4 +1,4 @@
-import { jsonText } from '../../shared/quoted.ts';
+import { jsonText } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import { flag } from '../arguments/flags.ts';

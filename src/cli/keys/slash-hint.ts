@@ -1,7 +1,7 @@
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { wordToPaste } from '../../shared/shell-word.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { wordToPaste } from '../../shared/text/shell-word.ts';
 import { asFolder } from '../../terminal/key-path.ts';
 import { onlyKey } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';

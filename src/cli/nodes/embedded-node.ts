@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort } from '../../shared/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { printNote } from '../output/output.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import type { HostPort } from '../../shared/host-port.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
 import type { DashboardHost } from '../../terminal/dashboard-host.ts';
 import type { CommandContext, OutputOptions } from '../command-context.ts';
 import { writeLines } from '../output/output.ts';

@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { formatBytes, formatDays } from '../../shared/quantity.ts';
+import { formatBytes, formatDays } from '../../shared/text/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { argument, flag, parseWholeNumber } from '../arguments/flags.ts';
 import { askNode } from '../cluster/call-nodes.ts';

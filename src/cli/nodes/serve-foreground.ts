@@ -1,6 +1,6 @@
 import { isIncompatible } from '../../client/connection/connection-failure.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort } from '../../shared/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { type CommandContext, type LocalRun, withOptions } from '../command-context.ts';
 import { environmentFor } from '../repl/shell-environment.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { joinCommands } from '../../terminal/shell-words.ts';
 import { incrementOf } from '../arguments/write-options.ts';
 import {

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { shellWord } from '../../shared/shell-word.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
 import { withFlags } from '../arguments/argv.ts';
 import { sortArguments } from '../arguments/sort-arguments.ts';
 import { consulCommands } from './consul.ts';

@@ -1,5 +1,5 @@
-import { jsonText } from '../../shared/quoted.ts';
-import { shellWord } from '../../shared/shell-word.ts';
+import { jsonText } from '../../shared/text/quoted.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
 import { escapeBytes, escapeLine } from '../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun, OutputFormat, OutputStream } from '../command-context.ts';
 

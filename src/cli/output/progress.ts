@@ -1,4 +1,4 @@
-import { formatAge, formatBytes } from '../../shared/quantity.ts';
+import { formatAge, formatBytes } from '../../shared/text/quantity.ts';
 import type { OutputOptions, OutputStream } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 

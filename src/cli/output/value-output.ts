@@ -1,6 +1,6 @@
 import type { Item } from '../../client/kv-api.ts';
-import { bufferOf } from '../../shared/byte-string.ts';
-import { formatContact } from '../../shared/quantity.ts';
+import { bufferOf } from '../../shared/keys/byte-string.ts';
+import { formatContact } from '../../shared/text/quantity.ts';
 import { escapeBytes } from '../../terminal/escape-control.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
 import type { OutputOptions, OutputStream } from '../command-context.ts';

@@ -1,7 +1,7 @@
 import { fstatSync, readSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { readVariable } from '../../client/contexts/connection-environment.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { dispositionOf, findProcess } from '../../shared/processes/process-table.ts';
 
 /**

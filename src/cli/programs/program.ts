@@ -1,7 +1,7 @@
 import { addAbortListener } from 'node:events';
 import { findProcess, type ProcessInfo } from '../../shared/processes/process-table.ts';
 import { markEnvironment, ProcessTree } from '../../shared/processes/process-tree.ts';
-import { formatTtl } from '../../shared/quantity.ts';
+import { formatTtl } from '../../shared/text/quantity.ts';
 import { variablesOfChild } from '../environment.ts';
 import { type Child, type ChildOptions, signalOf, startChild } from './run-child.ts';
 import type { SignalWitness } from './signal-witness.ts';

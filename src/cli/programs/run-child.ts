@@ -5,8 +5,8 @@ import { constants } from 'node:os';
 import { Readable, type Writable } from 'node:stream';
 import { isatty } from 'node:tty';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { variablesOfChild } from '../environment.ts';
 import { isStdinNull } from './nohup.ts';
 

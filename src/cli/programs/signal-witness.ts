@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { within } from '../../shared/async/within.ts';
 import { findProcess, type ProcessInfo } from '../../shared/processes/process-table.ts';
-import { within } from '../../shared/within.ts';
 import { HelperShell } from './helper-shell.ts';
 
 const limits = {

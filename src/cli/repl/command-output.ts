@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createWriteStream, fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
-import { fileErrorOf } from '../../shared/file-error.ts';
+import { fileErrorOf } from '../../shared/files/file-error.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { writeRaw } from '../output/output.ts';
 import type { Pipe } from './pipe.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { fileErrorOf } from '../../shared/files/file-error.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { type Row, twoColumns } from '../help/layout.ts';
 import { write } from '../output/output.ts';

@@ -2,9 +2,9 @@ import { appendFile, chmod } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
-import { hasSecret } from '../../shared/secret-text.ts';
-import { readSmallText } from '../../shared/small-file.ts';
+import { fileErrorOf, isMissingFile } from '../../shared/files/file-error.ts';
+import { readSmallText } from '../../shared/files/small-file.ts';
+import { hasSecret } from '../../shared/text/secret-text.ts';
 import { joinLines, splitText, splitTyped } from '../../terminal/shell-words.ts';
 import type { Environment } from '../environment.ts';
 

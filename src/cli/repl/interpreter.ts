@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { MokvError } from '../../shared/errors.ts';
-import { formatContact, formatRtt } from '../../shared/quantity.ts';
+import { formatContact, formatRtt } from '../../shared/text/quantity.ts';
 import {
   hasBareJson,
   hasShellCharacter,

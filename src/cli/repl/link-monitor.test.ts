@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { startNode } from '../../node/embed.ts';
-import { formatHostPort } from '../../shared/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import { ClientPool } from '../client-pool.ts';
 import { ServerLinkMonitor } from './prompt.ts';
 

@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { folderLabel } from '../../terminal/folder-label.ts';
 import { withClient } from '../arguments/connection-options.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { commandIndex, splitCommandLine, withFlags } from '../arguments/argv.ts';
 import { asksForHelp, type CommandContext, findCommand, mayChange } from '../command-context.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { HostPort } from '../../shared/host-port.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';

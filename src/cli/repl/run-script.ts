@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { decodeLines } from '../../shared/text.ts';
+import { decodeLines } from '../../shared/formats/text.ts';
 import { maskedWordsOf, type SplitText, splitText, wordsOf } from '../../terminal/shell-words.ts';
 import { checkOpenCommand } from '../arguments/read-input.ts';
 

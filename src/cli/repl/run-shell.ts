@@ -1,6 +1,6 @@
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { HostPort } from '../../shared/host-port.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CommandContext } from '../command-context.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { reportError } from '../report-error.ts';

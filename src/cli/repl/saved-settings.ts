@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { isMissingFile } from '../../shared/file-error.ts';
-import { readSmallFile } from '../../shared/small-file.ts';
-import { decodeText } from '../../shared/text.ts';
+import { isMissingFile } from '../../shared/files/file-error.ts';
+import { readSmallFile } from '../../shared/files/small-file.ts';
+import { decodeText } from '../../shared/formats/text.ts';
 import { splitText, wordsOf } from '../../terminal/shell-words.ts';
 import { reworded } from '../errors.ts';
 import { asDotCommand } from './dot-commands.ts';

@@ -3,8 +3,8 @@ import {
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { HostPort } from '../../shared/host-port.ts';
-import { quoted } from '../../shared/quoted.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { endOfFlags, formatsOf } from '../arguments/argv.ts';
 import { ClientPool } from '../client-pool.ts';
 import type { CommandContext, CommandEntry, CurrentFolder } from '../command-context.ts';

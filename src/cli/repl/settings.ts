@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 
 /** The possible values of each setting; the first one is the default. */
 export const settingChoices = {

@@ -1,6 +1,6 @@
 import type { Argument } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { hasShellCharacter, withoutRepeat } from '../../terminal/shell-words.ts';
 import { splitCommandLine } from '../arguments/argv.ts';
 import { sortArguments } from '../arguments/sort-arguments.ts';

@@ -1,8 +1,8 @@
 import type { AnyOperation, OperationResult } from '../../client/kv-api.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { valueFields } from '../../shared/key-json.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { limits as sharedLimits } from '../../shared/size-limits.ts';
+import { valueFields } from '../../shared/keys/key-json.ts';
+import { limits as sharedLimits } from '../../shared/keys/size-limits.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { parseTtl } from '../arguments/flags.ts';
 import { checkKey } from '../arguments/key-argument.ts';

@@ -8,8 +8,8 @@ import {
   isText,
   isWholeNumber,
   mustBe,
-} from '../../shared/check-fields.ts';
-import type { HostPort } from '../../shared/host-port.ts';
+} from '../../shared/formats/check-fields.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { ofOlderServer } from '../older-servers.ts';
 import { callKinds } from '../routing/call-kinds.ts';

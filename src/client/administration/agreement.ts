@@ -1,4 +1,4 @@
-import { majorityOf } from '../../shared/majority.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
 
 /** Which of several nodes agree. */
 export interface Agreement {

@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
-import type { Validity } from '../../shared/certificate-validity.ts';
-import { formatAge, formatDays } from '../../shared/quantity.ts';
+import type { Validity } from '../../shared/net/certificate-validity.ts';
+import { formatAge, formatDays } from '../../shared/text/quantity.ts';
 
 export interface CertificateInForce extends Validity {
   /** "server", "peer", "ca" or "peer-ca". */

@@ -1,5 +1,5 @@
-import { clientSkewMsMax } from '../../shared/clock-skew.ts';
-import { formatContact } from '../../shared/quantity.ts';
+import { formatContact } from '../../shared/text/quantity.ts';
+import { clientSkewMsMax } from '../../shared/time/clock-skew.ts';
 import type { ClockOffset, ClusterView } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
 

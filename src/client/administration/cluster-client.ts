@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { grpc, type mokv } from '../../api/gen/messages.js';
 import { clusterService, healthService } from '../../api/services.ts';
+import { absentMember, notYet } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/host-port.ts';
-import { absentMember, notYet } from '../../shared/leader-errors.ts';
+import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { withOneDeadline } from '../connection/call-limits.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';

@@ -1,5 +1,5 @@
-import { electionTimeouts } from '../../shared/election-timeout.ts';
-import { count } from '../../shared/quantity.ts';
+import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
+import { count } from '../../shared/text/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { agreementOf } from './agreement.ts';
 import { clockFindings } from './clock-findings.ts';

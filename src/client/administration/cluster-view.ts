@@ -1,9 +1,9 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { scaled } from '../../shared/election-timeout.ts';
+import { within } from '../../shared/async/within.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { Build } from '../../shared/version.ts';
-import { within } from '../../shared/within.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 
 /** These grow with the election timeout of the cluster. */

@@ -1,5 +1,5 @@
-import { count, entriesText, formatContact } from '../../shared/quantity.ts';
-import { wordToPaste } from '../../shared/shell-word.ts';
+import { count, entriesText, formatContact } from '../../shared/text/quantity.ts';
+import { wordToPaste } from '../../shared/text/shell-word.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { type Finding, saveAndStartEmpty, startAgain, startEmpty } from './finding.ts';
 import { isEmptyVoter, isSilent, type ReportedMember } from './member-records.ts';

@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { buildOf, type ClusterView, rpcAddressOf } from './cluster-view.ts';
 
 const limits = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatHostPort, parseEndpoint } from '../../shared/host-port.ts';
+import { formatHostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { NodeAddresses } from './node-calls.ts';
 
 it('knows where clients reach the nodes, unless several give one address', () => {

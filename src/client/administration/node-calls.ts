@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { checkedOptions } from '../check-arguments.ts';
 import {
   type CallLimits,

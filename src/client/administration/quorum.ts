@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { scaled } from '../../shared/election-timeout.ts';
-import { majorityOf } from '../../shared/majority.ts';
-import { count } from '../../shared/quantity.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
+import { count } from '../../shared/text/quantity.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { isSilent, type ReportedMember, raftMember, withholdsVote } from './member-records.ts';
 

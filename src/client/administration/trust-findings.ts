@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { endsSoon } from '../../shared/certificate-validity.ts';
+import { endsSoon } from '../../shared/net/certificate-validity.ts';
 import { type Agreement, agreementOf } from './agreement.ts';
 import {
   type CertificateInForce,

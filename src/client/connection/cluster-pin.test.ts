@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, 
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { TestServer } from '../../../test/support/server/test-server.ts';
 import { clusterService, keysService, kvService } from '../../api/services.ts';
-import { notLeader } from '../../shared/leader-errors.ts';
+import { notLeader } from '../../shared/cluster/leader-errors.ts';
 import { errorOfCall, readErrorOf } from '../routing/call-errors.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection } from './connection.ts';

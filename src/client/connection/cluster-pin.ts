@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http2';
 import { clusterHeader, clusterReasons } from '../../api/cluster-header.ts';
-import { isClusterId } from '../../shared/cluster-identity.ts';
+import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
 
 /**

@@ -1,8 +1,12 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
-import { defectOf, isOfWrongTime, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
+import {
+  defectOf,
+  isOfWrongTime,
+  isVerificationError,
+} from '../../shared/net/certificate-validity.ts';
+import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { publicAuthorities } from '../contexts/connection-environment.ts';
 import { optionNames } from '../option-names.ts';
 import { type ClientSecurity, type TlsSecurity, tlsOptions } from './credentials.ts';

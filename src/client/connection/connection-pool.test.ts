@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { listenOn } from '../../shared/listen.ts';
+import { listenOn } from '../../shared/net/listen.ts';
 import { ConnectionPool } from './connection-pool.ts';
 
 it.each([

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import type { CallLimits } from './call-limits.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection, type Wait } from './connection.ts';

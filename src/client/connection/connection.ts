@@ -4,7 +4,7 @@ import { clusterHeader } from '../../api/cluster-header.ts';
 import { keysService, type Method } from '../../api/services.ts';
 import { isAnswerOfMokv } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { type AttemptControl, type CallLimits, pause } from './call-limits.ts';
 import { type FailedCall, malformedAnswer } from './call-status.ts';
 import type { ClusterPin } from './cluster-pin.ts';

@@ -8,23 +8,23 @@ import {
   type PeerCertificate,
   type SecureContext,
 } from 'node:tls';
-import { timeDefectOf } from '../../shared/certificate-validity.ts';
+import { anyServerName } from '../../shared/cluster/names.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { isMissingFile } from '../../shared/file-error.ts';
-import type { HostPort } from '../../shared/host-port.ts';
-import { anyServerName } from '../../shared/names.ts';
+import { isMissingFile } from '../../shared/files/file-error.ts';
+import { readSmallFileSync } from '../../shared/files/small-file.ts';
 import {
   certificatesIn,
   keyPairIn,
   type PemCertificate,
   secureContextOf,
   tlsPemsOf,
-} from '../../shared/pem.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { refuseSecret } from '../../shared/secret-text.ts';
-import { readSmallFileSync } from '../../shared/small-file.ts';
-import { decodeText } from '../../shared/text.ts';
-import { trustedPemOf } from '../../shared/trusted-authorities.ts';
+} from '../../shared/formats/pem.ts';
+import { decodeText } from '../../shared/formats/text.ts';
+import { timeDefectOf } from '../../shared/net/certificate-validity.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
+import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { refuseSecret } from '../../shared/text/secret-text.ts';
 import { publicAuthorities } from '../contexts/connection-environment.ts';
 import type { ResolvedConnection } from '../contexts/resolve-connection.ts';
 import type { Sourced } from '../contexts/resolve-security.ts';

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { PortForward } from '../../../test/support/processes/port-forward.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { Http2Session, type StreamKind } from './http2-session.ts';
 
 let link: PortForward;

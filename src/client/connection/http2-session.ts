@@ -6,7 +6,7 @@ import {
 } from 'node:http2';
 import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls, type SecureContext } from 'node:tls';
-import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { lostCall } from './call-status.ts';
 import { type ClientSecurity, tlsOptions } from './credentials.ts';
 

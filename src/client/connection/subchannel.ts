@@ -1,5 +1,5 @@
 import type { ClientHttp2Stream, OutgoingHttpHeaders } from 'node:http2';
-import type { HostPort } from '../../shared/host-port.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
 import type { ClientSecurity } from './credentials.ts';
 import { type Attempt, Http2Session, type StreamKind } from './http2-session.ts';
 

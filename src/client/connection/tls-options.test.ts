@@ -8,7 +8,7 @@ import {
   type NewAuthority,
 } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
-import { anyServerName } from '../../shared/names.ts';
+import { anyServerName } from '../../shared/cluster/names.ts';
 import { credentialsOf, tlsOptions } from './credentials.ts';
 
 const now = new Date();

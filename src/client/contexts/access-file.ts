@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { isPlainObject } from '../../shared/check-fields.ts';
-import { isClusterId } from '../../shared/cluster-identity.ts';
+import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
+import { isUserName } from '../../shared/cluster/names.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { isHost, parseHostPort } from '../../shared/host-port.ts';
-import { isUserName } from '../../shared/names.ts';
-import { accessPrefix } from '../../shared/secret-text.ts';
+import { isPlainObject } from '../../shared/formats/check-fields.ts';
+import { isHost, parseHostPort } from '../../shared/net/host-port.ts';
+import { accessPrefix } from '../../shared/text/secret-text.ts';
 
 /**
  * All that one user needs to reach one cluster: a token, or a certificate with its key. It comes from somebody else, so

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { isMissingFile } from '../../shared/file-error.ts';
-import { readSmallFileSync } from '../../shared/small-file.ts';
-import { decodeText } from '../../shared/text.ts';
+import { isMissingFile } from '../../shared/files/file-error.ts';
+import { readSmallFileSync } from '../../shared/files/small-file.ts';
+import { decodeText } from '../../shared/formats/text.ts';
 import type { ConnectionEnvironment } from './connection-environment.ts';
 import type { SavedContexts } from './parse-contexts.ts';
 

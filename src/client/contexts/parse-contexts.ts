@@ -1,17 +1,17 @@
 import { dirname, join, resolve } from 'node:path';
+import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import {
   type Check,
   type Checks,
   checkFields,
   isBoolean,
   isPlainObject,
-} from '../../shared/check-fields.ts';
-import { isClusterId } from '../../shared/cluster-identity.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
-import { parseHostPort, withDefaultPort } from '../../shared/host-port.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { hasSecret } from '../../shared/secret-text.ts';
-import { parseYamlDocument } from '../../shared/yaml.ts';
+} from '../../shared/formats/check-fields.ts';
+import { parseYamlDocument } from '../../shared/formats/yaml.ts';
+import { parseHostPort, withDefaultPort } from '../../shared/net/host-port.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { hasSecret } from '../../shared/text/secret-text.ts';
 import { publicAuthorities } from './connection-environment.ts';
 
 /**

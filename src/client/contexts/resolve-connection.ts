@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { defaultPort, splitEndpoints } from '../../shared/host-port.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { refuseSecret } from '../../shared/secret-text.ts';
+import { defaultPort, splitEndpoints } from '../../shared/net/host-port.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { refuseSecret } from '../../shared/text/secret-text.ts';
 import type { Access } from './access-file.ts';
 import {
   type ConnectionEnvironment,

@@ -3,8 +3,8 @@ import type { mvccpb } from '../../api/gen/etcd.js';
 import { mokv } from '../../api/gen/messages.js';
 import { lengthBytes } from '../../api/record-splitter.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { limits as sizes } from '../../shared/size-limits.ts';
+import { limits as sizes } from '../../shared/keys/size-limits.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { EtcdReader } from './etcd-reader.ts';
 
 const limits = {

@@ -10,11 +10,11 @@ import { etcdserverpb as pb } from '../../api/gen/etcd.js';
 import { type Method, method } from '../../api/services.ts';
 import { errorOfStatus } from '../../api/status.ts';
 import { type ErrorCode, MokvError, messageOf } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
-import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../../shared/pem.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { readSmallFileSync } from '../../shared/small-file.ts';
-import { trustedPemOf } from '../../shared/trusted-authorities.ts';
+import { readSmallFileSync } from '../../shared/files/small-file.ts';
+import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../../shared/formats/pem.ts';
+import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
+import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { EtcdCredentials } from './etcd-credentials.ts';
 
 const limits = {

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { mvccpb, etcdserverpb as pb } from '../../api/gen/etcd.js';
 import { method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { EtcdClient } from './etcd-client.ts';
 
 const limits = {

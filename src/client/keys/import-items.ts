@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
-import { knownFields, mustBe } from '../../shared/check-fields.ts';
+import { afterWrites } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { afterWrites } from '../../shared/leader-errors.ts';
+import { knownFields, mustBe } from '../../shared/formats/check-fields.ts';
 import { bytesOf, checkKey, isDuration, wireNumber } from '../check-arguments.ts';
 import {
   deadlineOf,

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { mustBe } from '../../shared/check-fields.ts';
+import type { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { escapePattern } from '../../shared/key-pattern.ts';
-import type { serialQueue } from '../../shared/serial-queue.ts';
+import { mustBe } from '../../shared/formats/check-fields.ts';
+import { escapePattern } from '../../shared/keys/key-pattern.ts';
 import { bytesOf, checkedOptions, checkedRange, checkKey } from '../check-arguments.ts';
 import { withOneDeadline } from '../connection/call-limits.ts';
 import type {

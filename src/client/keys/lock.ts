@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { mustBe } from '../../shared/formats/check-fields.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { checkedOptions, checkKey } from '../check-arguments.ts';
 import { deadlineOf, timerMsMax } from '../connection/call-limits.ts';
 import type { Bytes, CallOptions, ContactListeners, KeyRange } from '../kv-api.ts';

@@ -1,5 +1,5 @@
 import { type api, mokv } from '../../api/gen/messages.js';
-import { compileContains, compilePattern, literalPrefix } from '../../shared/key-pattern.ts';
+import { compileContains, compilePattern, literalPrefix } from '../../shared/keys/key-pattern.ts';
 
 type Request = mokv.v1.IRangeRequest;
 type Response = mokv.v1.RangeResponse;

@@ -1,8 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
+import { isVerdict } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { isVerdict } from '../../shared/leader-errors.ts';
-import { limits as sizes } from '../../shared/size-limits.ts';
+import { limits as sizes } from '../../shared/keys/size-limits.ts';
 import type { AttemptControl } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { RequestOptions } from '../kv-api.ts';

@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
-import { mayBeInexact } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { wireNumber } from '../check-arguments.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';

@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { accessService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { literalPrefix } from '../../shared/key-pattern.ts';
+import { literalPrefix } from '../../shared/keys/key-pattern.ts';
 import type { KeyRange, MatchOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';

@@ -1,7 +1,12 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
-import { type Check, checkFields, isText, isWholeNumber } from '../../shared/check-fields.ts';
-import { limits } from '../../shared/size-limits.ts';
+import {
+  type Check,
+  checkFields,
+  isText,
+  isWholeNumber,
+} from '../../shared/formats/check-fields.ts';
+import { limits } from '../../shared/keys/size-limits.ts';
 import { checkedDeleteRange, checkGiven } from '../check-arguments.ts';
 import { clientCall } from '../client-call.ts';
 import type { CallOptions, KeyRange } from '../kv-api.ts';

@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { ambiguousTime, clientSkewMsMax } from '../../shared/clock-skew.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { PastTime } from '../../shared/past-time.ts';
+import { ambiguousTime, clientSkewMsMax } from '../../shared/time/clock-skew.ts';
+import type { PastTime } from '../../shared/time/past-time.ts';
 
 type Ask = (time: mokv.v1.IRevisionAtRequest) => Promise<mokv.v1.RevisionAtResponse>;
 

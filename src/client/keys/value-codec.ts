@@ -1,7 +1,7 @@
 import { types } from 'node:util';
-import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { mustBe } from '../../shared/formats/check-fields.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { Bytes } from '../kv-api.ts';
 
 /** How values of one kind are stored. */

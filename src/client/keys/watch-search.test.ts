@@ -3,7 +3,7 @@ import { clusterForEachTest } from '../../../test/support/client/client-cluster.
 import { PortForward } from '../../../test/support/processes/port-forward.ts';
 import type { FakeServer } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { ContactListeners } from '../kv-api.ts';
 import { observe } from './election.ts';
 import { lock } from './lock.ts';

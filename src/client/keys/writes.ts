@@ -1,7 +1,7 @@
 import type { api } from '../../api/gen/messages.js';
 import { keysService, type Method } from '../../api/services.ts';
+import { isVerdict } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { isVerdict } from '../../shared/leader-errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { RequestId, RequestOptions } from '../kv-api.ts';

@@ -1,6 +1,6 @@
 import { errorOfStatus, isAnswerOfMokv, statusCodes as status } from '../../api/status.ts';
+import { absentMember, isVerdict } from '../../shared/cluster/leader-errors.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
-import { absentMember, isVerdict } from '../../shared/leader-errors.ts';
 import { FailedCall } from '../connection/call-status.ts';
 import { isOfOtherCluster } from '../connection/cluster-pin.ts';
 import type { CallOptions } from '../kv-api.ts';

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { PortForward } from '../../../test/support/processes/port-forward.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { KvClient } from '../kv-client.ts';
 import type { ClientState } from './client-state.ts';
 import type { AttemptTrace } from './routed-calls.ts';

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Method } from '../../api/services.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import {
   type CallLimits,
   callTimeoutMs,

@@ -1,5 +1,5 @@
 import { kvService } from '../../api/services.ts';
-import { RepeatedTask } from '../../shared/repeated-task.ts';
+import { RepeatedTask } from '../../shared/async/repeated-task.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import { errorOfCall, readErrorOf } from './call-errors.ts';

@@ -1,4 +1,4 @@
-import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import type { Random } from '../../shared/random.ts';
 import type { PreferredServer } from './call-kinds.ts';
 

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { PortForward } from '../../../test/support/processes/port-forward.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { ClientOptions } from '../kv-client.ts';
 
 const context = clusterForEachTest(3);

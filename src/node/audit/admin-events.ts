@@ -1,8 +1,8 @@
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { jsonOrNothing } from '../../shared/json.ts';
-import { readSmallText } from '../../shared/small-file.ts';
+import { readSmallText } from '../../shared/files/small-file.ts';
+import { jsonOrNothing } from '../../shared/formats/json.ts';
 import type { JournalEvent } from '../observability/journal.ts';
 import { writeDataFile } from '../storage/directory.ts';
 

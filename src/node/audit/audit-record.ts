@@ -1,7 +1,7 @@
 import { appendFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { jsonOrNothing } from '../../shared/json.ts';
-import { readSmallText } from '../../shared/small-file.ts';
+import { readSmallText } from '../../shared/files/small-file.ts';
+import { jsonOrNothing } from '../../shared/formats/json.ts';
 import type { AuditedAct } from '../server/audit.ts';
 
 /** The actor is a user with a certificate, the node itself, or a system user while the node was stopped. */

@@ -6,8 +6,8 @@ import {
   snapshotBytes,
   writeSnapshotFile,
 } from '../../api/snapshot-file.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
-import { onSpareThread } from '../../shared/spare-threads.ts';
+import { fileErrorOf } from '../../shared/files/file-error.ts';
+import { onSpareThread } from '../runtime/spare-threads.ts';
 import type { Reserve } from '../storage/reserve.ts';
 
 /** mokv-SERIES-TIME-INDEX-NODE.snap, and .part after it until the file is verified. */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { readSmallText } from '../../shared/small-file.ts';
+import { readSmallText } from '../../shared/files/small-file.ts';
 import { writeDataFile } from '../storage/directory.ts';
 
 const recordSchema = z.object({

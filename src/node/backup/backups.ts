@@ -1,14 +1,14 @@
 import { once } from 'node:events';
 import type { mokv } from '../../api/gen/messages.js';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
-import { serialQueue } from '../../shared/serial-queue.ts';
 import { version } from '../../shared/version.ts';
 import type { BackupSettings } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
 import type { Journal } from '../observability/journal.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
 import { BackupData } from '../server/backup-data.ts';
 import type { LocalNode } from '../server/local-node.ts';

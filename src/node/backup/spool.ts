@@ -1,7 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { serialQueue } from '../../shared/serial-queue.ts';
 import type { Spool } from '../server/local-node.ts';
 import type { Reserve } from '../storage/reserve.ts';
 import { UnlinkedFile } from '../storage/unlinked-file.ts';

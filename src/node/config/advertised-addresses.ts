@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort, isEveryAddress } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort, isEveryAddress } from '../../shared/net/host-port.ts';
 import type { Place } from './value-rules.ts';
 
 /** Debian's /etc/hosts gives the name of the machine this address, which no other machine reaches. */

@@ -1,9 +1,9 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import { type HostPort, isEveryAddress, isLoopback } from '../../shared/host-port.ts';
-import { listenError } from '../../shared/listen.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { type HostPort, isEveryAddress, isLoopback } from '../../shared/net/host-port.ts';
+import { listenError } from '../../shared/net/listen.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { debianOwnAddress } from './advertised-addresses.ts';
 import { blame } from './blame.ts';
 import type { LoadedConfig } from './load-config.ts';

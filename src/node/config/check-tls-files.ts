@@ -7,16 +7,16 @@ import {
   inspectCertificate,
   mayServe,
 } from '../../pki/inspect-certificate.ts';
+import { anyServerName } from '../../shared/cluster/names.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import {
   endsSoon,
   notAfterOf,
   notBeforeOf,
   validityOf,
-} from '../../shared/certificate-validity.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import { anyServerName } from '../../shared/names.ts';
-import { quoted } from '../../shared/quoted.ts';
+} from '../../shared/net/certificate-validity.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { NodeConfig, NodeSecurity } from './node-config.ts';
 import { readTlsFiles, type TlsContent } from './read-tls-files.ts';
 import { plainTextWarnings } from './warnings.ts';

@@ -1,6 +1,6 @@
 import type { ZodError } from 'zod';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { RawValue } from './config-file.ts';
 import { configKeys, flagNameOf } from './config-keys.ts';
 import { locate, type WrittenValue, wrongValue } from './config-source.ts';

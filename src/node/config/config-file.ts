@@ -1,9 +1,9 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, visit } from 'yaml';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { readSmallFile } from '../../shared/small-file.ts';
-import { decodeText } from '../../shared/text.ts';
-import { parseYamlDocument } from '../../shared/yaml.ts';
+import { readSmallFile } from '../../shared/files/small-file.ts';
+import { decodeText } from '../../shared/formats/text.ts';
+import { parseYamlDocument } from '../../shared/formats/yaml.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 
 const limits = {
   /** Far more than a configuration needs. The YAML parser takes seconds for a megabyte of brackets. */

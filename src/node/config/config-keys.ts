@@ -1,5 +1,5 @@
-import { defaultGossipPort, defaultPort } from '../../shared/host-port.ts';
-import { nodeNameOfHost } from '../../shared/names.ts';
+import { nodeNameOfHost } from '../../shared/cluster/names.ts';
+import { defaultGossipPort, defaultPort } from '../../shared/net/host-port.ts';
 import type { ConfigKey, DefaultSituation } from './config-key.ts';
 import { limitKeys } from './limit-keys.ts';
 import {

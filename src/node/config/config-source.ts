@@ -1,6 +1,6 @@
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
-import { nearestName } from '../../shared/nearest-name.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { nearestName } from '../../shared/text/nearest-name.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { ConfigEntry, RawValue } from './config-file.ts';
 import {
   type ConfigKeyName,

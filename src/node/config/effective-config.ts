@@ -1,4 +1,4 @@
-import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { type ConfigKeyName, configKeyNames } from './config-keys.ts';
 import { describeSource } from './config-source.ts';
 import type { LoadedConfig } from './load-config.ts';

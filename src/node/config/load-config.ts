@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import { openFilesMax } from '../../shared/open-files.ts';
 import { budgetOf, stateLimitsOf } from '../memory/budget.ts';
 import { findMemory } from '../memory/find-memory.ts';
+import { openFilesMax } from '../runtime/open-files.ts';
 import { advertisedValues } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
 import { readConfigFile } from './config-file.ts';

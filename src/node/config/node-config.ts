@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { DEFAULT_CIPHERS } from 'node:tls';
-import { type HostPort, isEveryAddress } from '../../shared/host-port.ts';
-import type { TlsProtocol } from '../../shared/tls-protocol.ts';
+import { type HostPort, isEveryAddress } from '../../shared/net/host-port.ts';
 import type { StateLimits } from '../kv/state-limits.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { FoundMemory } from '../memory/find-memory.ts';
+import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { AdvertisedValues } from './advertised-addresses.ts';
 import type { ConfigKeyName, ConfigValue } from './config-keys.ts';
 import type { ConfigSources } from './config-source.ts';

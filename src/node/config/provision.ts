@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { builtInProfiles } from '../../pki/profiles.ts';
-import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
-import { isEveryAddress } from '../../shared/host-port.ts';
+import { errnoCodeOf, fileErrorOf } from '../../shared/files/file-error.ts';
+import { isEveryAddress } from '../../shared/net/host-port.ts';
 import type { LoadedConfig } from './load-config.ts';
 
 /**

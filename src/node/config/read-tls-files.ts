@@ -2,6 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { chainAbove, firstToEnd, isSameAuthority, lastToEnd } from '../../pki/certificate-chain.ts';
 import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { readPemFile } from '../../shared/files/small-file.ts';
 import {
   certificatesIn,
   isPrivateKey,
@@ -10,10 +11,9 @@ import {
   parsePem,
   secureContextOf,
   tlsPemsOf,
-} from '../../shared/pem.ts';
-import { readPemFile } from '../../shared/small-file.ts';
-import type { TlsProtocol } from '../../shared/tls-protocol.ts';
-import { trustedPemOf } from '../../shared/trusted-authorities.ts';
+} from '../../shared/formats/pem.ts';
+import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
+import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { TlsFiles } from './node-config.ts';
 
 const limits = { keyBytesMax: 1024 * 1024 } as const;

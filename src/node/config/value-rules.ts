@@ -1,16 +1,16 @@
 import { getCiphers } from 'node:tls';
 import * as z from 'zod';
-import { isClusterId } from '../../shared/cluster-identity.ts';
-import { electionTimeouts } from '../../shared/election-timeout.ts';
+import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
+import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
+import { isNodeName, nodeNameRule } from '../../shared/cluster/names.ts';
 import {
   type HostPort,
   isEveryAddress,
   isHost,
   parseHostPort,
   parsePort,
-} from '../../shared/host-port.ts';
-import { isNodeName, nodeNameRule } from '../../shared/names.ts';
-import { bytesOfSize, millisecondsOf } from '../../shared/quantity.ts';
+} from '../../shared/net/host-port.ts';
+import { bytesOfSize, millisecondsOf } from '../../shared/text/quantity.ts';
 
 const limits = {
   /** Gossip needs less time to declare a member as failed, and a node to restart. */

@@ -1,5 +1,5 @@
-import { formatHostPort, isLoopback } from '../../shared/host-port.ts';
-import { formatBytes } from '../../shared/quantity.ts';
+import { formatHostPort, isLoopback } from '../../shared/net/host-port.ts';
+import { formatBytes } from '../../shared/text/quantity.ts';
 import { stateBytesMin } from '../kv/state-limits.ts';
 import { longLivedBytesOf, storeBudgetOf, storeBytesMin } from '../memory/budget.ts';
 import { wayToMoreMemory } from '../memory/check-fit.ts';

@@ -1,6 +1,6 @@
 import { throwUncaught } from '../../shared/errors.ts';
-import type { Logger } from '../../shared/logger.ts';
 import type { LineReceiver, LogLevel } from '../observability/logger.ts';
+import type { Logger } from '../runtime/logger.ts';
 
 export interface LogRecord {
   readonly level: LogLevel;

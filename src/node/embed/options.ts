@@ -1,3 +1,4 @@
+import { MokvError } from '../../shared/errors.ts';
 import {
   type Check,
   isFunction,
@@ -5,10 +6,9 @@ import {
   isWholeNumber,
   meantField,
   mustBe,
-} from '../../shared/check-fields.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { isOtherSpelling, isSlip, nearestName } from '../../shared/nearest-name.ts';
-import { quoted } from '../../shared/quoted.ts';
+} from '../../shared/formats/check-fields.ts';
+import { isOtherSpelling, isSlip, nearestName } from '../../shared/text/nearest-name.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { configFileKey, configKeyNames } from '../config/config-keys.ts';
 import { logLevels } from '../observability/logger.ts';
 import type { LogTarget } from './log-target.ts';

@@ -1,6 +1,6 @@
 import { mokv } from '../../api/gen/messages.js';
 import { StrictReader } from '../../api/strict-reader.ts';
-import { bufferOf } from '../../shared/byte-string.ts';
+import { bufferOf } from '../../shared/keys/byte-string.ts';
 import type { CallEnding, ForwardedCall } from '../server/grpc/leader-calls.ts';
 
 /** A call as it arrives at the leader. */

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorOfCallStatus } from '../../api/status-of-error.ts';
+import { notLeader } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { notLeader } from '../../shared/leader-errors.ts';
 import type { Leader } from '../raft/output.ts';
 import type { Gate } from '../server/grpc/call-context.ts';
 import { ForwardedCalls } from '../server/grpc/forwarded-calls.ts';

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
+import { leaderChange, leaderLost } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { leaderChange, leaderLost } from '../../shared/leader-errors.ts';
-import { onRetired } from '../../shared/retired-connection.ts';
+import { onRetired } from '../runtime/retired-connection.ts';
 import { type CallEnding, type ForwardedCall, failureOf } from '../server/grpc/leader-calls.ts';
 import { decodeEnding, encodeCall } from './call-messages.ts';
 import { MessageSocket } from './message-socket.ts';

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { scaled } from '../../shared/election-timeout.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
 import type { Leader } from '../raft/output.ts';
 import type { CallEnding, ForwardedCall } from '../server/grpc/leader-calls.ts';
 import type { LocalNode } from '../server/local-node.ts';

@@ -3,10 +3,10 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
-import { type HostPort, isEveryAddress } from '../../shared/host-port.ts';
 import { invariant } from '../../shared/invariant.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { type HostPort, isEveryAddress } from '../../shared/net/host-port.ts';
 import { debianOwnAddress, ownAddress } from '../config/advertised-addresses.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { Endpoint } from './core/messages.ts';
 import { bytesOfIp } from './transport/ip-address.ts';
 

@@ -1,5 +1,5 @@
-import type { Logger } from '../../shared/logger.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { EventLimiter } from '../transport/transport-event.ts';
 import type { GossipEvent, Member } from './core/output.ts';
 import type { GossipTransportEvent } from './transport/gossip-transport.ts';

@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
+import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { HostPort } from '../../shared/host-port.ts';
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
-import { serialQueue } from '../../shared/serial-queue.ts';
-import { within } from '../../shared/within.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { advertisedEndpoint, endpointOf, endpointsOf } from './addresses.ts';
 import { limits as clockLimits } from './core/clock.ts';
 import { encodeMessage } from './core/codec/memberlist-codec.ts';

@@ -1,9 +1,9 @@
 import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { jsonOrNothing } from '../../shared/json.ts';
-import { replaceFiles } from '../../shared/replace-files.ts';
-import { withConfigurationFile } from '../../shared/spare-threads.ts';
-import { decodeText } from '../../shared/text.ts';
+import { replaceFiles } from '../../shared/files/replace-files.ts';
+import { jsonOrNothing } from '../../shared/formats/json.ts';
+import { decodeText } from '../../shared/formats/text.ts';
+import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import { Keyring } from './transport/keyring.ts';
 
 const limits = { fileBytesMax: 64 * 1024 } as const;

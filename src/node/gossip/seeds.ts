@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
-import { formatHostPort, type HostPort, isLoopback } from '../../shared/host-port.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { formatHostPort, type HostPort, isLoopback } from '../../shared/net/host-port.ts';
 import { debianOwnAddress } from '../config/advertised-addresses.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { Endpoint } from './core/messages.ts';
 import { endpointText, ipOf } from './transport/ip-address.ts';
 

@@ -1,10 +1,10 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import type { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
-import { parseHostPort } from '../../shared/host-port.ts';
-import { Interval } from '../../shared/interval.ts';
-import { privateMode, replaceFiles } from '../../shared/replace-files.ts';
-import { readSmallText } from '../../shared/small-file.ts';
+import { fileErrorOf, isMissingFile } from '../../shared/files/file-error.ts';
+import { privateMode, replaceFiles } from '../../shared/files/replace-files.ts';
+import { readSmallText } from '../../shared/files/small-file.ts';
+import { parseHostPort } from '../../shared/net/host-port.ts';
+import { Interval } from '../runtime/interval.ts';
 import type { Endpoint } from './core/messages.ts';
 import type { RestoredGossip, SnapshotRecord } from './core/output.ts';
 import { bytesOfIp, endpointText } from './transport/ip-address.ts';

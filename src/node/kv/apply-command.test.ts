@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listed } from '../../../test/support/kv/store-model.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
 import { Store } from './store.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { ClientSessions, type RequestMoment, type SessionsView } from './client-sessions.ts';
 import type { CommandOutcome, LoggedRequest } from './commands/command.ts';

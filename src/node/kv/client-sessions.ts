@@ -1,7 +1,7 @@
-import { type ByteString, bytesOf } from '../../shared/byte-string.ts';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { copyOfPart } from '../../shared/stored-bytes.ts';
+import { type ByteString, bytesOf } from '../../shared/keys/byte-string.ts';
+import { copyOfPart } from '../../shared/keys/stored-bytes.ts';
 import type {
   CommandOutcome,
   LoggedRequest,

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-batches.ts';
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
-import { countItem, emptyBackupSize } from '../../shared/backup-size.ts';
+import { countItem, emptyBackupSize } from '../../shared/keys/backup-size.ts';
 import { encodeBatch } from './commands/command-codec.ts';
 import { itemFootprint, leastFootprintOf, withLeases } from './footprint.ts';
 import { Store } from './store.ts';

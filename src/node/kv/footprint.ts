@@ -1,5 +1,5 @@
-import type { BackupSize, ItemTotals } from '../../shared/backup-size.ts';
-import { stringBytesMax } from '../../shared/stored-bytes.ts';
+import type { BackupSize, ItemTotals } from '../../shared/keys/backup-size.ts';
+import { stringBytesMax } from '../../shared/keys/stored-bytes.ts';
 import { pageWasteMax } from './tree/leaf-items.ts';
 import type { ItemShape } from './tree/packed-item.ts';
 

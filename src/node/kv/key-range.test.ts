@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import {
   contains,
   covers,

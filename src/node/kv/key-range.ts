@@ -1,4 +1,4 @@
-import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOfText } from '../../shared/keys/byte-string.ts';
 
 /** The keys from `start` to before `end` in byte order. Without `end` the range reaches to the last key. */
 export interface KeyRange {

@@ -1,5 +1,5 @@
-import { type ByteString, copyOf } from '../../shared/byte-string.ts';
-import type { StoredBytes } from '../../shared/stored-bytes.ts';
+import { type ByteString, copyOf } from '../../shared/keys/byte-string.ts';
+import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
 import type { LoggedOf, Refused, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
 import { incremented, type NoCounter } from './commands/increment.ts';

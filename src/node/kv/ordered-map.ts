@@ -1,5 +1,5 @@
 import { BTreeEx as BTree } from 'sorted-btree/extended/index.js';
-import type { ByteString } from '../../shared/byte-string.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 
 /** A map in the order of its keys, with an O(1) copy-on-write clone. */
 export type OrderedMap<Key, Value> = BTree<Key, Value>;

@@ -1,4 +1,4 @@
-import type { ByteString } from '../../shared/byte-string.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 
 /** Users and clients are UTF-8, which never has this byte. */
 const separator = '\xff';

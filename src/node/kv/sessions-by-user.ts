@@ -1,5 +1,5 @@
-import type { ByteString } from '../../shared/byte-string.ts';
 import { invariant } from '../../shared/invariant.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { byTimeAndId, type Timed, TimeOrder } from './ordered-map.ts';
 
 /** The sessions of one user's clients. Both queues begin with the client that was seen the longest time ago. */

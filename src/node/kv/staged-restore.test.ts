@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { raiseVersion } from '../../../test/support/kv/store-model.ts';
-import { byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
+import { byteStringOfText, bytesOf } from '../../shared/keys/byte-string.ts';
 import type { Command, StagedKey } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
 import { StagedRecordsWriter } from './commands/staged-records.ts';

@@ -1,4 +1,4 @@
-import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command, LoggedOf, StagedLease } from './commands/command.ts';
 import { readStagedRecords } from './commands/staged-records.ts';
 import { type StoreFootprint, together, withLeases } from './footprint.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { byteStringOfText as text } from '../../shared/byte-string.ts';
+import { byteStringOfText as text } from '../../shared/keys/byte-string.ts';
 import { authorOf, stampOf } from './stamp.ts';
 
 it('keeps the longest note and changeset within the size that 0.3.0 restores', () => {

@@ -1,6 +1,6 @@
-import { type ByteString, byteStringOf, bytesOf, textOf } from '../../shared/byte-string.ts';
-import { changesetBytesMax } from '../../shared/changeset.ts';
-import { limits as sizes } from '../../shared/size-limits.ts';
+import { type ByteString, byteStringOf, bytesOf, textOf } from '../../shared/keys/byte-string.ts';
+import { changesetBytesMax } from '../../shared/keys/changeset.ts';
+import { limits as sizes } from '../../shared/keys/size-limits.ts';
 
 /**
  * The author of a change, as the store holds it: the time in 6 bytes, the user, the note after a NUL, and the changeset

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { applyBatches, raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command } from './commands/command.ts';
 import { encodeSnapshot } from './snapshot/snapshot-writer.ts';
 import { defaultStateLimits } from './state-limits.ts';

@@ -1,4 +1,4 @@
-import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
+import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { ClientSessions, type SessionsView } from './client-sessions.ts';
 import type { CommandOutcome } from './commands/command.ts';
 import { type HistoryState, noHistory, type RevisionChange } from './history/history.ts';

@@ -17,8 +17,8 @@ import {
   StoreModel,
   withSortedKeys,
 } from '../../../test/support/kv/store-model.ts';
-import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
+import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { encodeBatch, encodeSingle } from './commands/command-codec.ts';
 import { SnapshotReader } from './snapshot/snapshot-reader.ts';

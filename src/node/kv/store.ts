@@ -1,11 +1,11 @@
-import type { ByteString } from '../../shared/byte-string.ts';
 import {
   type ClusterIdentity,
   clusterVersions,
   decodeClusterIdentity,
   identityAfter,
-} from '../../shared/cluster-identity.ts';
+} from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { applyCommand, expireUsedKeys } from './apply-command.ts';
 import type { ClientSession, ClientSessions } from './client-sessions.ts';
 import type {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { newStore } from '../../../test/support/kv/past-model.ts';
-import { byteStringOfText as text } from '../../shared/byte-string.ts';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { byteStringOfText as text } from '../../shared/keys/byte-string.ts';
 import type { Command, TransactionOperation, Write } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
 import type { Store } from './store.ts';

@@ -1,6 +1,6 @@
-import { type ByteString, byteStringOf } from '../../shared/byte-string.ts';
 import { invariant } from '../../shared/invariant.ts';
-import type { StoredBytes } from '../../shared/stored-bytes.ts';
+import { type ByteString, byteStringOf } from '../../shared/keys/byte-string.ts';
+import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
 import type {
   RangeRead,
   Refused,

@@ -1,7 +1,6 @@
-import { scaled } from '../../shared/election-timeout.ts';
-import { formatHostPort, isLoopback } from '../../shared/host-port.ts';
-import type { Logger } from '../../shared/logger.ts';
-import { majorityOf } from '../../shared/majority.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
+import { formatHostPort, isLoopback } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
@@ -12,6 +11,7 @@ import {
 } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { foundersTagOf, gossipTags, knowsCluster } from './reconcile-steps.ts';
 
 /** All but `pollMs` grow with the election timeout. */

@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
 import type { Replica } from '../replica/replica.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 
 const limits = { pollMs: 500 } as const;

@@ -1,10 +1,10 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { type HostPort, parseHostPort } from '../../shared/host-port.ts';
-import { poll } from '../../shared/poll.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { GossipEvent, Member } from '../gossip/core/output.ts';
 import type { GossipNode } from '../gossip/gossip-node.ts';
 import { endpointText } from '../gossip/transport/ip-address.ts';
+import { poll } from '../runtime/poll.ts';
 import type {
   GossipOperations,
   JoinOutcome,

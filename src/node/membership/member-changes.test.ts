@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
-import { byteStringOfText as bytes } from '../../shared/byte-string.ts';
+import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
 import { MemberChanges } from './member-changes.ts';
 

@@ -1,13 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
-import { scaled } from '../../shared/election-timeout.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { absentMember, notLeader } from '../../shared/cluster/leader-errors.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
+import { checkNodeName } from '../../shared/cluster/names.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { parseHostPort } from '../../shared/host-port.ts';
-import { absentMember, notLeader } from '../../shared/leader-errors.ts';
-import { majorityOf } from '../../shared/majority.ts';
-import { checkNodeName } from '../../shared/names.ts';
-import { poll } from '../../shared/poll.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { parseHostPort } from '../../shared/net/host-port.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import {
   type Server,
   type ServerId,
@@ -20,6 +19,7 @@ import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { isReachable, okToStop, type StopVerdict } from '../raft/voter-health.ts';
 import { errorOfRefusal } from '../replica/proposals.ts';
 import type { Replica } from '../replica/replica.ts';
+import { poll } from '../runtime/poll.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
 

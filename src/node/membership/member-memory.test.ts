@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { applyBatches, raiseVersion } from '../../../test/support/kv/store-model.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { loadConfig } from '../config/load-config.ts';
 import type { Command } from '../kv/commands/command.ts';
 import { Store } from '../kv/store.ts';

@@ -1,6 +1,4 @@
-import { clusterVersions } from '../../shared/cluster-identity.ts';
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import {
   areSameLimits,
@@ -18,6 +16,8 @@ import {
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { StoreSummary } from '../replica/store-summary.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { GossipAccess } from './gossip-access.ts';
 import { gossipTags, isOfOtherCluster, joinTokenOf } from './reconcile-steps.ts';
 import type { GossipPool } from './reconciler.ts';

@@ -1,13 +1,13 @@
-import { scaled } from '../../shared/election-timeout.ts';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
-import { serialQueue } from '../../shared/serial-queue.ts';
 import { commit, version } from '../../shared/version.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { isBootstrapPending } from './bootstrap.ts';
 import { findDeadServer } from './dead-server.ts';
 import type { MemberChanges } from './member-changes.ts';

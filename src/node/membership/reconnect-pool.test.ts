@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
-import { formatHostPort } from '../../shared/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';

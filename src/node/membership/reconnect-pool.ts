@@ -1,11 +1,11 @@
 import { messageOf } from '../../shared/errors.ts';
-import { type HostPort, parseHostPort } from '../../shared/host-port.ts';
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { ipOf } from '../gossip/transport/ip-address.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { Peer } from '../transport/dial-peer.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { readSmallText } from '../../shared/small-file.ts';
+import { readSmallText } from '../../shared/files/small-file.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { RaftStatus } from '../raft/status.ts';

@@ -1,8 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import { scaled } from '../../shared/election-timeout.ts';
-import type { Logger } from '../../shared/logger.ts';
-import { majorityOf } from '../../shared/majority.ts';
-import { poll } from '../../shared/poll.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { Readiness } from '../observability/readiness.ts';
 import { diskMs } from '../raft/current.ts';
@@ -10,6 +8,8 @@ import { isVoter, votersOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { isReachable } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { poll } from '../runtime/poll.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 
 /** A handover has two phases: the target catches up, and then it is elected and commits its first entry. */

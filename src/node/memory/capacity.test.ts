@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { byteStringOfText } from '../../shared/byte-string.ts';
-import { formatChangesetId } from '../../shared/changeset.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
+import { formatChangesetId } from '../../shared/keys/changeset.ts';
 import { type Footprint, itemFootprint } from '../kv/footprint.ts';
 import { stampOf } from '../kv/stamp.ts';
 import { budgetOf, stateLimitsOf, storeBudgetOf } from './budget.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { formatBytes } from '../../shared/quantity.ts';
+import { formatBytes } from '../../shared/text/quantity.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import type { FoundMemory } from './find-memory.ts';
 

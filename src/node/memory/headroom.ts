@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { Interval } from '../../shared/interval.ts';
+import { Interval } from '../runtime/interval.ts';
 import { usedBytes } from './collector.ts';
 import type { MemoryPool } from './pool.ts';
 import { trimAllocator } from './trim-allocator.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { applyBatches, raiseVersion } from '../../../test/support/kv/store-model.ts';
 import { poolWithPinnedLimit } from '../../../test/support/server/memory-pool.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { Store } from '../kv/store.ts';
 import { treesOf } from '../kv/store-state.ts';
 import { PinnedViews } from './pinned-views.ts';

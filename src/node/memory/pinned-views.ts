@@ -1,5 +1,5 @@
+import { overloaded } from '../../shared/cluster/leader-errors.ts';
 import type { MokvError } from '../../shared/errors.ts';
-import { overloaded } from '../../shared/leader-errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { Tree } from '../kv/tree/unshared-bytes.ts';
 import type { MemoryPool } from './pool.ts';

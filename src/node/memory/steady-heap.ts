@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
-import { alignedMs } from '../../shared/interval.ts';
+import { alignedMs } from '../runtime/interval.ts';
 import type { MemoryBudget } from './budget.ts';
 import { Collector, newSpaceBytesMax, type UsedBytes, usedBytes } from './collector.ts';
 

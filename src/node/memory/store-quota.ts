@@ -1,7 +1,7 @@
+import { overloaded } from '../../shared/cluster/leader-errors.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { withoutStack } from '../../shared/errors.ts';
-import { overloaded } from '../../shared/leader-errors.ts';
-import { formatBytes } from '../../shared/quantity.ts';
+import { formatBytes } from '../../shared/text/quantity.ts';
 import type { StoreFootprint } from '../kv/footprint.ts';
 import type { Retention } from '../kv/retention/retention.ts';
 import type { StoreCeiling } from '../kv/state-limits.ts';

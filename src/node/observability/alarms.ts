@@ -1,5 +1,5 @@
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { Journal } from './journal.ts';
 
 const limits = {

@@ -1,5 +1,5 @@
-import { Interval } from '../../shared/interval.ts';
-import { configurationFileInUse } from '../../shared/spare-threads.ts';
+import { Interval } from '../runtime/interval.ts';
+import { configurationFileInUse } from '../runtime/spare-threads.ts';
 import type { Alarms } from './alarms.ts';
 import type { NodeLogger } from './logger.ts';
 

@@ -1,9 +1,9 @@
 import { close, constants, fstat, open, type Stats, write } from 'node:fs';
 import { open as openHandle, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import { privateMode } from '../../shared/replace-files.ts';
-import { serialQueue } from '../../shared/serial-queue.ts';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { privateMode } from '../../shared/files/replace-files.ts';
 import type { Reserve } from '../storage/reserve.ts';
 
 const openFile = promisify(open);

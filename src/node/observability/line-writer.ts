@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { within } from '../../shared/async/within.ts';
 import { messageOf } from '../../shared/errors.ts';
-import type { OnThread } from '../../shared/spare-threads.ts';
-import { within } from '../../shared/within.ts';
+import type { OnThread } from '../runtime/spare-threads.ts';
 import type { LineFile } from './line-file.ts';
 
 const limits = {

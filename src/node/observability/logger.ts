@@ -1,9 +1,9 @@
 import pino, { type DestinationStream } from 'pino';
 import { prettyFactory } from 'pino-pretty';
-import type { Logger } from '../../shared/logger.ts';
-import { onLogThread } from '../../shared/spare-threads.ts';
-import { within } from '../../shared/within.ts';
+import { within } from '../../shared/async/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { onLogThread } from '../runtime/spare-threads.ts';
 import type { Reserve } from '../storage/reserve.ts';
 import { LineFile } from './line-file.ts';
 import { LineWriter } from './line-writer.ts';

@@ -1,5 +1,5 @@
 import { createHistogram, performance } from 'node:perf_hooks';
-import { alignedMs } from '../../shared/interval.ts';
+import { alignedMs } from '../runtime/interval.ts';
 import type { MetricFamily } from './metric-families.ts';
 
 const limits = {

@@ -1,8 +1,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { Registry } from 'prom-client';
 import { messageOf } from '../../shared/errors.ts';
-import { listenOn } from '../../shared/listen.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { listenOn } from '../../shared/net/listen.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { LoopDelay } from './loop-delay.ts';
 import { registerFamilies } from './metric-families.ts';
 import { processMetrics } from './metrics.ts';

@@ -1,5 +1,5 @@
 import { clusterReasons } from '../../api/cluster-header.ts';
-import { leaderChange, overload } from '../../shared/leader-errors.ts';
+import { leaderChange, overload } from '../../shared/cluster/leader-errors.ts';
 
 /** `ok`: it got its answer, which may be no. `refused`: the caller is at fault. `failed`: the cluster is. */
 export type Outcome = 'ok' | 'refused' | 'failed';

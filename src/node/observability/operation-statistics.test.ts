@@ -3,8 +3,8 @@ import { until } from '../../../test/support/poll.ts';
 import { keysService } from '../../api/services.ts';
 import { statusCodes } from '../../api/status.ts';
 import { statusOf } from '../../api/status-of-error.ts';
+import { notLeader } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { notLeader } from '../../shared/leader-errors.ts';
 import { errorOfRefusal } from '../replica/proposals.ts';
 import { Statistics, type StatisticsBucket } from './operation-statistics.ts';
 

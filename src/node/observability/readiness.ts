@@ -1,6 +1,6 @@
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
 import type { RaftStatus } from '../raft/status.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { lagText } from './progress-alarms.ts';
 
 const limits = {

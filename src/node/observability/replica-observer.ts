@@ -1,8 +1,8 @@
-import type { Logger } from '../../shared/logger.ts';
 import type { Store } from '../kv/store.ts';
 import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
 import type { RaftEvent, RoleName } from '../raft/output.ts';
 import type { ReplicaObserver } from '../replica/ports.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { Journal } from './journal.ts';
 import type { ElectionCause, Metrics } from './metrics.ts';
 

@@ -1,6 +1,6 @@
 import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
-import { within } from '../../shared/within.ts';
+import { within } from '../../shared/async/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Alarms } from './alarms.ts';

@@ -1,4 +1,4 @@
-import { formatBytes } from '../../shared/quantity.ts';
+import { formatBytes } from '../../shared/text/quantity.ts';
 import { wayToMoreMemory } from '../memory/check-fit.ts';
 import type { FoundMemory } from '../memory/find-memory.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';

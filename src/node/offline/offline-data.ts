@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
+import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import type { Store } from '../kv/store.ts';
 import { type Entry, entryTypes } from '../raft/entry.ts';
 import type { Server } from '../raft/membership/configuration.ts';

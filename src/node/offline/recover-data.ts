@@ -3,7 +3,7 @@ import {
   type ClusterIdentity,
   clusterVersions,
   newClusterId,
-} from '../../shared/cluster-identity.ts';
+} from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import { type AuditRecord, OfflineRecords } from '../audit/audit-record.ts';

@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { clusterVersions, newClusterId } from '../../shared/cluster-identity.ts';
+import { clusterVersions, newClusterId } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort } from '../../shared/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { raiseRevisions } from '../kv/snapshot/raise-revisions.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';

@@ -1,4 +1,4 @@
-import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
+import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import type { Configuration, ServerId } from './membership/configuration.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { majorityOf } from '../../shared/majority.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
 import { commitBound } from './current.ts';
 import { votersOf } from './membership/configuration.ts';
 import { type AppendEntriesResponse, isBusy } from './messages.ts';

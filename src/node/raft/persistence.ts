@@ -1,4 +1,4 @@
-import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
+import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { Entry, SnapshotMeta } from './entry.ts';
 import type { Log } from './log.ts';

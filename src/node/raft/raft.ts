@@ -1,4 +1,4 @@
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { advanceClock, tickClock } from './clock.ts';

@@ -1,4 +1,4 @@
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { displacedFrom } from './membership/relocation.ts';
 import type { RaftRequest, RaftResponse } from './messages.ts';
 import { knownCluster, type RaftState } from './state.ts';

@@ -1,4 +1,4 @@
-import { electionTimeouts } from '../../shared/election-timeout.ts';
+import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { entryOverheadBytes } from './log.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { type ClusterIdentity, clusterVersions } from '../../shared/cluster-identity.ts';
+import { type ClusterIdentity, clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import type { Random } from '../../shared/random.ts';
 import type { SnapshotMeta } from './entry.ts';
 import type { Lag } from './lag.ts';

@@ -1,4 +1,4 @@
-import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
+import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { commitBound, isCurrent, isUnreached } from './current.ts';
 import { hasSlowDisk } from './give-way.ts';
 import { isBlank } from './membership/blank.ts';

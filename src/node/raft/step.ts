@@ -2,7 +2,7 @@ import {
   type ClusterIdentity,
   clusterVersions,
   decodeClusterIdentity,
-} from '../../shared/cluster-identity.ts';
+} from '../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { onAppendEntries } from './append.ts';
 import { onPreVoteResponse, onVoteResponse } from './election.ts';

@@ -1,4 +1,4 @@
-import { electionTimeouts } from '../../shared/election-timeout.ts';
+import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { serverOf } from './membership/configuration.ts';
 import type { AppendEntries, RaftResponse } from './messages.ts';
 import { withElectionTimeout } from './settings.ts';

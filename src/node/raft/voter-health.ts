@@ -1,4 +1,4 @@
-import { majorityOf } from '../../shared/majority.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
 import { type ServerId, votersOf } from './membership/configuration.ts';
 import type { PeerStatus, RaftStatus } from './status.ts';
 

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { fixedQuota } from '../../../test/support/server/quota.ts';
 import { noSpools } from '../../../test/support/server/spools.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';

@@ -1,5 +1,5 @@
+import { loadingSnapshot } from '../../shared/cluster/leader-errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { loadingSnapshot } from '../../shared/leader-errors.ts';
 import type { CommandOutcome } from '../kv/commands/command.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import { AppliedHashes } from '../kv/running-hash.ts';

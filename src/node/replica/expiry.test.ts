@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { Store } from '../kv/store.ts';
 import { noBytes } from '../raft/entry.ts';

@@ -1,4 +1,4 @@
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import type { Command } from '../kv/commands/command.ts';
 import { isOneKey } from '../kv/key-range.ts';
 import type { Store } from '../kv/store.ts';

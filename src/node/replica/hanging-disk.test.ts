@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
 import type { MokvError } from '../../shared/errors.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 
 it('a former leader whose disk hangs lets no writer wait for it', () => {
   const harness = new ReplicaHarness(['n1', 'n2', 'n3']);

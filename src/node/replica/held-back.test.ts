@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ByteString } from '../../shared/byte-string.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 import type { Command, TransactionOperation } from '../kv/commands/command.ts';
 import { HeldBack } from './held-back.ts';
 

@@ -1,4 +1,4 @@
-import type { ByteString } from '../../shared/byte-string.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 import type { Command, TransactionOperation } from '../kv/commands/command.ts';
 import { contains, type KeyRange } from '../kv/key-range.ts';
 import { operationsOf } from '../kv/transaction.ts';

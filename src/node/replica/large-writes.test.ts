@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 
 const large = 1024 * 1024;
 let harness: ReplicaHarness;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { Proposals } from './proposals.ts';
 
 it('lets small commands overtake large ones, but none of their own sequence or key', () => {

@@ -1,13 +1,13 @@
-import { clusterVersions } from '../../shared/cluster-identity.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { invariant } from '../../shared/invariant.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import {
   leaderChange,
   leaderLost,
   notLeader,
   notYet,
   overloaded,
-} from '../../shared/leader-errors.ts';
+} from '../../shared/cluster/leader-errors.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { invariant } from '../../shared/invariant.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
 import { unknownIn } from '../kv/commands/command-versions.ts';

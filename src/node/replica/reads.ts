@@ -1,5 +1,5 @@
+import { leaderChange, notLeader, overloaded } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { leaderChange, notLeader, overloaded } from '../../shared/leader-errors.ts';
 import type { ReadOutcome } from '../raft/output.ts';
 import type { Done } from './ports.ts';
 import { stopping } from './proposals.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
-import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { decodeCommands, encodeBatch, encodeSingle } from '../kv/commands/command-codec.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';

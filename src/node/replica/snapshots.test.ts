@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command } from '../kv/commands/command.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import { defaultRaftSettings, withLogBytes } from '../raft/settings.ts';

@@ -1,4 +1,4 @@
-import { loadingSnapshot } from '../../shared/leader-errors.ts';
+import { loadingSnapshot } from '../../shared/cluster/leader-errors.ts';
 import type { Store } from '../kv/store.ts';
 
 /**

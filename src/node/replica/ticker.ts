@@ -1,4 +1,4 @@
-import { Interval } from '../../shared/interval.ts';
+import { Interval } from '../runtime/interval.ts';
 
 const limits = {
   intervalMs: 50,

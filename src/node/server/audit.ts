@@ -1,6 +1,6 @@
 import type { PeerCertificate } from 'node:tls';
-import type { ByteString } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { contains, intersection, type KeyRange, rangeOfName } from '../kv/key-range.ts';
 
 /** What something was done to, by its names; never a value or a secret. */

@@ -1,6 +1,6 @@
-import type { ByteString } from '../../shared/byte-string.ts';
+import { overloaded } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { overloaded } from '../../shared/leader-errors.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { rangeOfPrefix } from '../kv/key-range.ts';
 import { drainKeys } from '../kv/snapshot/snapshot-writer.ts';
 import { type StoreView, treesOf } from '../kv/store-state.ts';

@@ -1,4 +1,4 @@
-import type { ByteString } from '../../shared/byte-string.ts';
+import type { ByteString } from '../../shared/keys/byte-string.ts';
 import type { ClientSession } from '../kv/client-sessions.ts';
 import type { Command, CommandOutcome, Query, RequestKey } from '../kv/commands/command.ts';
 import type { History, RevisionChange } from '../kv/history/history.ts';

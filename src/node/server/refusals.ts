@@ -1,7 +1,7 @@
-import { textOf } from '../../shared/byte-string.ts';
+import { outvotedNode } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { outvotedNode } from '../../shared/leader-errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { textOf } from '../../shared/keys/byte-string.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { isOneKey, type KeyRange, rangeOfPrefix } from '../kv/key-range.ts';
 import type { LocalNode } from './local-node.ts';
 

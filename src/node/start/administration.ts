@@ -1,8 +1,8 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { Interval } from '../../shared/interval.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { logLevels } from '../observability/logger.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
+import { Interval } from '../runtime/interval.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
 import { certificateInfos } from '../tls/certificate-reports.ts';
 import { promised } from './local-node.ts';

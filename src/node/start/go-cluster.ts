@@ -1,11 +1,11 @@
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { keysOfGoBatch } from '../../shared/go-batch.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { keysOfGoBatch } from '../../shared/msgpack/go-batch.ts';
 import { decodeCommands } from '../kv/commands/command-codec.ts';
 import { unknownIn } from '../kv/commands/command-versions.ts';
 import { entryTypes } from '../raft/entry.ts';
 import type { AppendEntries } from '../raft/messages.ts';
+import type { Logger } from '../runtime/logger.ts';
 
 const hint =
   "copy its keys to a new cluster with 'mokv export --keys-from DIR' and 'mokv import' (docs/from-mokv.md)";

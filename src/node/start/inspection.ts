@@ -1,8 +1,8 @@
 import { MokvError } from '../../shared/errors.ts';
-import { poll } from '../../shared/poll.ts';
 import { decodeCommands } from '../kv/commands/command-codec.ts';
 import { type Entry, entryTypes } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';
+import { poll } from '../runtime/poll.ts';
 import type { LogEntry, LogInspection } from '../server/administration/observation-service.ts';
 
 export function inspectionOf(replica: Replica): LogInspection {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { fixedQuota } from '../../../test/support/server/quota.ts';
 import { noSpools } from '../../../test/support/server/spools.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { ChangeFeed, localNodeOf } from './local-node.ts';
 
 it('an outvoted leader proposes nothing, because the outcome would come from its store', async () => {

@@ -1,5 +1,5 @@
-import { formatHostPort } from '../../shared/host-port.ts';
-import { leaderChange, outvotedNode } from '../../shared/leader-errors.ts';
+import { leaderChange, outvotedNode } from '../../shared/cluster/leader-errors.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { RevisionChange } from '../kv/history/history.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';

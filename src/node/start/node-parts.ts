@@ -1,4 +1,3 @@
-import type { Logger } from '../../shared/logger.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Spools } from '../backup/spool.ts';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -11,6 +10,7 @@ import type { NodeLogger } from '../observability/logger.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import type { Readiness } from '../observability/readiness.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import type { Reserve } from '../storage/reserve.ts';

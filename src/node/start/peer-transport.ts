@@ -1,12 +1,12 @@
+import { outvotedNode } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort } from '../../shared/host-port.ts';
-import { outvotedNode } from '../../shared/leader-errors.ts';
-import type { Shutdown } from '../../shared/shutdown.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import { checkFit } from '../memory/check-fit.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { Shutdown } from '../runtime/shutdown.ts';
 import type { Storage } from '../storage/storage.ts';
 import { peerSecurity } from '../tls/peer-tls.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';

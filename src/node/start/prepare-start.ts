@@ -1,8 +1,7 @@
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import type { Logger } from '../../shared/logger.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { refuseWrongFile } from '../audit/open-audit.ts';
 import { blame } from '../config/blame.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
@@ -12,6 +11,7 @@ import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
 import { advertisedEndpoint } from '../gossip/addresses.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { policyCopyIn, readRules } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../shared/errors.ts';
-import { withConfigurationFile } from '../../shared/spare-threads.ts';
 import { configKeyNames } from '../config/config-keys.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeLogger } from '../observability/logger.ts';
+import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import type { RunningNode } from './start-node.ts';
 
 export interface ReloadNodeOptions {

@@ -1,4 +1,3 @@
-import type { Logger } from '../../shared/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
@@ -9,6 +8,7 @@ import type { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import type { Done, ReplicaDisk } from '../replica/ports.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { type OpenedStorage, openStorage, segmentBytesIn } from '../storage/open-storage.ts';
 import { finishSettingAside, setAside } from '../storage/set-aside.ts';
 import type { Storage } from '../storage/storage.ts';

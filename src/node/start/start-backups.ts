@@ -1,9 +1,9 @@
-import type { Shutdown } from '../../shared/shutdown.ts';
 import { backupMetrics } from '../backup/backup-metrics.ts';
 import { readRecord } from '../backup/backup-record.ts';
 import { Backups } from '../backup/backups.ts';
 import { watchRestoredNode } from '../membership/restored-node.ts';
 import { registerFamilies } from '../observability/metric-families.ts';
+import type { Shutdown } from '../runtime/shutdown.ts';
 import type { NodeParts } from './node-parts.ts';
 
 /** Loads what the last run knew of backups, so that status and metrics have it at once. Undefined without backup-dir. */

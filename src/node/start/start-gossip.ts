@@ -1,11 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { scaled } from '../../shared/election-timeout.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, isEveryAddress, isLoopback } from '../../shared/host-port.ts';
-import type { Logger } from '../../shared/logger.ts';
-import { poll } from '../../shared/poll.ts';
-import type { Shutdown } from '../../shared/shutdown.ts';
+import { formatHostPort, isEveryAddress, isLoopback } from '../../shared/net/host-port.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipEvent } from '../gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
@@ -24,6 +21,9 @@ import { Pod } from '../membership/stateful-set/pod.ts';
 import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
 import type { Journal } from '../observability/journal.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { poll } from '../runtime/poll.ts';
+import type { Shutdown } from '../runtime/shutdown.ts';
 import type { PoolChange } from '../server/administration/gossip-service.ts';
 import type { NodeParts } from './node-parts.ts';
 
@@ -109,7 +109,7 @@ async function startPod(
   const { nodeName: id, statefulSet } = config;
   if (statefulSet === undefined) return undefined;
   // Other nodes need no HTTPS client.
-  const { inClusterApi } = await import('../../shared/kubernetes-api.ts');
+  const { inClusterApi } = await import('../../shared/net/kubernetes-api.ts');
   const pod = new Pod({
     ...parts,
     id,

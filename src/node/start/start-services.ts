@@ -1,8 +1,6 @@
 import type { Socket } from 'node:net';
 import type { mokv } from '../../api/gen/messages.js';
-import { notAfterOf } from '../../shared/certificate-validity.ts';
-import type { Logger } from '../../shared/logger.ts';
-import type { Shutdown } from '../../shared/shutdown.ts';
+import { notAfterOf } from '../../shared/net/certificate-validity.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Backups } from '../backup/backups.ts';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -16,6 +14,8 @@ import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
 import type { Readiness } from '../observability/readiness.ts';
 import { readUsage, usageMetrics } from '../observability/resource-usage.ts';
+import type { Logger } from '../runtime/logger.ts';
+import type { Shutdown } from '../runtime/shutdown.ts';
 import { Authentication } from '../server/access/authentication.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';

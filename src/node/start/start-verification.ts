@@ -1,6 +1,6 @@
-import type { Shutdown } from '../../shared/shutdown.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { Shutdown } from '../runtime/shutdown.ts';
 import { ContentsComparison, startEmpty } from '../verification/contents-comparison.ts';
 import { FileScrub } from '../verification/file-scrub.ts';
 import { promised } from './local-node.ts';

@@ -1,7 +1,7 @@
 import { access, constants, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
+import { errnoCodeOf, fileErrorOf } from '../../shared/files/file-error.ts';
 import { exists, refuseForeignLink } from './directory.ts';
 import { corrupt, isMissing } from './disk-error.ts';
 import { loadLevelDb } from './log-database.ts';

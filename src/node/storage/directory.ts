@@ -3,8 +3,8 @@ import type { FileHandle } from 'node:fs/promises';
 import { chmod, lchown, lstat, mkdir, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import { replaceFiles, syncPath } from '../../shared/replace-files.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { replaceFiles, syncPath } from '../../shared/files/replace-files.ts';
 import { diskError, isMissing } from './disk-error.ts';
 
 const directoryMode = 0o700;

@@ -1,5 +1,5 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 
 /** Translates an error of the operating system or of LevelDB. A MokvError stays as it is. */

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { type ReadHandle, readFully } from './directory.ts';
 
 const limits = {

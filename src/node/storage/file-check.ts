@@ -2,7 +2,7 @@ import type { BigIntStats } from 'node:fs';
 import { open, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { diskError, isMissing } from './disk-error.ts';
 import type { OpenFiles } from './needed-files.ts';
 import { segmentPath } from './segments.ts';

@@ -1,6 +1,6 @@
 import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncPath } from '../../shared/replace-files.ts';
+import { syncPath } from '../../shared/files/replace-files.ts';
 import { exists, syncFilesIn } from './directory.ts';
 import { corrupt } from './disk-error.ts';
 import { HighWaterMark } from './high-water-mark.ts';

@@ -1,5 +1,5 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import type { LevelDatabase } from './level-database.ts';
 

@@ -1,6 +1,6 @@
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { syncPath } from '../../shared/files/replace-files.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { syncPath } from '../../shared/replace-files.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { HardState, Write } from '../raft/persistence.ts';
 import type { HighWaterMark, Mark } from './high-water-mark.ts';

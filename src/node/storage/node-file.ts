@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { exists, type ReadFile, writeDataFile } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';

@@ -1,8 +1,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
-import { syncPath } from '../../shared/replace-files.ts';
+import { syncPath } from '../../shared/files/replace-files.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { type DurableState, inTerm } from '../raft/persistence.ts';
 import { exists, prepareDirectory } from './directory.ts';

@@ -1,5 +1,5 @@
 import { messageOf } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import type { Entry } from '../raft/entry.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import type { LogDatabase } from './log-database.ts';

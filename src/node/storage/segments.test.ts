@@ -15,7 +15,7 @@ import {
   snapshotMeta,
   Writer,
 } from '../../../test/support/data-directory.ts';
-import { clusterVersions, encodeClusterIdentity } from '../../shared/cluster-identity.ts';
+import { clusterVersions, encodeClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { entryTypes } from '../raft/entry.ts';
 
 afterEach(removeDataDirectories);

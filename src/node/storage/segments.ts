@@ -1,7 +1,7 @@
 import { constants, writev } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { privateMode, syncPath } from '../../shared/replace-files.ts';
+import { privateMode, syncPath } from '../../shared/files/replace-files.ts';
 import { readFully, writeFully } from './directory.ts';
 import { diskError, type FailureLatch } from './disk-error.ts';
 import { encodeFrameHeader, type Frame } from './frames.ts';

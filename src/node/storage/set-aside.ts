@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncPath } from '../../shared/replace-files.ts';
+import { syncPath } from '../../shared/files/replace-files.ts';
 import { exists, syncFilesIn } from './directory.ts';
 import { diskError } from './disk-error.ts';
 

@@ -1,8 +1,8 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
+import { syncPath } from '../../shared/files/replace-files.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { syncPath } from '../../shared/replace-files.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import { makePrivateDirectory, type OpenToRead } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';

@@ -1,8 +1,8 @@
 import { type FileHandle, open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { privateMode, syncPath } from '../../shared/files/replace-files.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { privateMode, syncPath } from '../../shared/replace-files.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Configuration, ServerId } from '../raft/membership/configuration.ts';
 import { type OpenToRead, type ReadHandle, readFully, writeFully } from './directory.ts';

@@ -12,7 +12,7 @@ import {
   snapshotMeta,
   Writer,
 } from '../../../test/support/data-directory.ts';
-import { encodeClusterIdentity } from '../../shared/cluster-identity.ts';
+import { encodeClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 import { entryTypes, noBytes } from '../raft/entry.ts';
 import { openStorage } from './open-storage.ts';

@@ -1,6 +1,6 @@
-import { clusterVersions, decodeClusterIdentity } from '../../shared/cluster-identity.ts';
+import { RepeatedTask } from '../../shared/async/repeated-task.ts';
+import { clusterVersions, decodeClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { InvariantViolation, invariant } from '../../shared/invariant.ts';
-import { RepeatedTask } from '../../shared/repeated-task.ts';
 import { entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import type { Write } from '../raft/persistence.ts';
 import { diskError, type FailureLatch, type StorageFailure } from './disk-error.ts';

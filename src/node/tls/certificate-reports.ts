@@ -1,8 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Registry } from 'prom-client';
 import type { mokv } from '../../api/gen/messages.js';
-import type { Validity } from '../../shared/certificate-validity.ts';
-import { validityOf } from '../../shared/certificate-validity.ts';
+import type { Validity } from '../../shared/net/certificate-validity.ts';
+import { validityOf } from '../../shared/net/certificate-validity.ts';
 import { registerFamilies } from '../observability/metric-families.ts';
 import type { TlsStatus } from '../server/administration/cluster-service.ts';
 import type { Certificates } from './certificates.ts';

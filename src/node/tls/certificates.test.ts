@@ -17,9 +17,9 @@ import {
   type NewAuthority,
 } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
-import { Shutdown } from '../../shared/shutdown.ts';
 import { loadConfig } from '../config/load-config.ts';
 import { Crowd } from '../pacer/crowd.ts';
+import { Shutdown } from '../runtime/shutdown.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { listenRpc } from '../server/grpc/rpc-listener.ts';
 import { certificateInfos } from './certificate-reports.ts';

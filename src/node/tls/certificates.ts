@@ -1,17 +1,17 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { firstToEnd } from '../../pki/certificate-chain.ts';
-import { endsSoon, notAfterOf, validityOf } from '../../shared/certificate-validity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { type Logger, rateLimitedWarning } from '../../shared/logger.ts';
+import { endsSoon, notAfterOf, validityOf } from '../../shared/net/certificate-validity.ts';
+import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
 import { sha256Of } from '../../shared/sha256.ts';
-import type { Shutdown } from '../../shared/shutdown.ts';
-import { trustedPemOf } from '../../shared/trusted-authorities.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import { checkPeerFiles, checkServerFiles, trustDefectOf } from '../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
 import type { TlsContent } from '../config/read-tls-files.ts';
+import { type Logger, rateLimitedWarning } from '../runtime/logger.ts';
+import type { Shutdown } from '../runtime/shutdown.ts';
 import { type FollowedFiles, followFiles } from '../server/access/file-watcher.ts';
 import { OpenConnections } from './open-connections.ts';
 

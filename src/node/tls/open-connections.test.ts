@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { beforeAll, expect, it } from 'vitest';
 import { type Issued, issued } from '../../../test/support/issued-certificate.ts';
 import { TestAuthority } from '../../../test/support/server/tls-identities.ts';
-import { onRetired } from '../../shared/retired-connection.ts';
+import { onRetired } from '../runtime/retired-connection.ts';
 import { OpenConnections } from './open-connections.ts';
 
 let ca: X509Certificate;

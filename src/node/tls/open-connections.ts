@@ -1,9 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { chainAbove, firstToEnd, isSameAuthority, issuerOf } from '../../pki/certificate-chain.ts';
-import { notAfterOf } from '../../shared/certificate-validity.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { retireConnection } from '../../shared/retired-connection.ts';
+import { notAfterOf } from '../../shared/net/certificate-validity.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { retireConnection } from '../runtime/retired-connection.ts';
 
 const limits = {
   /** How long a retired connection may finish its calls. One is retired that long before its certificate expires. */

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
 import { inspectCertificate, mayServe } from '../../pki/inspect-certificate.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { retireConnection } from '../../shared/retired-connection.ts';
+import { retireConnection } from '../runtime/retired-connection.ts';
 import { userOfCertificate } from '../server/access/authentication.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { TlsCredentials } from '../server/access/tls-credentials.ts';

@@ -1,4 +1,4 @@
-import { bufferOf } from '../../shared/byte-string.ts';
+import { bufferOf } from '../../shared/keys/byte-string.ts';
 
 const limits = {
   capacityMin: 4096,

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
-import { defectOf, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import { type HostPort, parseHostPort } from '../../shared/host-port.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { defectOf, isVerificationError } from '../../shared/net/certificate-validity.ts';
+import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import { greet } from './plain-greeting.ts';
 import {

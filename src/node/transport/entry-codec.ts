@@ -1,4 +1,4 @@
-import { decodeClusterIdentity } from '../../shared/cluster-identity.ts';
+import { decodeClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { type Entry, type EntryType, entryTypes, noBytes } from '../raft/entry.ts';
 import { decodeConfiguration } from '../raft/membership/configuration.ts';

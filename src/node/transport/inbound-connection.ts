@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { MokvError } from '../../shared/errors.ts';
 import { InvariantViolation, invariant } from '../../shared/invariant.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import type { InstallSnapshot, RaftRequest, RaftResponse } from '../raft/messages.ts';

@@ -1,6 +1,6 @@
 import { messageOf } from '../../shared/errors.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import { type InstallSnapshot, isBusy, type RaftRequest } from '../raft/messages.ts';
 import { PeerConnection, type PeerConnectionOptions } from './peer-connection.ts';

@@ -1,10 +1,10 @@
 import type { Duplex } from 'node:stream';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
 import type { Random } from '../../shared/random.ts';
-import { onRetired } from '../../shared/retired-connection.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
 import type { RaftSettings } from '../raft/settings.ts';
+import { onRetired } from '../runtime/retired-connection.ts';
 import { encodeRequest } from './request-codec.ts';
 import { decodeResponse } from './response-codec.ts';
 import { ResponseParser } from './rpc-parser.ts';

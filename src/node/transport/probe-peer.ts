@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
-import { clusterVersions } from '../../shared/cluster-identity.ts';
-import { electionTimeouts } from '../../shared/election-timeout.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import type { PreVote, RaftRequest, RaftResponse } from '../raft/messages.ts';

@@ -1,4 +1,7 @@
-import { decodeClusterIdentity, encodeClusterIdentity } from '../../shared/cluster-identity.ts';
+import {
+  decodeClusterIdentity,
+  encodeClusterIdentity,
+} from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type Codec, decode, encode } from '../../shared/msgpack/codec.ts';
 import { Writer } from '../../shared/msgpack/writer.ts';

@@ -1,6 +1,6 @@
 import { type Codec, decode, decodePrefix, encode, text } from '../../shared/msgpack/codec.ts';
 import { Writer } from '../../shared/msgpack/writer.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { noBytes } from '../raft/entry.ts';
 import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
 import {

@@ -8,7 +8,7 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 
 /** Decides who may use Raft with this node, and provides the node's own certificate. */

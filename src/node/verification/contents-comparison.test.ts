@@ -6,7 +6,7 @@ import { newDataDirectory, removeDataDirectories } from '../../../test/support/d
 import { until } from '../../../test/support/poll.ts';
 import { clusterId, leaderStatus } from '../../../test/support/raft/leader-status.ts';
 import { FakeNode } from '../../../test/support/server/fake-node.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { Store } from '../kv/store.ts';
 import { Alarms } from '../observability/alarms.ts';

@@ -1,10 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { Interval } from '../../shared/interval.ts';
-import type { Logger } from '../../shared/logger.ts';
-import { serialQueue } from '../../shared/serial-queue.ts';
-import { readSmallText } from '../../shared/small-file.ts';
+import { readSmallText } from '../../shared/files/small-file.ts';
 import type { Store } from '../kv/store.ts';
 import { treesOf } from '../kv/store-state.ts';
 import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
@@ -12,6 +10,8 @@ import type { Alarms } from '../observability/alarms.ts';
 import { isVoter, votersOf } from '../raft/membership/configuration.ts';
 import { isReachable } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import type { PoolMember } from '../server/administration/gossip-service.ts';
 import { writeDataFile } from '../storage/directory.ts';
 import {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-batches.ts';
 import { applyBatches, raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
 import { setUser, someUser } from '../../../test/support/kv/subjects.ts';
-import { byteStringOfText } from '../../shared/byte-string.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { Store } from '../kv/store.ts';
 import type { StateView } from '../kv/store-state.ts';

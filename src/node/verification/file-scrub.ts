@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { RepeatedTask } from '../../shared/async/repeated-task.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/file-error.ts';
-import type { Logger } from '../../shared/logger.ts';
-import { RepeatedTask } from '../../shared/repeated-task.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import type { Alarms } from '../observability/alarms.ts';
+import type { Logger } from '../runtime/logger.ts';
 import { DiskReader } from '../storage/disk-reader.ts';
 import type { NeededFile } from '../storage/needed-files.ts';
 import type { Storage } from '../storage/storage.ts';

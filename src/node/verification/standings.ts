@@ -1,4 +1,4 @@
-import { majorityOf } from '../../shared/majority.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
 import type { ContentsReport } from './contents-report.ts';
 
 /** What the last comparison with a node has shown, unless that was agreement. */

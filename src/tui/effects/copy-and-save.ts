@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileErrorOf } from '../../shared/file-error.ts';
+import { fileErrorOf } from '../../shared/files/file-error.ts';
 import { screenText } from '../screen/dashboard.tsx';
 import { shownCluster } from '../state/selectors.ts';
 import type { ScreenOptions } from './screen-options.ts';

@@ -1,5 +1,5 @@
 import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
-import { formatMicros } from '../../shared/quantity.ts';
+import { formatMicros } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { ScreenOptions } from './screen-options.ts';
 

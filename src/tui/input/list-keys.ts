@@ -1,5 +1,5 @@
-import { mayBeInexact } from '../../shared/byte-string.ts';
-import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { mayBeInexact } from '../../shared/keys/byte-string.ts';
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { eventText } from '../lists/events.ts';
 import { nameOf } from '../lists/keys.ts';

@@ -1,4 +1,4 @@
-import { millisecondsOf } from '../../shared/quantity.ts';
+import { millisecondsOf } from '../../shared/text/quantity.ts';
 import { listPageOf } from '../screen/layout.ts';
 import { type Movement, noticed, refusedText } from '../state/actions.ts';
 import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';

@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { formatAge, formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatAge, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';

@@ -1,4 +1,4 @@
-import { formatAge, formatBytes, formatCount } from '../../shared/quantity.ts';
+import { formatAge, formatBytes, formatCount } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import { searchPattern } from '../../terminal/text-search.ts';

@@ -1,5 +1,5 @@
 import type { SessionInfo } from '../../client/kv-api.ts';
-import { formatAge } from '../../shared/quantity.ts';
+import { formatAge } from '../../shared/text/quantity.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 

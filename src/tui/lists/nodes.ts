@@ -8,7 +8,7 @@ import {
   formatDays,
   formatRtt,
   formatSize,
-} from '../../shared/quantity.ts';
+} from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import { spanText } from './events.ts';

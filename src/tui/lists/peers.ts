@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { MemberRecord } from '../../client/administration/member-records.ts';
-import { formatContact, formatShare, formatSize } from '../../shared/quantity.ts';
+import { formatContact, formatShare, formatSize } from '../../shared/text/quantity.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 
 /** A follower and the progress of its replication, as the leader reports it. */

@@ -1,4 +1,4 @@
-import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import { type EventRow, eventText, eventTone, spanText } from './events.ts';
 import type { Column } from './table.ts';

@@ -1,5 +1,5 @@
 import type { Author } from '../../client/kv-api.ts';
-import { formatTime, formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatTime, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';

@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { formatBytes, formatDays, formatMicros, formatSize } from '../../shared/quantity.ts';
+import { formatBytes, formatDays, formatMicros, formatSize } from '../../shared/text/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { authorLine } from '../../terminal/author-line.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';

@@ -1,6 +1,6 @@
 import { Box, Spacer, Text } from 'ink';
 import type { ReactNode } from 'react';
-import { count } from '../../shared/quantity.ts';
+import { count } from '../../shared/text/quantity.ts';
 import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
 import { clusterLabel, fitSegments, segment, stateSegments } from '../header.ts';
 import { joinCells } from '../lists/table.ts';

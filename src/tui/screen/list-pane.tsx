@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { Happening } from '../lists/story.ts';
 import { type FrameProps, Pane } from './pane.tsx';

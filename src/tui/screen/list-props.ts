@@ -1,4 +1,4 @@
-import { count } from '../../shared/quantity.ts';
+import { count } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle, wrapLine } from '../../terminal/terminal-text.ts';
 import { paneStatus } from '../header.ts';

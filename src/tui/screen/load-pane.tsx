@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { type ReactNode, use } from 'react';
-import { formatAge, formatCount, formatMicros, formatShare } from '../../shared/quantity.ts';
+import { formatAge, formatCount, formatMicros, formatShare } from '../../shared/text/quantity.ts';
 import { plain, type Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import { paneStatus } from '../header.ts';

@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import type { ReactNode } from 'react';
-import { formatAge } from '../../shared/quantity.ts';
+import { formatAge } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { type Area, clampScroll, inside } from './layout.ts';
 import { Row, Rows } from './row.tsx';

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { count, formatBytes, formatTtl } from '../../shared/quantity.ts';
+import { count, formatBytes, formatTtl } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
 import { findMatches, highlightMatches, searchPattern } from '../../terminal/text-search.ts';

@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { rpcAddressOf } from '../../client/administration/cluster-view.ts';
-import { scaled } from '../../shared/election-timeout.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Answer, NodeAnswers } from '../lists/nodes.ts';
 import type { Failure } from '../state/model.ts';

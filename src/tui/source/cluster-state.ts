@@ -13,7 +13,7 @@ import {
   outOfReach,
   quorumRecord,
 } from '../../client/administration/quorum.ts';
-import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/quantity.ts';
+import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { EventRow } from '../lists/events.ts';
 import { type Answer, type Condition, type NodeAnswers, nodeRowOf } from '../lists/nodes.ts';
 import { isPeer, peerRowOf } from '../lists/peers.ts';

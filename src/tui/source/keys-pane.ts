@@ -1,7 +1,7 @@
 import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
-import { bufferOf } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { compileContains, compilePattern } from '../../shared/key-pattern.ts';
+import { bufferOf } from '../../shared/keys/byte-string.ts';
+import { compileContains, compilePattern } from '../../shared/keys/key-pattern.ts';
 import { foldersOf, type KeysQuery, nameOf, searchOf } from '../lists/keys.ts';
 import { shownPage } from '../state/lists.ts';
 import { consistencyOf } from '../state/staleness.ts';

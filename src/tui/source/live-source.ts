@@ -1,4 +1,4 @@
-import { parseHostPort } from '../../shared/host-port.ts';
+import { parseHostPort } from '../../shared/net/host-port.ts';
 import { searchOf } from '../lists/keys.ts';
 import { consistencyOf, outageOf } from '../state/staleness.ts';
 import type { DashboardState } from '../state/state.ts';

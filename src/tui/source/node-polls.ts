@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { parseEndpoint } from '../../shared/host-port.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { poll, type SourceContext } from './source-context.ts';
 
 const limits = {

@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import type { HostPort } from '../../shared/host-port.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
 import { eventOf } from '../lists/events.ts';
 import {
   type LoadBucket,

@@ -5,8 +5,8 @@ import type {
   RangeEntry,
   RangeOptions,
 } from '../../client/kv-api.ts';
-import { mayBeInexact } from '../../shared/byte-string.ts';
-import { escapePattern } from '../../shared/key-pattern.ts';
+import { mayBeInexact } from '../../shared/keys/byte-string.ts';
+import { escapePattern } from '../../shared/keys/key-pattern.ts';
 import { previewOf } from '../../terminal/value-preview.ts';
 import {
   delimiters,

@@ -1,4 +1,4 @@
-import { formatCount } from '../../shared/quantity.ts';
+import { formatCount } from '../../shared/text/quantity.ts';
 import {
   type LoadBucket,
   type OperationKind,

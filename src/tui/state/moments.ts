@@ -1,5 +1,5 @@
-import { pastTimeOf } from '../../shared/past-time.ts';
-import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
+import { pastTimeOf } from '../../shared/time/past-time.ts';
 import type { DashboardState } from './state.ts';
 
 /**

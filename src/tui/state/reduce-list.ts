@@ -1,4 +1,4 @@
-import { mayBeInexact } from '../../shared/byte-string.ts';
+import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { foldersOf, type KeysAnchor, nameOf } from '../lists/keys.ts';
 import type { Movement, Reducers } from './actions.ts';
 import { listOf, shownEntries } from './lists.ts';

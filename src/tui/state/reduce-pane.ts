@@ -1,4 +1,4 @@
-import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { valueFormats } from '../../terminal/value-preview.ts';
 import type { Reducers, UiAction } from './actions.ts';
 import { type Moment, startOf } from './moments.ts';

@@ -1,4 +1,4 @@
-import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { printable } from '../../terminal/terminal-text.ts';
 import { quorumText } from '../header.ts';
 import type { EventRow } from '../lists/events.ts';

@@ -1,4 +1,4 @@
-import { formatCount, formatMicros, formatShare } from '../../shared/quantity.ts';
+import { formatCount, formatMicros, formatShare } from '../../shared/text/quantity.ts';
 import { textOf } from '../../terminal/styled-text.ts';
 import { clip, printable } from '../../terminal/terminal-text.ts';
 import { failureText, pageHeader } from '../header.ts';

@@ -1,5 +1,5 @@
-import { scaled } from '../../shared/election-timeout.ts';
-import { jsonText } from '../../shared/quoted.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { jsonText } from '../../shared/text/quoted.ts';
 import { Polling } from '../source/polling.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';

@@ -5,7 +5,7 @@ import {
   formatShare,
   formatSize,
   formatTimeOfDay,
-} from '../../shared/quantity.ts';
+} from '../../shared/text/quantity.ts';
 import { clip, printable } from '../../terminal/terminal-text.ts';
 import { loadSummary } from '../state/load-summary.ts';
 import { shownCluster } from '../state/selectors.ts';

@@ -6,7 +6,7 @@ import {
   exampleDashboard,
   exampleNowMs,
 } from '../../../test/support/tui/example-dashboard.ts';
-import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
 import { changeLines } from './change-lines.ts';
 import { snapshotRecord, snapshotText } from './page.ts';

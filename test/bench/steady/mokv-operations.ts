@@ -6,7 +6,7 @@ import {
   writeSnapshotFile,
 } from '../../../src/api/snapshot-file.ts';
 import { connect, type KvClient } from '../../../src/client/index.ts';
-import type { HostPort } from '../../../src/shared/host-port.ts';
+import type { HostPort } from '../../../src/shared/net/host-port.ts';
 import { until } from '../../support/poll.ts';
 import { keyAt, keyPrefix } from '../load/key-source.ts';
 import type { System } from '../systems/system.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { anyServerName } from '../../../src/shared/names.ts';
+import { anyServerName } from '../../../src/shared/cluster/names.ts';
 import { answers, type Container, type Podman } from '../../support/containers/podman.ts';
 import type { ApiServer } from './api-server.ts';
 import type { ContainerSpec, DataObject, Metadata, Pod, Probe, Service } from './objects.ts';

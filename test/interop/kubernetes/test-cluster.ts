@@ -4,7 +4,7 @@ import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { parseEndpoint } from '../../../src/shared/host-port.ts';
+import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
 import { type PageShell, pageShell } from '../../support/containers/page-shell.ts';
 import { Podman } from '../../support/containers/podman.ts';
 import { freePorts } from '../../support/free-port.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { connect, type KvClient } from 'mokv';
 import { loadAuthority } from '../../../src/pki/authority.ts';
 import { signRevocationList } from '../../../src/pki/sign-revocation-list.ts';
-import { readPemFile } from '../../../src/shared/small-file.ts';
+import { readPemFile } from '../../../src/shared/files/small-file.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
 import { mokv, NodeProcess } from '../../support/processes/mokv-process.ts';

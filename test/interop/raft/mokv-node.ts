@@ -21,9 +21,9 @@ import { loadStore, replicaDisk } from '../../../src/node/start/replica-disk.ts'
 import { openStorage } from '../../../src/node/storage/open-storage.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import { RaftTransport } from '../../../src/node/transport/raft-transport.ts';
-import { byteStringOfText, bytesOf } from '../../../src/shared/byte-string.ts';
-import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
+import { byteStringOfText, bytesOf } from '../../../src/shared/keys/byte-string.ts';
 import { bootstrapWrite } from '../../support/raft/raft-disk.ts';
 import { memoryPool } from '../../support/server/memory-pool.ts';
 import { fixedQuota } from '../../support/server/quota.ts';

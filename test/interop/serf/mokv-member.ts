@@ -6,9 +6,9 @@ import { parseArgs } from 'node:util';
 import type { GossipEvent } from '../../../src/node/gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../../../src/node/gossip/gossip-node.ts';
 import { endpointText } from '../../../src/node/gossip/transport/ip-address.ts';
+import type { Logger } from '../../../src/node/runtime/logger.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
-import { type HostPort, parseHostPort } from '../../../src/shared/host-port.ts';
-import type { Logger } from '../../../src/shared/logger.ts';
+import { type HostPort, parseHostPort } from '../../../src/shared/net/host-port.ts';
 import type {
   ControlCommand,
   ControlRequest,

@@ -2,7 +2,7 @@ import { type api, mokv } from '../../../src/api/gen/messages.js';
 import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
 import { authorOf } from '../../../src/node/kv/stamp.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
-import { stringOf } from '../../../src/shared/stored-bytes.ts';
+import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 

@@ -7,7 +7,7 @@ import {
   encodeConfiguration,
 } from '../../../src/node/raft/membership/configuration.ts';
 import type { AppendEntries, RaftMessage } from '../../../src/node/raft/messages.ts';
-import { byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { Commits } from './commits.ts';
 import { CommittedLog } from './committed-log.ts';
 import { Elections } from './elections.ts';

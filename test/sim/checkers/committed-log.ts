@@ -11,8 +11,8 @@ import {
   type Configuration,
   decodeConfiguration,
 } from '../../../src/node/raft/membership/configuration.ts';
-import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
-import { stringOf } from '../../../src/shared/stored-bytes.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
+import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import { checkBackup, PastModel } from '../../support/kv/past-model.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { KeyMap } from './key-map.ts';

@@ -3,7 +3,7 @@ import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
-import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { changesByCommand } from '../../support/kv/command-changes.ts';
 import { check } from './violation.ts';
 

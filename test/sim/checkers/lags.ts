@@ -1,6 +1,6 @@
 import { serverOf, votersOf } from '../../../src/node/raft/membership/configuration.ts';
 import { isRequest, type RaftMessage } from '../../../src/node/raft/messages.ts';
-import { majorityOf } from '../../../src/shared/majority.ts';
+import { majorityOf } from '../../../src/shared/cluster/majority.ts';
 import type { RunningProcess, World } from '../world.ts';
 import type { CommittedLog } from './committed-log.ts';
 import type { ProcessView } from './process-view.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { type Dice, diceOf } from '../dice.ts';
 import type { Answer, Call, Expected, Operation } from '../history.ts';
 import { checkKeys } from './keys.ts';

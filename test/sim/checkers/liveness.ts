@@ -1,5 +1,5 @@
 import { catchUpWaitMs } from '../../../src/node/replica/snapshots.ts';
-import { majorityOf } from '../../../src/shared/majority.ts';
+import { majorityOf } from '../../../src/shared/cluster/majority.ts';
 import type { Profile } from '../profile.ts';
 import { check } from './violation.ts';
 

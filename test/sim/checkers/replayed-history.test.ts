@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { type Answer, type Call, History } from '../history.ts';
 import { checkHistory, type Mutation } from './replayed-history.ts';
 

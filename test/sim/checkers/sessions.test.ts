@@ -5,7 +5,7 @@ import { Events } from '../../../src/node/kv/history/events.ts';
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import { pack } from '../../../src/node/kv/tree/packed-item.ts';
 import { type Entry, entryTypes, noBytes } from '../../../src/node/raft/entry.ts';
-import { byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { ChangeStream } from './change-stream.ts';
 import { RequestsOnce } from './requests-once.ts';
 import { StaleReads } from './stale-reads.ts';

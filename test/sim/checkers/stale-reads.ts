@@ -1,5 +1,5 @@
 import type { Item } from '../../../src/node/kv/tree/items.ts';
-import { stringOf } from '../../../src/shared/stored-bytes.ts';
+import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import type { ReadItem } from '../history.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';

@@ -1,12 +1,12 @@
 import type { api } from '../../../src/api/gen/messages.js';
 import { consistencyOf } from '../../../src/node/server/mokv/command-of-request.ts';
 import { getResponseOf } from '../../../src/node/server/mokv/response-of-outcome.ts';
+import { type ErrorCode, MokvError } from '../../../src/shared/errors.ts';
 import {
   type ByteString,
   byteStringOf,
   byteStringOfText,
-} from '../../../src/shared/byte-string.ts';
-import { type ErrorCode, MokvError } from '../../../src/shared/errors.ts';
+} from '../../../src/shared/keys/byte-string.ts';
 import { carefreeReader } from '../../support/server/call-memory.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Answer, ReadItem } from '../history.ts';

@@ -1,8 +1,8 @@
 import type { Command, CommandOutcome, Write } from '../../../src/node/kv/commands/command.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import { namedRange } from '../../../src/node/server/store/key-uses.ts';
-import type { ByteString } from '../../../src/shared/byte-string.ts';
-import { limits as sizeLimits } from '../../../src/shared/size-limits.ts';
+import type { ByteString } from '../../../src/shared/keys/byte-string.ts';
+import { limits as sizeLimits } from '../../../src/shared/keys/size-limits.ts';
 import { check } from '../checkers/violation.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { keyOf } from './answers.ts';

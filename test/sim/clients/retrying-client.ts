@@ -1,6 +1,6 @@
 import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/commands/command.ts';
-import { byteStringOfText } from '../../../src/shared/byte-string.ts';
-import { stringOf } from '../../../src/shared/stored-bytes.ts';
+import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
+import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import { setUser } from '../../support/kv/subjects.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Answer, Operation } from '../history.ts';

@@ -1,7 +1,7 @@
 import { mokv } from '../../../src/api/gen/messages.js';
 import type { Command, TransactionOperation } from '../../../src/node/kv/commands/command.ts';
 import { rangeOfKey, rangeOfPrefix } from '../../../src/node/kv/key-range.ts';
-import type { ByteString } from '../../../src/shared/byte-string.ts';
+import type { ByteString } from '../../../src/shared/keys/byte-string.ts';
 import type { Dice } from '../dice.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { keyOf } from './answers.ts';

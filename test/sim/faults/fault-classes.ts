@@ -1,4 +1,4 @@
-import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import type { Dice } from '../dice.ts';
 import type {
   CrashPoint,

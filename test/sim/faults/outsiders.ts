@@ -9,7 +9,7 @@ import type { Output, RaftEvent } from '../../../src/node/raft/output.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import type { ReplicaObserver } from '../../../src/node/replica/ports.ts';
 import { loadStore, saveSnapshot } from '../../../src/node/start/replica-disk.ts';
-import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { LogView } from '../checkers/log-view.ts';
 import { check } from '../checkers/violation.ts';
 import { Machine, type MachinePlace } from '../machine/machine.ts';

@@ -1,6 +1,6 @@
 import { nodeFileIn } from '../../../src/node/storage/node-file.ts';
 import { segmentNumberOf } from '../../../src/node/storage/segments.ts';
-import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import type { Damage } from '../faults/fault.ts';
 import { Directory, File } from '../system/files.ts';
 import { isDatabaseFile } from '../system/level.ts';

@@ -1,7 +1,7 @@
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import { loadStore } from '../../../src/node/start/replica-disk.ts';
 import { type OpenedStorage, openStorage } from '../../../src/node/storage/open-storage.ts';
-import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import type { CrashPoint } from '../faults/fault.ts';
 import { Directory } from '../system/files.ts';

@@ -87,7 +87,7 @@ export const mutants: readonly Mutant[] = [
     "invariant(log.termAt(index) === persistence.term, 'a leader counts only entries of its own term');":
       '',
   }),
-  one('half of the voters is a majority', 'src/shared/majority.ts', {
+  one('half of the voters is a majority', 'src/shared/cluster/majority.ts', {
     'return Math.floor(count / 2) + 1;': 'return Math.max(1, Math.ceil(count / 2));',
   }),
   {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect } from 'vitest';
 import type { KvClient } from '../../../src/client/kv-client.ts';
 import { type EmbeddedNode, startNode } from '../../../src/node/embed.ts';
-import { formatHostPort } from '../../../src/shared/host-port.ts';
+import { formatHostPort } from '../../../src/shared/net/host-port.ts';
 import { type CommandRun, runCommand } from './command-run.ts';
 
 /** A real node for each test of the file, with a client and commands that ask it. */

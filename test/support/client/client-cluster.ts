@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { type Credentials, readCredentials } from '../../../src/client/connection/credentials.ts';
 import { type ClientOptions, KvClient } from '../../../src/client/kv-client.ts';
-import { parseEndpoint } from '../../../src/shared/host-port.ts';
+import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
 import { patientClockForFile } from '../patient-clock.ts';
 import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
 

@@ -7,7 +7,7 @@ import {
   type ByteString,
   byteStringOf,
   byteStringOfText,
-} from '../../../src/shared/byte-string.ts';
+} from '../../../src/shared/keys/byte-string.ts';
 
 export function itemsOf(entries: Iterable<ItemEntry>): Items {
   const items = new Items();

@@ -6,7 +6,7 @@ import type {
   Write,
 } from '../../../src/node/kv/commands/command.ts';
 import type { Compare, Condition } from '../../../src/node/kv/commands/condition.ts';
-import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { setUser } from './subjects.ts';
 
 /** Keys that meet often enough to be overwritten and deleted, and those that break careless code. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import type { Command, TransactionOperation } from '../../../src/node/kv/commands/command.ts';
-import { byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { arbitraryAnyCommand } from './arbitrary-commands.ts';
 
 /** What one entry of the log carries. */

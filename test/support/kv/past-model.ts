@@ -14,8 +14,8 @@ import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 import { emptyState, type StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { BackupReader } from '../../../src/node/server/administration/backup-reader.ts';
-import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
-import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
+import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { changesByCommand } from './command-changes.ts';
 
 type Asked = Exclude<LoggedCommand, { type: 'rejected' }>;

@@ -15,8 +15,11 @@ import { encodeSnapshot } from '../../../src/node/kv/snapshot/snapshot-writer.ts
 import type { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
-import { type ByteString, byteStringOf, bytesOf } from '../../../src/shared/byte-string.ts';
-import { clusterVersions, encodeClusterIdentity } from '../../../src/shared/cluster-identity.ts';
+import {
+  clusterVersions,
+  encodeClusterIdentity,
+} from '../../../src/shared/cluster/cluster-identity.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../src/shared/keys/byte-string.ts';
 
 const { Relation } = mokv.v1.Compare;
 

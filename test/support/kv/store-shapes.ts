@@ -7,7 +7,7 @@ import type { Signature } from '../../../src/node/kv/stamp.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import { budgetOf } from '../../../src/node/memory/budget.ts';
 import { keepHeapSteady } from '../../../src/node/memory/steady-heap.ts';
-import { byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
 import { until } from '../poll.ts';
 import { raiseVersion } from './store-model.ts';

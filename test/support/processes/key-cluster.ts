@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { api } from '../../../src/api/gen/messages.js';
 import { type Credentials, readCredentials } from '../../../src/client/connection/credentials.ts';
 import { type ClientOptions, KvClient } from '../../../src/client/kv-client.ts';
-import { parseEndpoint } from '../../../src/shared/host-port.ts';
+import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
 import { until } from '../poll.ts';
 import { RawClient } from '../raw-client.ts';
 import type { NodeProcess } from './mokv-process.ts';

@@ -1,6 +1,6 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import type { HostPort } from '../../../src/shared/host-port.ts';
-import { listenOn } from '../../../src/shared/listen.ts';
+import type { HostPort } from '../../../src/shared/net/host-port.ts';
+import { listenOn } from '../../../src/shared/net/listen.ts';
 
 /** Forwards connections from a port of this machine to another address, as a router or a container host does. */
 export class PortForward {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { connect, type KvClient } from '../../../src/client/index.ts';
 import { authMethods } from '../../../src/node/server/etcd/auth-service.ts';
-import { parseEndpoint } from '../../../src/shared/host-port.ts';
+import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
 import type { KeyCluster } from '../processes/key-cluster.ts';
 import { RawClient } from '../raw-client.ts';
 

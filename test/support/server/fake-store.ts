@@ -1,8 +1,8 @@
 import type { History } from '../../../src/node/kv/history/history.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { requestKeyOf } from '../../../src/node/server/store/sessions.ts';
-import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/byte-string.ts';
-import { stringOf } from '../../../src/shared/stored-bytes.ts';
+import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/keys/byte-string.ts';
+import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import { FakeNode } from './fake-node.ts';
 
 /** The store that the servers of a FakeCluster share, with what tests look at. */

@@ -8,7 +8,7 @@ import type {
   WatchMessage,
 } from '../../../src/client/kv-api.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
-import { compilePattern } from '../../../src/shared/key-pattern.ts';
+import { compilePattern } from '../../../src/shared/keys/key-pattern.ts';
 import type { SourceClient } from '../../../src/tui/source/source-context.ts';
 
 /** What a call ends with; 'silence' never answers, until its deadline. */

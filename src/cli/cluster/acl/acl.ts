@@ -1,7 +1,7 @@
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { withoutSecrets } from '../../../shared/secret-text.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { withoutSecrets } from '../../../shared/text/secret-text.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import type { GroupDeclaration, Run } from '../../command-context.ts';

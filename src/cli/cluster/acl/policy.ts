@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { jsonText } from '../../../shared/quoted.ts';
+import { jsonText } from '../../../shared/text/quoted.ts';
 import { confirmFlags } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';

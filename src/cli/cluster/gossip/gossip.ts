@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { formatRtt } from '../../../shared/quantity.ts';
+import { formatRtt } from '../../../shared/text/quantity.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { GroupDeclaration, Run } from '../../command-context.ts';

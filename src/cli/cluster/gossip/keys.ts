@@ -2,7 +2,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';

@@ -1,5 +1,5 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { formatRtt } from '../../../shared/quantity.ts';
+import { formatRtt } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 

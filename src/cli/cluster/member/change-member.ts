@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';

@@ -5,7 +5,7 @@ import {
   memberRecords,
 } from '../../../client/administration/member-records.ts';
 import { attendanceOf, countVoters, quorumText } from '../../../client/administration/quorum.ts';
-import { formatContact, formatDays, formatRtt } from '../../../shared/quantity.ts';
+import { formatContact, formatDays, formatRtt } from '../../../shared/text/quantity.ts';
 
 export const memberColumns = [
   'NODE',

@@ -7,7 +7,7 @@ import {
   quorumText,
 } from '../../../client/administration/quorum.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../command-context.ts';

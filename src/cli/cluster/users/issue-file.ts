@@ -10,15 +10,15 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { type Authority, issueIdentity } from '../../../pki/authority.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { replaceFiles } from '../../../shared/files/replace-files.ts';
 import {
   isLoopback,
   parseEndpoint,
   parseHostPort,
   splitEndpoints,
-} from '../../../shared/host-port.ts';
-import { replaceFiles } from '../../../shared/replace-files.ts';
-import { refuseSecret } from '../../../shared/secret-text.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
+} from '../../../shared/net/host-port.ts';
+import { refuseSecret } from '../../../shared/text/secret-text.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag, parseTtl } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';

@@ -8,9 +8,9 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import type { Authority } from '../../../pki/authority.ts';
 import { readAuthority } from '../../../pki/certificate-files.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { isLoopback, parseHostPort } from '../../../shared/host-port.ts';
-import { certificatesIn, type PemCertificate } from '../../../shared/pem.ts';
-import { readPemFile } from '../../../shared/small-file.ts';
+import { readPemFile } from '../../../shared/files/small-file.ts';
+import { certificatesIn, type PemCertificate } from '../../../shared/formats/pem.ts';
+import { isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 

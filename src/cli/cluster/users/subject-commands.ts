@@ -1,7 +1,7 @@
 import type { SubjectChange } from '../../../client/administration/access-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
-import { refuseSecret } from '../../../shared/secret-text.ts';
+import { count } from '../../../shared/text/quantity.ts';
+import { refuseSecret } from '../../../shared/text/secret-text.ts';
 import {
   type ConfirmOptions,
   confirm,

@@ -1,7 +1,7 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
-import { formatTime } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { formatTime } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../command-context.ts';
 import { fieldLines, printWarning } from '../../output/output.ts';

@@ -1,4 +1,4 @@
-import { formatDate } from '../../../shared/quantity.ts';
+import { formatDate } from '../../../shared/text/quantity.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { type GroupDeclaration, type Run, withOptions } from '../../command-context.ts';

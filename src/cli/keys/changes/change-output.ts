@@ -1,5 +1,5 @@
 import type { Author, Item, WatchMessage } from '../../../client/kv-api.ts';
-import { authorFields, keyFields, metaFields, valueFields } from '../../../shared/key-json.ts';
+import { authorFields, keyFields, metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import type { StoredKey } from '../../output/value-output.ts';
 import type { KeyRecord } from '../record-printer.ts';
 /** A change as `watch` and `history` print it. */

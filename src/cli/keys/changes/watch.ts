@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import type { WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { formatTtl } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { formatTtl } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag, parseDuration, parseWholeNumber } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';

@@ -1,8 +1,8 @@
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count, formatBytes } from '../../../shared/quantity.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { type ConfirmOptions, confirm, confirmFlags } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';

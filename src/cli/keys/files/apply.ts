@@ -1,4 +1,4 @@
-import { count } from '../../../shared/quantity.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { requireAnswer } from '../../arguments/confirm.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/file-error.ts';
+import { fileErrorOf } from '../../../shared/files/file-error.ts';
 import { type JsonRecord, jsonRecordsIn, readJsonRecords } from '../../arguments/json-records.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import type { CommandContext } from '../../command-context.ts';

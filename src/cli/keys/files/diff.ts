@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { valueFields } from '../../../shared/key-json.ts';
+import { valueFields } from '../../../shared/keys/key-json.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';

@@ -1,6 +1,6 @@
 import type { Item } from '../../../client/kv-api.ts';
-import { jsonOrNothing } from '../../../shared/json.ts';
-import { jsonText } from '../../../shared/quoted.ts';
+import { jsonOrNothing } from '../../../shared/formats/json.ts';
+import { jsonText } from '../../../shared/text/quoted.ts';
 
 // An empty key that only stands for a folder has no place in YAML or .env. An export lists such keys in comments at its
 // top, which other parsers ignore and `apply` reads back.

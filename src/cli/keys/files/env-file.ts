@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { placeIn } from '../../../shared/text.ts';
+import { placeIn } from '../../../shared/formats/text.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { malformed } from '../../errors.ts';
 import { emptyKeyComments, isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';

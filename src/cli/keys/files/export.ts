@@ -1,8 +1,8 @@
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { metaFields, valueFields } from '../../../shared/key-json.ts';
-import { jsonText, quoted } from '../../../shared/quoted.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
+import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
+import { jsonText, quoted } from '../../../shared/text/quoted.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import { type PastOptions, pastFlags, readAsOf } from '../../arguments/past-options.ts';

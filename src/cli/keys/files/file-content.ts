@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
 import { KeyTally } from '../key-selection.ts';
 import { isExportedTyped, yamlPathOf } from './yaml-tree.ts';

@@ -4,8 +4,8 @@ import { basename } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
-import { encodingOf } from '../../../shared/text.ts';
+import { encodingOf } from '../../../shared/formats/text.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { flag, repeatable } from '../../arguments/flags.ts';
 
 /** Enough to get past a license header. */

@@ -1,8 +1,8 @@
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import type { Run } from '../../command-context.ts';

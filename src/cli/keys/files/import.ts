@@ -1,6 +1,6 @@
 import type { ImportedItem, ImportResult } from '../../../client/kv-api.ts';
-import { count } from '../../../shared/quantity.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
+import { count } from '../../../shared/text/quantity.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { readJsonRecords } from '../../arguments/json-records.ts';

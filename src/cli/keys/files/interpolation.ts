@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { limits as sizes } from '../../../shared/size-limits.ts';
+import { limits as sizes } from '../../../shared/keys/size-limits.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { FileOptions } from './file-format.ts';
 
 const limits = {

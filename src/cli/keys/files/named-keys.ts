@@ -6,10 +6,10 @@ import { api } from '../../../api/gen/messages.js';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { keysOfGoBatch } from '../../../shared/go-batch.ts';
+import { readSmallFile } from '../../../shared/files/small-file.ts';
+import { limits as storeLimits } from '../../../shared/keys/size-limits.ts';
 import { bytes, decodePrefix } from '../../../shared/msgpack/codec.ts';
-import { limits as storeLimits } from '../../../shared/size-limits.ts';
-import { readSmallFile } from '../../../shared/small-file.ts';
+import { keysOfGoBatch } from '../../../shared/msgpack/go-batch.ts';
 import { type InputContext, readLines } from '../../arguments/read-input.ts';
 import { findEach } from '../read-keys.ts';
 

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { formatBytes } from '../../../shared/quantity.ts';
-import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { formatBytes } from '../../../shared/text/quantity.ts';
+import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { colorLevel, paintFor } from '../../output/color.ts';

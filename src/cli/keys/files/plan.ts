@@ -1,6 +1,6 @@
 import type { Item, Operation, SetOptions, Transaction } from '../../../client/kv-api.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
 import { isAtRevision } from '../../arguments/write-options.ts';
 
 export interface Plan {

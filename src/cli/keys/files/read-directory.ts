@@ -1,9 +1,9 @@
 import { opendir, realpath, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/file-error.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { readSmallFile } from '../../../shared/small-file.ts';
+import { fileErrorOf } from '../../../shared/files/file-error.ts';
+import { readSmallFile } from '../../../shared/files/small-file.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { checkText, checkValueSize } from '../../arguments/key-argument.ts';
 import type { CommandContext } from '../../command-context.ts';

@@ -1,7 +1,7 @@
 import type { CallOptions, Item, RestrictionListener } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import { findEach } from '../read-keys.ts';
 

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { parseLines } from 'dot-properties';
-import { quoted } from '../../../shared/quoted.ts';
-import { encodingOf, halfCharacterIn, placeIn } from '../../../shared/text.ts';
+import { encodingOf, halfCharacterIn, placeIn } from '../../../shared/formats/text.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
 import { malformed } from '../../errors.ts';
 import type { FileContent } from './file-content.ts';

@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { count } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { flag } from '../../arguments/flags.ts';
 import { samplesText } from '../key-selection.ts';
 import { keyToPaste, type Place } from '../key-to-paste.ts';

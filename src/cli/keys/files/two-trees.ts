@@ -1,6 +1,6 @@
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import { checkText, underPrefix } from '../../arguments/key-argument.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 
 const limits = { namesShown: 5 } as const;
 

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { emptyKeyComments, foldersOf, isFolderKey } from './empty-keys.ts';
 
 const limits = {

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import type { LeaseInfo } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count, formatTtl } from '../../../shared/quantity.ts';
+import { count, formatTtl } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../../arguments/flags.ts';

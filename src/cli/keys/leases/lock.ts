@@ -3,7 +3,7 @@ import type { HeldLock } from '../../../client/keys/lock.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseDurationOrZero } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';

@@ -1,8 +1,8 @@
 import type { CallOptions, OperationResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { parseJsonRecord } from '../../../shared/json.ts';
-import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { parseJsonRecord } from '../../../shared/formats/json.ts';
+import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { hasBareJson, splitText } from '../../../terminal/shell-words.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';

@@ -9,7 +9,7 @@ import type {
 } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
 import { orFailure } from '../../errors.ts';
 

@@ -1,6 +1,6 @@
 import type { AnyOperation, Item, OperationResult } from '../../../client/kv-api.ts';
-import { metaFields, valueFields } from '../../../shared/key-json.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { doneText } from '../../arguments/write-options.ts';
 import type { OutputStream } from '../../command-context.ts';

@@ -1,7 +1,7 @@
 import type { RequestId } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { count } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { doneText, parseRequestId } from '../../arguments/write-options.ts';

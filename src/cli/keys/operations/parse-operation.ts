@@ -9,8 +9,8 @@ import type {
   WriteOptions,
 } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { parseTtl } from '../../arguments/flags.ts';
 import { incrementOf, parseRequestId } from '../../arguments/write-options.ts';
 import { missingValueError } from './marker-keys.ts';

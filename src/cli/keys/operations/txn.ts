@@ -1,6 +1,6 @@
 import type { AnyTransaction, TxnResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { rangeText } from '../../arguments/key-argument.ts';

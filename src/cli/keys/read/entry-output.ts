@@ -1,5 +1,5 @@
-import { keyFields, metaFields, valueFields } from '../../../shared/key-json.ts';
-import { count } from '../../../shared/quantity.ts';
+import { keyFields, metaFields, valueFields } from '../../../shared/keys/key-json.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type Line, plain, textOf } from '../../../terminal/styled-text.ts';

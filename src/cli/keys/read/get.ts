@@ -1,7 +1,7 @@
 import type { ItemRead, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { formatBytes } from '../../../shared/quantity.ts';
+import { formatBytes } from '../../../shared/text/quantity.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
 import {

@@ -1,8 +1,8 @@
 import type { KeyRange, ReadOptions, RestrictionListener } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { mayBeInexact } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { mayBeInexact } from '../../../shared/keys/byte-string.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import { hasCode } from '../../errors.ts';
 import type { ItemMeta } from '../../output/value-output.ts';

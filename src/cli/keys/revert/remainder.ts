@@ -1,7 +1,7 @@
-import { baseRevisionOf } from '../../../shared/changeset.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
+import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { onlyKey, underPrefix } from '../../arguments/key-argument.ts';
 import { hasCode } from '../../errors.ts';
 import type { KeyChange } from '../changes/change-output.ts';

@@ -1,5 +1,5 @@
 import type { KeyRange } from '../../../client/kv-api.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { rangeText } from '../../arguments/key-argument.ts';
 import { keyToPaste, lineAtRoot, type Place } from '../key-to-paste.ts';
 import type { StepBack } from './revert-plan.ts';

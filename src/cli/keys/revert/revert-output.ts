@@ -1,5 +1,5 @@
-import { quoted } from '../../../shared/quoted.ts';
-import { formatZonedTime } from '../../../shared/time-zones.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { formatZonedTime } from '../../../shared/time/time-zones.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
 import type { Past } from '../../arguments/past-options.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { requireAnswer } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';

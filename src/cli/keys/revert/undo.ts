@@ -1,9 +1,9 @@
 import type { Item } from '../../../client/kv-api.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
-import { baseRevisionOf } from '../../../shared/changeset.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
-import { limits as sizes } from '../../../shared/size-limits.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
+import { limits as sizes } from '../../../shared/keys/size-limits.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { hasCode, reworded } from '../../errors.ts';
 import { readItems } from '../files/read-items.ts';
 import { isInHistory, itemsOf } from './past-items.ts';

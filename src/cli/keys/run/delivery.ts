@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { variablesOfChild } from '../../environment.ts';
 import { write } from '../../output/output.ts';

@@ -1,7 +1,7 @@
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { orFailure } from '../../errors.ts';
 import type { Keys, Section } from './followed-keys.ts';
 

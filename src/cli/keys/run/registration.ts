@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { pause } from './followed-keys.ts';

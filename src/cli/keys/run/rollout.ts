@@ -4,7 +4,7 @@ import { lock } from '../../../client/keys/lock.ts';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { wordToPaste } from '../../../shared/shell-word.ts';
+import { wordToPaste } from '../../../shared/text/shell-word.ts';
 import type { Run } from '../../command-context.ts';
 import { hasCode, orFailure, reworded, unreachableCodes } from '../../errors.ts';
 import type { Delivery } from './delivery.ts';

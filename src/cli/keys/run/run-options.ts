@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import { dirname } from 'node:path/posix';
 import { InvalidArgumentError, type Option } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import {
   durationOption,
   flag,

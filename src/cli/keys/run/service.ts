@@ -1,7 +1,7 @@
 import { addAbortListener } from 'node:events';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { formatTtl } from '../../../shared/quantity.ts';
+import { formatTtl } from '../../../shared/text/quantity.ts';
 import type { Run } from '../../command-context.ts';
 import { exitCodeOfSignal } from '../../exit-codes.ts';
 import type { Launcher } from '../../programs/launcher.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { formatTtl } from '../../../shared/quantity.ts';
+import { formatTtl } from '../../../shared/text/quantity.ts';
 import type { Launcher } from '../../programs/launcher.ts';
 import type { ProgramOptions } from '../../programs/program.ts';
 

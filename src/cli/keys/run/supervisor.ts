@@ -1,6 +1,6 @@
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure, unreachableCodes } from '../../errors.ts';
 import { exitCodeOfSignal } from '../../exit-codes.ts';

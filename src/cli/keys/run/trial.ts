@@ -1,4 +1,4 @@
-import { within } from '../../../shared/within.ts';
+import { within } from '../../../shared/async/within.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import type { Changed, Delivery } from './delivery.ts';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { MokvError } from '../../../shared/errors.ts';
-import { compilePattern } from '../../../shared/key-pattern.ts';
+import { compilePattern } from '../../../shared/keys/key-pattern.ts';
 import { reworded } from '../../errors.ts';
 import {
   byVariableName,

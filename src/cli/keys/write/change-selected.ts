@@ -1,9 +1,9 @@
 import type { MatchOptions, Operation, OperationResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { count } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { type ConfirmOptions, confirm } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';

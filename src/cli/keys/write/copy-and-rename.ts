@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';

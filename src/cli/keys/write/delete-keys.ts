@@ -1,8 +1,8 @@
 import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { count } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
 import {

@@ -1,7 +1,7 @@
 import type { DeleteRangeResult, KeyRange } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { escapePattern, literalPrefix } from '../../../shared/key-pattern.ts';
-import { count } from '../../../shared/quantity.ts';
+import { escapePattern, literalPrefix } from '../../../shared/keys/key-pattern.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import {
   type ConfirmOptions,
   confirm,

@@ -1,8 +1,8 @@
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { count } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { requireAnswer } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { checkKey } from '../../arguments/key-argument.ts';

@@ -1,9 +1,9 @@
 import { fstatSync } from 'node:fs';
 import type { Condition, SetResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { metaFields, valueFields } from '../../../shared/key-json.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
+import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseTtl, parseWholeNumber } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';

@@ -1,7 +1,7 @@
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count, formatTtl } from '../../../shared/quantity.ts';
+import { count, formatTtl } from '../../../shared/text/quantity.ts';
 import { plain } from '../../../terminal/styled-text.ts';
 import { type ConfirmOptions, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';

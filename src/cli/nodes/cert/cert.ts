@@ -12,8 +12,8 @@ import {
 import { type MadeFiles, makeIdentitySet } from '../../../pki/identity-set.ts';
 import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
+import { anyServerName, nodeNameOfHost } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { anyServerName, nodeNameOfHost } from '../../../shared/names.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { GroupDeclaration, LocalRun } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { InvalidArgumentError, type Option } from 'commander';
 import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { millisecondsOf } from '../../../shared/quantity.ts';
+import { millisecondsOf } from '../../../shared/text/quantity.ts';
 import { flag, parseWholeNumber } from '../../arguments/flags.ts';
 import type { LocalRun } from '../../command-context.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';

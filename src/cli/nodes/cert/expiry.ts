@@ -3,9 +3,9 @@ import {
   formatLeft,
   renewalOf,
 } from '../../../client/administration/certificates-in-force.ts';
-import { endsSoon } from '../../../shared/certificate-validity.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { count, formatDate } from '../../../shared/quantity.ts';
+import { endsSoon } from '../../../shared/net/certificate-validity.ts';
+import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { flag, parseTtl } from '../../arguments/flags.ts';
 import { answersOf, askEveryNode, throwFailure } from '../../cluster/call-nodes.ts';
 import type { Declaration, Run } from '../../command-context.ts';

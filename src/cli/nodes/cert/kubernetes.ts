@@ -1,6 +1,6 @@
 import { makeSecrets } from '../../../pki/kubernetes-secrets.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
-import { inClusterApi } from '../../../shared/kubernetes-api.ts';
+import { inClusterApi } from '../../../shared/net/kubernetes-api.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import type { Declaration, LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';

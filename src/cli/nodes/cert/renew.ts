@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { type Renewal, renewCertificates } from '../../../pki/renewal.ts';
-import { formatDate } from '../../../shared/quantity.ts';
+import { formatDate } from '../../../shared/text/quantity.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';

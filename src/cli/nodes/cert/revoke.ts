@@ -7,11 +7,11 @@ import { publishLists, readLists, signNextList } from '../../../pki/directory-li
 import { readChain } from '../../../pki/inspect-certificate.ts';
 import { crlName } from '../../../pki/node-folders.ts';
 import { normalSerial } from '../../../pki/revocation-list.ts';
-import { notAfterOf } from '../../../shared/certificate-validity.ts';
+import { anyServerName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { anyServerName } from '../../../shared/names.ts';
-import { count, formatDate } from '../../../shared/quantity.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
+import { count, formatDate } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';

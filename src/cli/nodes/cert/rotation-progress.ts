@@ -3,7 +3,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { refusedFiles } from '../../../client/administration/certificates-in-force.ts';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
-import { formatHostPort } from '../../../shared/host-port.ts';
+import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { callEach, everyNode } from '../../cluster/call-nodes.ts';
 
 const limits = {

@@ -8,8 +8,8 @@ import {
   bytesOf,
   isText,
   textOf,
-} from '../../../shared/byte-string.ts';
-import { formatBytes } from '../../../shared/quantity.ts';
+} from '../../../shared/keys/byte-string.ts';
+import { formatBytes } from '../../../shared/text/quantity.ts';
 import { version } from '../../../shared/version.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import {

@@ -8,7 +8,7 @@ import {
   type OfflineData,
   readOfflineData,
 } from '../../../node/offline/offline-data.ts';
-import type { ClusterIdentity } from '../../../shared/cluster-identity.ts';
+import type { ClusterIdentity } from '../../../shared/cluster/cluster-identity.ts';
 import { flag } from '../../arguments/flags.ts';
 import { flagChange } from '../../bundle/flag-change.ts';
 import type { LocalRun } from '../../command-context.ts';

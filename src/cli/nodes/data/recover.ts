@@ -5,8 +5,8 @@ import {
   recover,
   recoverable,
 } from '../../../node/offline/recover-data.ts';
-import { formatHostPort } from '../../../shared/host-port.ts';
-import { count } from '../../../shared/quantity.ts';
+import { formatHostPort } from '../../../shared/net/host-port.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import {
   type ConfirmOptions,
   confirm,

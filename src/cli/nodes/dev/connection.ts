@@ -8,7 +8,7 @@ import {
 import { devSource, resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { DevNode } from './prepare-cluster.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { within } from '../../../shared/within.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { NodeVerb } from '../../../terminal/dashboard-host.ts';
 import { configVariables } from '../../environment.ts';
 import { ChildNode } from '../child-node.ts';

@@ -7,8 +7,8 @@ import { makeIdentitySet } from '../../../pki/identity-set.ts';
 import { writeNewFile } from '../../../pki/private-file.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { freePorts } from '../../../shared/listen.ts';
-import { readSmallText } from '../../../shared/small-file.ts';
+import { readSmallText } from '../../../shared/files/small-file.ts';
+import { freePorts } from '../../../shared/net/listen.ts';
 
 /** One node of a development cluster; it listens on 127.0.0.1 only. */
 export interface DevNode {

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { readCredentials } from '../../../client/connection/credentials.ts';
 import { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { parseEndpoint } from '../../../shared/host-port.ts';
+import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { credentialFiles, endpointsOf } from './connection.ts';
 import { type DevNodes, exitError } from './dev-nodes.ts';

@@ -6,8 +6,8 @@ import { resolveConnection } from '../../../client/contexts/resolve-connection.t
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import type { NodeLogger } from '../../../node/observability/logger.ts';
 import type { RunningNode } from '../../../node/start/start-node.ts';
-import { formatHostPort } from '../../../shared/host-port.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
+import { formatHostPort } from '../../../shared/net/host-port.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables, type Environment } from '../../environment.ts';
 import type { RootFiles } from './node-report.ts';

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../shared/errors.ts';
-import type { HostPort } from '../../../shared/host-port.ts';
+import type { HostPort } from '../../../shared/net/host-port.ts';
 
 /** What `serve --attached` sends to its parent process. */
 export type NodeReport =

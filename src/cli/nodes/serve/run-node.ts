@@ -11,6 +11,7 @@ import {
   type LogDestination,
   type NodeLogger,
 } from '../../../node/observability/logger.ts';
+import type { Logger } from '../../../node/runtime/logger.ts';
 import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
 import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
@@ -18,9 +19,8 @@ import { ownerOfData } from '../../../node/storage/node-file.ts';
 import { Reserve } from '../../../node/storage/reserve.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/file-error.ts';
-import { formatHostPort } from '../../../shared/host-port.ts';
-import type { Logger } from '../../../shared/logger.ts';
+import { fileErrorOf } from '../../../shared/files/file-error.ts';
+import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { wantsJson } from '../../arguments/argv.ts';
 import { flagChange } from '../../bundle/flag-change.ts';

@@ -2,7 +2,7 @@ import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Logger } from '../../../shared/logger.ts';
+import type { Logger } from '../../../node/runtime/logger.ts';
 import { takeVariable, variablesOfChild } from '../../environment.ts';
 
 const limits = {

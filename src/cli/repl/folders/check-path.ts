@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import {
   isAbsolutePath,
   looksLikeFullKey,

@@ -1,7 +1,7 @@
 import type { ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkText, onlyKey } from '../../arguments/key-argument.ts';

@@ -1,7 +1,7 @@
 import type { Option } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
-import { escapePattern } from '../../../shared/key-pattern.ts';
-import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { escapePattern } from '../../../shared/keys/key-pattern.ts';
+import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { wantsJson } from '../../arguments/argv.ts';
 import { placeholderOf } from '../../arguments/flags.ts';

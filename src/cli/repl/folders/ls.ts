@@ -1,7 +1,7 @@
 import type { ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { escapePattern, hasPatternCharacters } from '../../../shared/key-pattern.ts';
-import { shellWord } from '../../../shared/shell-word.ts';
+import { escapePattern, hasPatternCharacters } from '../../../shared/keys/key-pattern.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { splitPath } from '../../../terminal/key-path.ts';
 import { quoteWord } from '../../../terminal/shell-words.ts';

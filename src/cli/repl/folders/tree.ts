@@ -1,6 +1,6 @@
 import type { RangeOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { count } from '../../../shared/quantity.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
 import {
   type ConsistencyOptions,

@@ -1,10 +1,10 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { createServer, isIPv4, isIPv6, type Server } from 'node:net';
 import { messageOf } from '../../../shared/errors.ts';
-import { errnoCodeOf } from '../../../shared/file-error.ts';
-import { type HostPort, isEveryAddress } from '../../../shared/host-port.ts';
+import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { listenError, listenOn } from '../../../shared/listen.ts';
+import { type HostPort, isEveryAddress } from '../../../shared/net/host-port.ts';
+import { listenError, listenOn } from '../../../shared/net/listen.ts';
 import { EventLimiter } from '../../transport/transport-event.ts';
 import type { Endpoint } from '../core/messages.ts';
 import type { Exchange, ExchangeAnswer, GossipPacket } from '../core/output.ts';

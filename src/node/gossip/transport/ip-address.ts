@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import { canonicalIpv6, formatHostPort } from '../../../shared/host-port.ts';
+import { canonicalIpv6, formatHostPort } from '../../../shared/net/host-port.ts';
 import type { Endpoint } from '../core/messages.ts';
 
 /** The text of a raw IP address. An IPv4 address in its mapped form has the text of the IPv4 address. */

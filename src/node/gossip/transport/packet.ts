@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
-import { bufferOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { bufferOf } from '../../../shared/keys/byte-string.ts';
 import { compress, compressType, decompressor } from './compression.ts';
 import { decrypt, encrypt, encryptionOverheadBytes } from './encryption.ts';
 import type { Keyring } from './keyring.ts';

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { Exchange, ExchangeAnswer } from '../core/output.ts';
 import { ipOf } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';

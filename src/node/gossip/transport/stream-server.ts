@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
+import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { serialQueue } from '../../../shared/serial-queue.ts';
 import type { AckResp, Endpoint, Ping, PushPull, User } from '../core/messages.ts';
 import { bytesOfIp } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';

@@ -5,9 +5,9 @@ import {
   arbitraryCommand,
 } from '../../../../test/support/kv/arbitrary-commands.ts';
 import { api, mokv } from '../../../api/gen/messages.js';
-import { byteStringOf, byteStringOfText } from '../../../shared/byte-string.ts';
-import { limits } from '../../../shared/size-limits.ts';
-import { stringOf } from '../../../shared/stored-bytes.ts';
+import { byteStringOf, byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { stringOf } from '../../../shared/keys/stored-bytes.ts';
 import type { Command } from './command.ts';
 import {
   decodeCommands,

@@ -1,9 +1,9 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
-import { bytesOf } from '../../../shared/byte-string.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { lengthDelimitedBytes, varintBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
+import { bytesOf } from '../../../shared/keys/byte-string.ts';
+import { lengthDelimitedBytes, varintBytes, writeVarint } from '../protobuf-fields.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { BatchTimes } from '../time/timeline.ts';
 import type { Command, LoggedCommand } from './command.ts';

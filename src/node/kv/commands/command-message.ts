@@ -1,9 +1,14 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
-import { counterOf } from '../../../shared/counter.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { limits } from '../../../shared/size-limits.ts';
-import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
+import {
+  type ByteString,
+  bufferOf,
+  byteStringOf,
+  bytesOf,
+} from '../../../shared/keys/byte-string.ts';
+import { counterOf } from '../../../shared/keys/counter.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { partOf, type StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import { isAlias, type LeaseName } from '../leases.ts';
 import { decodeKept, readSetting } from '../retention/kept-record.ts';

@@ -1,5 +1,5 @@
-import { type ByteString, isText } from '../../../shared/byte-string.ts';
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { type ByteString, isText } from '../../../shared/keys/byte-string.ts';
 import { operationsOf } from '../transaction.ts';
 import type { Command, LoggedCommand, TransactionOperation } from './command.ts';
 import { hasEmptyCondition } from './condition.ts';

@@ -1,5 +1,5 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
-import type { StoredBytes } from '../../../shared/stored-bytes.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
+import type { StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import type { Lease, LeaseName } from '../leases.ts';
 import type { RuleSetting } from '../retention/kept-record.ts';
@@ -10,7 +10,7 @@ import type { ItemRange } from '../tree/item-range.ts';
 import type { Item } from '../tree/items.ts';
 import type { Compare, Condition } from './condition.ts';
 
-/** A change that a client or the leader asks for, already checked against shared/size-limits.ts. */
+/** A change that a client or the leader asks for, already checked against shared/keys/size-limits.ts. */
 export type Command = Change<Uint8Array> & Signature & { readonly request?: RequestKey };
 
 /** A command that was read from the log, or why it is none. */

@@ -1,6 +1,6 @@
 import { mokv } from '../../../api/gen/messages.js';
-import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
-import type { StoredBytes } from '../../../shared/stored-bytes.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
+import type { StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import { type KeyRange, rangeOfKey } from '../key-range.ts';
 import { isAlias, wideLeaseId } from '../leases.ts';
 import type { Item } from '../tree/items.ts';

@@ -1,6 +1,6 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
-import { counterOf } from '../../../shared/counter.ts';
-import type { StoredBytes } from '../../../shared/stored-bytes.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
+import { counterOf } from '../../../shared/keys/counter.ts';
+import type { StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import type { Refused, SetWrite } from './command.ts';
 
 export type NoCounter = Extract<Refused, { type: 'noCounter' }>;

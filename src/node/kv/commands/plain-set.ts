@@ -1,13 +1,13 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { partOf, type StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import {
   FieldReader,
   lengthDelimitedBytes,
   varintBytes,
   writeByteString,
   writeVarint,
-} from '../../../shared/protobuf-fields.ts';
-import { limits } from '../../../shared/size-limits.ts';
-import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
+} from '../protobuf-fields.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { Signature } from '../stamp.ts';
 import type { Command, LoggedCommand, LoggedRequest, RequestKey, SetWrite } from './command.ts';

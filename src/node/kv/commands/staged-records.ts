@@ -1,5 +1,5 @@
 import { lengthBytes, RecordSplitter, writeLength } from '../../../api/record-splitter.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
 import { KeyRecord } from '../tree/key-record.ts';
 
 // StageRestoreCommand.records has keys as they will lie in the pages of the store, so that a node only copies them.

@@ -1,4 +1,4 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type { Stamp } from '../stamp.ts';
 import type { Item, Items } from '../tree/items.ts';
 import {

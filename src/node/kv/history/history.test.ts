@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { byteStringOf, byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOf, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { seededRandom } from '../../../shared/random.ts';
 import { pack } from '../tree/packed-item.ts';
 import { Events, type PackedEvent } from './events.ts';

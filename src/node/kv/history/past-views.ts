@@ -1,4 +1,4 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type { Past } from '../transaction.ts';
 import type { Items } from '../tree/items.ts';
 import { pack } from '../tree/packed-item.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { applyBatches, raiseVersion, restartOf } from '../../../../test/support/kv/store-model.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { Command } from '../commands/command.ts';
 import { encodeBatch } from '../commands/command-codec.ts';
 import { defaultStateLimits, type StoreCeiling } from '../state-limits.ts';

@@ -1,4 +1,4 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import { allRevisions, type RevisionSpan } from '../history/history.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../key-range.ts';
 import { type Stamp, timeOf } from '../stamp.ts';

@@ -1,8 +1,13 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
-import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
-import { limits } from '../../../shared/size-limits.ts';
-import { partOf } from '../../../shared/stored-bytes.ts';
+import {
+  type ByteString,
+  bufferOf,
+  byteStringOf,
+  bytesOf,
+} from '../../../shared/keys/byte-string.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { partOf } from '../../../shared/keys/stored-bytes.ts';
 import { readStamp, type Stamp, stampField } from '../stamp.ts';
 import type { Item } from '../tree/items.ts';
 

@@ -1,5 +1,5 @@
-import { versionSuffixBytes } from '../../../shared/backup-size.ts';
-import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
+import { versionSuffixBytes } from '../../../shared/keys/backup-size.ts';
+import { type ByteString, bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { StoreFootprint } from '../footprint.ts';
 import { type KeyRange, rangeOfKey } from '../key-range.ts';
 import { onlyTimeOf } from '../stamp.ts';

@@ -1,5 +1,5 @@
 import { mokv } from '../../../api/gen/messages.js';
-import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 
 /** These are rules of the state machine. They keep the record small, however many locks come and go. */
 const limits = { bytesMax: 64 * 1024, spanBytes: 32 } as const;

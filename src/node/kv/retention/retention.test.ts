@@ -7,8 +7,8 @@ import {
   restoreOf,
   resultOf,
 } from '../../../../test/support/kv/past-model.ts';
-import { byteStringOfText as text } from '../../../shared/byte-string.ts';
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { byteStringOfText as text } from '../../../shared/keys/byte-string.ts';
 import type { Command, Write } from '../commands/command.ts';
 import { decodeCommands, encodeBatch } from '../commands/command-codec.ts';
 import { revisionAt } from '../history/history.ts';

@@ -1,4 +1,4 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type { KeyEvent } from '../history/events.ts';
 import type { RevisionChange } from '../history/history.ts';
 import { covers, intersection, isOneKey, type KeyRange, rangeOfPrefix } from '../key-range.ts';

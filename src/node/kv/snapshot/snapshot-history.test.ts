@@ -5,7 +5,7 @@ import {
   type TimedBatch,
 } from '../../../../test/support/kv/arbitrary-timed-batches.ts';
 import { listed, raiseVersion, restartOf } from '../../../../test/support/kv/store-model.ts';
-import { byteStringOf, byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOf, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { Command } from '../commands/command.ts';
 import { encodeBatch } from '../commands/command-codec.ts';
 import { Store } from '../store.ts';

@@ -1,5 +1,5 @@
-import { type ByteString, copyOf } from '../../../shared/byte-string.ts';
-import { stringBytesMax } from '../../../shared/stored-bytes.ts';
+import { type ByteString, copyOf } from '../../../shared/keys/byte-string.ts';
+import { stringBytesMax } from '../../../shared/keys/stored-bytes.ts';
 import type { Footprint } from '../footprint.ts';
 import { Events, type PackedEvent } from '../history/events.ts';
 import type { HistoryState } from '../history/history.ts';

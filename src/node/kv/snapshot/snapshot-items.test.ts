@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { KeyRecord } from '../tree/key-record.ts';
 import { pack } from '../tree/packed-item.ts';
 import { ItemsReader } from './snapshot-items.ts';

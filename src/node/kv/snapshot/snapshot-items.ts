@@ -1,5 +1,5 @@
-import { limits } from '../../../shared/size-limits.ts';
-import { stringBytesMax } from '../../../shared/stored-bytes.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
+import { stringBytesMax } from '../../../shared/keys/stored-bytes.ts';
 import type { StoreFootprint } from '../footprint.ts';
 import { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';

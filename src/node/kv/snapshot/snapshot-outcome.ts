@@ -1,7 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { copyOfPart } from '../../../shared/stored-bytes.ts';
+import { bufferOf, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
+import { copyOfPart } from '../../../shared/keys/stored-bytes.ts';
 import type { CommandOutcome, TransactionOutcome, TransactionResult } from '../commands/command.ts';
 import { isGiven } from '../commands/condition.ts';
 import { readStamp, stampField } from '../stamp.ts';

@@ -1,10 +1,15 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { RecordSplitter } from '../../../api/record-splitter.ts';
 import { StrictReader } from '../../../api/strict-reader.ts';
-import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { limits as storeLimits } from '../../../shared/size-limits.ts';
+import {
+  type ByteString,
+  bufferOf,
+  byteStringOf,
+  bytesOf,
+} from '../../../shared/keys/byte-string.ts';
+import { limits as storeLimits } from '../../../shared/keys/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
 import { readLimits, readStagedKey, readStagedLease } from '../commands/command-message.ts';
 import { unknownItem } from '../commands/command-versions.ts';

@@ -1,11 +1,11 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes, writeLength } from '../../../api/record-splitter.ts';
-import { bytesOf } from '../../../shared/byte-string.ts';
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
-import { varintBytes, writeBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { AnsweredRequest, ClientSession } from '../client-sessions.ts';
 import { keyOfEvent } from '../history/events.ts';
 import { type Undo, undoLogOf } from '../history/history.ts';
+import { varintBytes, writeBytes, writeVarint } from '../protobuf-fields.ts';
 import { messageOfSpans } from '../retention/leased-spans.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import { cloneView, type StateView, type StoreView } from '../store-state.ts';

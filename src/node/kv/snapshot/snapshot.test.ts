@@ -7,9 +7,9 @@ import {
 import { applyBatches, contentOf, raiseVersion } from '../../../../test/support/kv/store-model.ts';
 import { api, mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { messageOf } from '../../../shared/errors.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
 import type { Command } from '../commands/command.ts';
 import { encodeBatch } from '../commands/command-codec.ts';
 import { Store } from '../store.ts';

@@ -1,5 +1,5 @@
-import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
-import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
+import { type ByteString, bytesOf } from '../../../shared/keys/byte-string.ts';
+import { partOf, type StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import { KeyRecord } from './key-record.ts';
 import { type Item, keyOf, type PackedItem, unpack } from './packed-item.ts';
 import { noPage, type Slot } from './page.ts';

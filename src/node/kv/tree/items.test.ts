@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
+import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { seededRandom } from '../../../shared/random.ts';
 import { ItemsReader } from '../snapshot/snapshot-items.ts';
 import type { ItemEntry } from './item-range.ts';

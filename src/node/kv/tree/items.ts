@@ -1,4 +1,4 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type { StoreFootprint } from '../footprint.ts';
 import { contains, isOneKey, type KeyRange } from '../key-range.ts';
 import { ItemRange, itemOf } from './item-range.ts';

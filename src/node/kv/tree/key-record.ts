@@ -1,5 +1,5 @@
-import { FieldReader, varintBytes } from '../../../shared/protobuf-fields.ts';
-import { copyOfPart } from '../../../shared/stored-bytes.ts';
+import { copyOfPart } from '../../../shared/keys/stored-bytes.ts';
+import { FieldReader, varintBytes } from '../protobuf-fields.ts';
 import { isStampSize } from '../stamp.ts';
 import { numbersBytesMax, type PackedItem, tagEnd, tags, writeNumbers } from './packed-item.ts';
 

@@ -1,4 +1,4 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
 import { bytesOfSlots, noPage, type Owner, Page, pageBytesOf, type Slot } from './page.ts';
 

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
-import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
-import { partOf, stringBytesMax, stringOf } from '../../../shared/stored-bytes.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
+import { partOf, stringBytesMax, stringOf } from '../../../shared/keys/stored-bytes.ts';
 import { readStamp, stampField, stampOf } from '../stamp.ts';
 import {
   compareKey,

@@ -1,17 +1,17 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
-import {
-  lengthDelimitedBytes,
-  writeByteString,
-  writeBytes,
-  writeVarint,
-} from '../../../shared/protobuf-fields.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import {
   copyOfPart,
   partOf,
   type StoredBytes,
   stringBytesMax,
   stringOf,
-} from '../../../shared/stored-bytes.ts';
+} from '../../../shared/keys/stored-bytes.ts';
+import {
+  lengthDelimitedBytes,
+  writeByteString,
+  writeBytes,
+  writeVarint,
+} from '../protobuf-fields.ts';
 import { isStampSize, type Stamp, stampBytesMax } from '../stamp.ts';
 
 /** What the store has for a key. Revisions are those of the state machine, the same on every node. */

@@ -1,5 +1,5 @@
 import { lengthBytes, writeLength } from '../../../api/record-splitter.ts';
-import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
+import { type ByteString, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { KeyRecord } from './key-record.ts';
 import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-item.ts';
 

@@ -1,5 +1,5 @@
-import { type ByteString, copyOf } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { type ByteString, copyOf } from '../../../shared/keys/byte-string.ts';
 import { itemFootprint, type StoreFootprint } from '../footprint.ts';
 import { addItems, itemAt, type LeafItems, moveToNewPage, takeItems } from './leaf-items.ts';
 import { type ItemShape, keyOf, type PackedItem, shapeOf } from './packed-item.ts';

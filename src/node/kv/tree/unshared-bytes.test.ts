@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import { leavesOf } from './item-tree.ts';
 import { Items } from './items.ts';
 import { noItem, pack } from './packed-item.ts';

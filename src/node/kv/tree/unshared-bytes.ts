@@ -1,4 +1,4 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import { leafFor } from './item-tree.ts';
 import { itemAt, placeOfItem } from './leaf-items.ts';
 import { keyOf } from './packed-item.ts';

@@ -1,4 +1,4 @@
-import { majorityOf } from '../../../shared/majority.ts';
+import { majorityOf } from '../../../shared/cluster/majority.ts';
 import type { Member } from '../../gossip/core/output.ts';
 import { isVoter, type ServerId, votersOf } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';

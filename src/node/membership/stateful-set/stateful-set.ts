@@ -1,6 +1,6 @@
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import type { KubernetesApi } from '../../../shared/kubernetes-api.ts';
-import type { Logger } from '../../../shared/logger.ts';
+import type { KubernetesApi } from '../../../shared/net/kubernetes-api.ts';
+import type { Logger } from '../../runtime/logger.ts';
 
 const limits = {
   /** A stopping pod reads twice a second. Fewer refusals in a row may come from a role that is being replaced. */

@@ -3,7 +3,7 @@ import {
   clusterVersions,
   encodeClusterIdentity,
   newClusterId,
-} from '../../../shared/cluster-identity.ts';
+} from '../../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { appendToLog } from '../append.ts';
 import { type Entry, entryTypes, noBytes } from '../entry.ts';

@@ -5,7 +5,7 @@ import {
   encodeClusterIdentity,
   identityAfter,
   newClusterId,
-} from '../../../shared/cluster-identity.ts';
+} from '../../../shared/cluster/cluster-identity.ts';
 import { appendOwn } from '../append.ts';
 import { type Entry, entryTypes } from '../entry.ts';
 import {

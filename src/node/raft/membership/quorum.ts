@@ -1,5 +1,5 @@
+import { majorityOf } from '../../../shared/cluster/majority.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { majorityOf } from '../../../shared/majority.ts';
 import type { Leadership, RaftState } from '../state.ts';
 import type { Configuration, ServerId } from './configuration.ts';
 

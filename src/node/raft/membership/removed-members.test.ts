@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { encodeClusterIdentity } from '../../../shared/cluster-identity.ts';
+import { encodeClusterIdentity } from '../../../shared/cluster/cluster-identity.ts';
 import { type Entry, entryTypes, noBytes } from '../entry.ts';
 import type { AppendEntries, RaftMessage, RequestVote } from '../messages.ts';
 import { Raft } from '../raft.ts';

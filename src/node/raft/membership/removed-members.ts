@@ -1,4 +1,4 @@
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../entry.ts';
 import type { PreVoteResponse, RaftMessage } from '../messages.ts';
 import { knownCluster, type RaftState } from '../state.ts';

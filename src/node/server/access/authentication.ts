@@ -1,7 +1,7 @@
 import type { PeerCertificate } from 'node:tls';
+import { isUserName, userNameRule } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { isUserName, userNameRule } from '../../../shared/names.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { AuditedCaller } from '../audit.ts';
 
 /** The fields of a certificate that decide who its owner is. TLS has already verified its chain. */

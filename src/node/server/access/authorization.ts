@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import type { Logger } from '../../../shared/logger.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { withConfigurationFile } from '../../../shared/spare-threads.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { withConfigurationFile } from '../../runtime/spare-threads.ts';
 import { watchFiles } from './file-watcher.ts';
 import type { Policy, PolicyText } from './policy.ts';
 import { hasAdmin, type Question } from './policy-explanation.ts';

@@ -1,7 +1,7 @@
 import { promises, statSync } from 'node:fs';
 import { messageOf } from '../../../shared/errors.ts';
-import type { Logger } from '../../../shared/logger.ts';
-import { withConfigurationFile } from '../../../shared/spare-threads.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { withConfigurationFile } from '../../runtime/spare-threads.ts';
 
 const limits = {
   pollMs: 1000,

@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { withoutSecrets } from '../../../shared/secret-text.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { withoutSecrets } from '../../../shared/text/secret-text.ts';
 import type { AuditObject } from '../audit.ts';
 import type { AclModel } from './acl-model.ts';
 

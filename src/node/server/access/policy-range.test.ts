@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { modelText } from '../../../pki/default-acl.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { contains } from '../../kv/key-range.ts';
 import { namedRange } from '../store/key-uses.ts';
 import { compilePolicy, type Policy } from './policy.ts';

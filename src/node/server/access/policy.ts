@@ -1,6 +1,6 @@
 import { type Assertion, type Enforcer, newEnforcer, newModelFromString } from 'casbin';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import {
   covers,

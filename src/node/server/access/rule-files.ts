@@ -1,10 +1,10 @@
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
-import { errnoCodeOf } from '../../../shared/file-error.ts';
-import { type Replacement, replaceFiles } from '../../../shared/replace-files.ts';
-import { readSmallFile } from '../../../shared/small-file.ts';
-import { decodeText } from '../../../shared/text.ts';
+import { errnoCodeOf } from '../../../shared/files/file-error.ts';
+import { type Replacement, replaceFiles } from '../../../shared/files/replace-files.ts';
+import { readSmallFile } from '../../../shared/files/small-file.ts';
+import { decodeText } from '../../../shared/formats/text.ts';
 import { compilePolicy, type Policy, type PolicyText } from './policy.ts';
 import { clusterObject } from './policy-file.ts';
 

@@ -1,4 +1,4 @@
-import type { TlsProtocol } from '../../../shared/tls-protocol.ts';
+import type { TlsProtocol } from '../../runtime/tls-protocol.ts';
 
 /** What one side of mutual TLS needs, in PEM. */
 export interface TlsCredentials extends TlsProtocol {

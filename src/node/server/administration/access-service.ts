@@ -1,10 +1,10 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { withoutSecrets } from '../../../shared/secret-text.ts';
+import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
-import { limits as sharedLimits } from '../../../shared/size-limits.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { withoutSecrets } from '../../../shared/text/secret-text.ts';
 import { type Authorization, grantCommand, policyLine } from '../access/authorization.ts';
 import type { Policy } from '../access/policy.ts';
 import {

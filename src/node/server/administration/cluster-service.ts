@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
-import { scaled } from '../../../shared/election-timeout.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { scaled } from '../../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { commit, version } from '../../../shared/version.ts';
 import type { Alarms } from '../../observability/alarms.ts';

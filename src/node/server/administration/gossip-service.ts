@@ -1,8 +1,8 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { gossipService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 

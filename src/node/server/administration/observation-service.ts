@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
-import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { type StoreView, treesOf } from '../../kv/store-state.ts';
 import type { Journal, JournalEvent } from '../../observability/journal.ts';

@@ -1,8 +1,8 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService, method } from '../../../api/services.ts';
-import { bytesOf } from '../../../shared/byte-string.ts';
+import { notLeader } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
+import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { Command } from '../../kv/commands/command.ts';
 import { loggedCommand, messageOfCommand } from '../../kv/commands/command-message.ts';
 import { callLeader, isLeader } from '../grpc/leader-calls.ts';

@@ -5,8 +5,8 @@ import { sendAll } from '../../../../test/support/server/grpc-streams.ts';
 import { readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import { fixedBudget } from '../../memory/member-budget.ts';
 

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
-import type { BackupSize, ItemTotals } from '../../../shared/backup-size.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { leaderChange, notYet } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { leaderChange, notYet } from '../../../shared/leader-errors.ts';
+import type { BackupSize, ItemTotals } from '../../../shared/keys/backup-size.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
 import { leastFootprintOf, together, withLeases } from '../../kv/footprint.ts';
 import { Retention } from '../../kv/retention/retention.ts';

@@ -1,8 +1,8 @@
 import type { mokv } from '../../../api/gen/messages.js';
+import { isUserName, userNameRule } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { isUserName, userNameRule } from '../../../shared/names.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { limits as sharedLimits } from '../../../shared/size-limits.ts';
+import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { Subject, Subjects } from '../../kv/subjects.ts';
 import { anonymousUser } from '../access/insecure-access.ts';
 import type { Policy } from '../access/policy.ts';

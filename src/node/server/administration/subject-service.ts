@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { serialQueue } from '../../../shared/async/serial-queue.ts';
+import { notLeader } from '../../../shared/cluster/leader-errors.ts';
+import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
-import { isUserName } from '../../../shared/names.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { serialQueue } from '../../../shared/serial-queue.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { rangeOfName } from '../../kv/key-range.ts';
 import {
   bytesOfSubjects,

@@ -1,7 +1,7 @@
 import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, errorOfCallStatus } from '../../../api/status-of-error.ts';
+import { leaderChange } from '../../../shared/cluster/leader-errors.ts';
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
-import { leaderChange } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import { credentialReasons } from '../access/users/cluster-users.ts';
 import { expectOutcome } from '../store/outcomes.ts';

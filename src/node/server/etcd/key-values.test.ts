@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { anyItems } from '../../../../test/support/kv/any-items.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { bytesOf } from '../../../shared/byte-string.ts';
+import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { encodeKeyValues, keyValueOf } from './key-values.ts';
 
 it('encodes keys and values as the generated code does', () => {

@@ -1,7 +1,7 @@
 import { mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { bytesOf } from '../../../shared/byte-string.ts';
-import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
+import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { wideLeaseId } from '../../kv/leases.ts';
+import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../kv/protobuf-fields.ts';
 import type { ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
 import type { Item } from '../../kv/tree/items.ts';
 

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { keysService } from '../../../api/services.ts';
-import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { type Lease, wideLeaseId } from '../../kv/leases.ts';
 import { callLeader, withRetry } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';

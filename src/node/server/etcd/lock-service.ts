@@ -4,9 +4,9 @@ import {
   type mvccpb,
   etcdserverpb as pb,
 } from '../../../api/gen/etcd.js';
-import { byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { serialQueue } from '../../../shared/serial-queue.ts';
+import { byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { type KeyRange, rangeOfKey, rangeOfPrefix } from '../../kv/key-range.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import { callLeader } from '../grpc/leader-calls.ts';

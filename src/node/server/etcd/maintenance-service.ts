@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { stringOf } from '../../../shared/stored-bytes.ts';
+import { stringOf } from '../../../shared/keys/stored-bytes.ts';
 import { type StoreView, treesOf } from '../../kv/store-state.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';

@@ -1,11 +1,11 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
-import { scaled } from '../../../shared/election-timeout.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { scaled } from '../../../shared/cluster/election-timeout.ts';
+import { notLeader } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
-import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
+import { poll } from '../../runtime/poll.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';

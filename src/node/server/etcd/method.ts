@@ -1,5 +1,5 @@
 import { type MessageType, type Method, method } from '../../../api/services.ts';
-import { bufferOf } from '../../../shared/byte-string.ts';
+import { bufferOf } from '../../../shared/keys/byte-string.ts';
 import { withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import type { Dialect } from '../grpc/transport-call.ts';
 import { etcdError, translate } from './errors.ts';

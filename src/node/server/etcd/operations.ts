@@ -1,8 +1,8 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { mokv } from '../../../api/gen/messages.js';
-import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { limits as sizes } from '../../../shared/size-limits.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
+import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import type {
   DeleteRangeWrite,
   DeleteWrite,

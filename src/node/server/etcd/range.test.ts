@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { itemsOf } from '../../../../test/support/kv/any-items.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { ItemEntry } from '../../kv/tree/item-range.ts';
 import { noItem } from '../../kv/tree/packed-item.ts';
 import { Pacer } from '../../pacer/pacer.ts';

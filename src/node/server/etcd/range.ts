@@ -1,5 +1,5 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { compareStored, type StoredBytes } from '../../../shared/stored-bytes.ts';
+import { compareStored, type StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import type { ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
 import type { Slices } from '../../pacer/pacer.ts';
 

@@ -1,6 +1,6 @@
+import { overloaded } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { overloaded } from '../../../shared/leader-errors.ts';
-import { formatBytes } from '../../../shared/quantity.ts';
+import { formatBytes } from '../../../shared/text/quantity.ts';
 import type { Tree } from '../../kv/tree/unshared-bytes.ts';
 import type { PinnedViews } from '../../memory/pinned-views.ts';
 import { pacing } from '../../pacer/pacer.ts';

@@ -1,7 +1,7 @@
 import { type mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { InvariantViolation } from '../../../shared/invariant.ts';
-import { FieldWriter, lengthDelimitedBytes } from '../../../shared/protobuf-fields.ts';
 import type { TransactionOutcome, TransactionResult } from '../../kv/commands/command.ts';
+import { FieldWriter, lengthDelimitedBytes } from '../../kv/protobuf-fields.ts';
 import type { ItemRange } from '../../kv/tree/item-range.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import type { Pacer, Slices } from '../../pacer/pacer.ts';

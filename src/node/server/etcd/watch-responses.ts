@@ -1,5 +1,5 @@
 import { mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { bufferOf, bytesOf } from '../../../shared/byte-string.ts';
+import { bufferOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';
 import { keyValueOf } from './key-values.ts';

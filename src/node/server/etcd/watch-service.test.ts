@@ -6,7 +6,7 @@ import { until } from '../../../../test/support/poll.ts';
 import { messagesOf, openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { Store } from '../../kv/store.ts';
 import { watchMethod } from './watch-service.ts';
 

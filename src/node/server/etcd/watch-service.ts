@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { isForLeader } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { isForLeader } from '../../../shared/leader-errors.ts';
 import { isEmpty } from '../../kv/key-range.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';

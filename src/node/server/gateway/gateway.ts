@@ -3,7 +3,7 @@ import type protobuf from 'protobufjs';
 import { statusCodes } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { CallServer } from '../grpc/call-server.ts';
 import { FileDescriptors } from '../grpc/file-descriptors.ts';
 import type { HttpExchange, RequestHead } from '../grpc/http-exchange.ts';

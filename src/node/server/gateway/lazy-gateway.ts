@@ -1,5 +1,5 @@
 import { messageOf } from '../../../shared/errors.ts';
-import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
+import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
 import type { ServeHttp } from '../grpc/call-server.ts';
 import type { Gateway } from './gateway.ts';
 import { RequestBody } from './request-body.ts';

@@ -1,9 +1,9 @@
 import { nameOfStatus } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { Logger } from '../../../shared/logger.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { RateLimit } from '../../http2/abuse-limits.ts';
 import type { Journal } from '../../observability/journal.ts';
+import type { Logger } from '../../runtime/logger.ts';
 import type { CallRecord } from './call-context.ts';
 
 const limits = {

@@ -1,12 +1,12 @@
 import { clusterHeader, clusterReasons } from '../../../api/cluster-header.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
-import { isClusterId } from '../../../shared/cluster-identity.ts';
-import { scaled } from '../../../shared/election-timeout.ts';
+import { isClusterId } from '../../../shared/cluster/cluster-identity.ts';
+import { scaled } from '../../../shared/cluster/election-timeout.ts';
+import { notLeader } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { AuthContext, Authentication } from '../access/authentication.ts';
 import {
   type Authorization,

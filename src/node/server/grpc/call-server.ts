@@ -1,15 +1,15 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../../shared/errors.ts';
-import { Interval } from '../../../shared/interval.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { onRetired } from '../../../shared/retired-connection.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
 import { clientCosts } from '../../memory/budget.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
+import { Interval } from '../../runtime/interval.ts';
+import { onRetired } from '../../runtime/retired-connection.ts';
 import { ConnectionUsers } from '../access/users/connection-users.ts';
 import { type CallMemory, sizes } from '../memory/call-memory.ts';
 import type { Gate, UnaryCall } from './call-context.ts';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { retireConnection } from '../../../shared/retired-connection.ts';
+import { retireConnection } from '../../runtime/retired-connection.ts';
 import type { AuthContext } from '../access/authentication.ts';
 import type { ConnectionUsers } from '../access/users/connection-users.ts';
 import type { AccessChecks, Connection, TransportCall } from './transport-call.ts';

@@ -1,7 +1,7 @@
 import type { CallStatus } from '../../../api/status-of-error.ts';
+import { notLeader } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { AuthContext } from '../access/authentication.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
 import type { Gate, UnaryCall } from './call-context.ts';

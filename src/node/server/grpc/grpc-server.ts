@@ -1,10 +1,10 @@
 import { constants } from 'node:crypto';
 import { Socket } from 'node:net';
 import { createServer, type TLSSocket, type TlsOptions } from 'node:tls';
-import { defectOf } from '../../../shared/certificate-validity.ts';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
-import { errnoCodeOf } from '../../../shared/file-error.ts';
-import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
+import { errnoCodeOf } from '../../../shared/files/file-error.ts';
+import { defectOf } from '../../../shared/net/certificate-validity.ts';
+import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
 import type { Gate } from './call-context.ts';
 import { CallServer, type ServeHttp } from './call-server.ts';

@@ -1,7 +1,7 @@
 import { grpc } from '../../../api/gen/messages.js';
 import { healthService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import type { ResponseStream } from './response-stream.ts';
 import { type Rpc, serverStream, servicesOf, unary } from './rpc.ts';

@@ -1,9 +1,9 @@
 import type { Method } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, errorOfCallStatus, statusOf } from '../../../api/status-of-error.ts';
-import { scaled } from '../../../shared/election-timeout.ts';
+import { scaled } from '../../../shared/cluster/election-timeout.ts';
+import { isForLeader, isVerdict, leaderLost } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { isForLeader, isVerdict, leaderLost } from '../../../shared/leader-errors.ts';
 import type { AuditedCaller } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 

@@ -1,7 +1,7 @@
 import { gunzip, inflate } from 'node:zlib';
 import { frameOf, prefixBytes } from '../../../api/message-frame.ts';
-import { bufferOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { bufferOf } from '../../../shared/keys/byte-string.ts';
 
 export const limits = {
   /** A batch of 4 MiB with its framing. The limit holds before and after decompression. */

@@ -1,7 +1,7 @@
 import { grpc } from '../../../api/gen/messages.js';
 import { method } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { FileDescriptors } from './file-descriptors.ts';
 import { bidiStream, type Rpc, servicesOf } from './rpc.ts';
 

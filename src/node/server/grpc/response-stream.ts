@@ -1,6 +1,6 @@
 import { statusOf } from '../../../api/status-of-error.ts';
+import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { within } from '../../../shared/within.ts';
 import type { Reader } from '../../memory/pinned-views.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { sizes } from '../memory/call-memory.ts';

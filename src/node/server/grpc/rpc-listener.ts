@@ -1,8 +1,8 @@
 import { createServer, type Socket } from 'node:net';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
-import { listenOn } from '../../../shared/listen.ts';
-import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
+import { listenOn } from '../../../shared/net/listen.ts';
 import type { Crowd } from '../../pacer/crowd.ts';
+import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
 import {
   type ConnectionLimits,
   ConnectionPlaces,

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Method } from '../../../api/services.ts';
+import { isForLeader } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { isForLeader } from '../../../shared/leader-errors.ts';
-import { poll } from '../../../shared/poll.ts';
+import { poll } from '../../runtime/poll.ts';
 import type { LastingKind } from '../memory/client-memory.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {

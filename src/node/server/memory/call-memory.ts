@@ -1,5 +1,5 @@
+import { overloaded } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { overloaded } from '../../../shared/leader-errors.ts';
 import type { MemoryPool } from '../../memory/pool.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { ClientMemory, type WatchLimits } from './client-memory.ts';

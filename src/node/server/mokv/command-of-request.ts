@@ -1,9 +1,9 @@
 import { api, mokv } from '../../../api/gen/messages.js';
-import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
-import { counterOf } from '../../../shared/counter.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
-import { limits as sharedLimits } from '../../../shared/size-limits.ts';
+import { type ByteString, byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { counterOf } from '../../../shared/keys/counter.ts';
+import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type {
   DeleteRangeWrite,
   DeleteWrite,

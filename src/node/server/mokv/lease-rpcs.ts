@@ -1,7 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import { textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { textOf } from '../../../shared/keys/byte-string.ts';
 import type { Lease } from '../../kv/leases.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import { expectOutcome, leaseNotFound } from '../store/outcomes.ts';

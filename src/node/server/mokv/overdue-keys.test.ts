@@ -4,7 +4,7 @@ import { until } from '../../../../test/support/poll.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { api } from '../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../api/services.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
 const key = Buffer.from('a/over');

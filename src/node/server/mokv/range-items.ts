@@ -1,7 +1,7 @@
 import { api, type mokv } from '../../../api/gen/messages.js';
-import { isText } from '../../../shared/byte-string.ts';
-import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
-import { partOf } from '../../../shared/stored-bytes.ts';
+import { isText } from '../../../shared/keys/byte-string.ts';
+import { partOf } from '../../../shared/keys/stored-bytes.ts';
+import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../kv/protobuf-fields.ts';
 import type { ItemCursor } from '../../kv/tree/item-range.ts';
 import { answerFrameOf } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';

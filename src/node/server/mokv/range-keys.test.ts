@@ -6,7 +6,7 @@ import { call, readAll, TestServer } from '../../../../test/support/server/test-
 import { api, type mokv } from '../../../api/gen/messages.js';
 import { prefixBytes } from '../../../api/message-frame.ts';
 import { keysService, kvService } from '../../../api/services.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { Store } from '../../kv/store.ts';
 import { readsOf, type StoreView } from '../../kv/store-state.ts';
 import { noItem } from '../../kv/tree/packed-item.ts';

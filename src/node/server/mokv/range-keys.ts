@@ -1,6 +1,6 @@
 import type { api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import { textOf } from '../../../shared/byte-string.ts';
+import { textOf } from '../../../shared/keys/byte-string.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { StoreClock } from '../local-node.ts';
 import { isRestricted, type Listing, walk } from '../store/listing.ts';

@@ -1,7 +1,7 @@
 import type { api, mokv } from '../../../api/gen/messages.js';
-import { type ByteString, bytesOf, isText, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { type ByteString, bytesOf, isText, textOf } from '../../../shared/keys/byte-string.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import { authorOf } from '../../kv/stamp.ts';

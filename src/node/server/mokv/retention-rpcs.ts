@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import { type ByteString, textOf } from '../../../shared/byte-string.ts';
-import { formatChangesetId } from '../../../shared/changeset.ts';
+import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
+import { formatChangesetId } from '../../../shared/keys/changeset.ts';
 import { covers, rangeOfKey } from '../../kv/key-range.ts';
 import { isGap, type KeptVersion } from '../../kv/retention/kept-record.ts';
 import { messageOfSpans } from '../../kv/retention/leased-spans.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { keysService } from '../../../api/services.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { commandFor } from '../store/sessions.ts';
 
 const policy = `p, ann, *, produce

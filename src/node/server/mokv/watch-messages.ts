@@ -1,6 +1,6 @@
 import { type api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import { authorOf } from '../../kv/stamp.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { answerFrameOf } from '../grpc/message-frames.ts';

@@ -9,7 +9,7 @@ import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { errorOfStatus } from '../../../api/status.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { noHistory } from '../../kv/history/history.ts';
 import { Store } from '../../kv/store.ts';
 import { emptyState } from '../../kv/store-state.ts';

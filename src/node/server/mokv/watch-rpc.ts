@@ -1,9 +1,9 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { poll } from '../../../shared/poll.ts';
 import { isEmpty } from '../../kv/key-range.ts';
 import { type StoreView, treesOf } from '../../kv/store-state.ts';
+import { poll } from '../../runtime/poll.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
 import { compacted, invalid } from '../refusals.ts';

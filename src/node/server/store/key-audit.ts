@@ -1,4 +1,4 @@
-import { textOf } from '../../../shared/byte-string.ts';
+import { textOf } from '../../../shared/keys/byte-string.ts';
 import { type AuditObject, type AuditRecorder, type KeyScope, outcomeOf } from '../audit.ts';
 import { type Caller, type KeyUse, nameOfRange } from './key-uses.ts';
 

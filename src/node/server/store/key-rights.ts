@@ -1,7 +1,7 @@
-import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { isEmpty, isOneKey, type KeyRange } from '../../kv/key-range.ts';
 import { type Authorization, denial, permissionDenied } from '../access/authorization.ts';
 import type { Policy } from '../access/policy.ts';

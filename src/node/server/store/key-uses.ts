@@ -1,4 +1,4 @@
-import { type ByteString, isText, textOf } from '../../../shared/byte-string.ts';
+import { type ByteString, isText, textOf } from '../../../shared/keys/byte-string.ts';
 import type {
   CommandOutcome,
   Transaction,

@@ -1,5 +1,5 @@
-import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import type { Command, SetWrite } from '../../kv/commands/command.ts';
 import { type Lease, noOwner } from '../../kv/leases.ts';
 import { operationsOf } from '../../kv/transaction.ts';

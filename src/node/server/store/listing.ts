@@ -1,6 +1,10 @@
-import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
-import { compileContains, compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
-import { stringOf } from '../../../shared/stored-bytes.ts';
+import { type ByteString, byteStringOfText, textOf } from '../../../shared/keys/byte-string.ts';
+import {
+  compileContains,
+  compilePattern,
+  literalPrefix,
+} from '../../../shared/keys/key-pattern.ts';
+import { stringOf } from '../../../shared/keys/stored-bytes.ts';
 import { intersection, type KeyRange, rangeOfName, rangeOfPrefix } from '../../kv/key-range.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { type ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';

@@ -1,7 +1,7 @@
-import { textOf } from '../../../shared/byte-string.ts';
 import { MokvError, withoutStack } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { textOf } from '../../../shared/keys/byte-string.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import type { Item } from '../../kv/tree/packed-item.ts';
 

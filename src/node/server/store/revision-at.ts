@@ -1,9 +1,9 @@
-import { ambiguousTime, clientSkewMsMax } from '../../../shared/clock-skew.ts';
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { notLeader } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
-import type { PastTime } from '../../../shared/past-time.ts';
-import { formatAge } from '../../../shared/quantity.ts';
+import { formatAge } from '../../../shared/text/quantity.ts';
+import { ambiguousTime, clientSkewMsMax } from '../../../shared/time/clock-skew.ts';
+import type { PastTime } from '../../../shared/time/past-time.ts';
 import { treesOf } from '../../kv/store-state.ts';
 import { interpretTime } from '../../kv/time/interpret-time.ts';
 import { resolveTime } from '../../kv/time/resolve-time.ts';

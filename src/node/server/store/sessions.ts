@@ -1,5 +1,5 @@
-import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
 import type { MokvError } from '../../../shared/errors.ts';
+import { type ByteString, byteStringOfText, textOf } from '../../../shared/keys/byte-string.ts';
 import type { ClientSession } from '../../kv/client-sessions.ts';
 import type { Command, RequestKey } from '../../kv/commands/command.ts';
 import { formatSessionName } from '../../kv/separate-sessions.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
-import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { type ByteString, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import type { Lease, LeaseName } from '../../kv/leases.ts';
 import type { AuditRecorder } from '../audit.ts';

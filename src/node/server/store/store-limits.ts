@@ -1,7 +1,7 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
-import { isChangesetId } from '../../../shared/changeset.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { limits as sizes } from '../../../shared/size-limits.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
+import { isChangesetId } from '../../../shared/keys/changeset.ts';
+import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import type { TransactionOperation } from '../../kv/commands/command.ts';
 import { type Condition, conditionHolds } from '../../kv/commands/condition.ts';
 import type { Signature } from '../../kv/stamp.ts';

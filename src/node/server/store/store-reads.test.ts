@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { carefreeReader } from '../../../../test/support/server/call-memory.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { StoreReads } from './store-reads.ts';
 
 describe('StoreReads', () => {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ByteString, textOf } from '../../../shared/byte-string.ts';
+import { outvotedNode, overloaded } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { outvotedNode, overloaded } from '../../../shared/leader-errors.ts';
+import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import type { CommandOutcome, Query } from '../../kv/commands/command.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
 import { keptViewAt } from '../../kv/retention/kept-past.ts';

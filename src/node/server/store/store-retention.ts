@@ -1,4 +1,4 @@
-import { limits as sizes } from '../../../shared/size-limits.ts';
+import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { type KeyRange, rangeOfPrefix } from '../../kv/key-range.ts';
 import type { Rule, RuleSetting } from '../../kv/retention/kept-record.ts';
 import type { Authorization } from '../access/authorization.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { Command } from '../../kv/commands/command.ts';
 import { StoreWrites } from './store-writes.ts';
 

@@ -1,6 +1,10 @@
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import {
+  leaderChange,
+  loadingSnapshot,
+  overloaded,
+} from '../../../shared/cluster/leader-errors.ts';
 import { MokvError, withoutStack } from '../../../shared/errors.ts';
-import { leaderChange, loadingSnapshot, overloaded } from '../../../shared/leader-errors.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';

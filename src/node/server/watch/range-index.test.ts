@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { contains, type KeyRange } from '../../kv/key-range.ts';
 import { RangeIndex } from './range-index.ts';
 

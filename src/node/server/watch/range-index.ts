@@ -1,4 +1,4 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
 
 export interface Indexed {

@@ -1,6 +1,6 @@
+import { within } from '../../../shared/async/within.ts';
+import { outvotedNode } from '../../../shared/cluster/leader-errors.ts';
 import type { MokvError } from '../../../shared/errors.ts';
-import { outvotedNode } from '../../../shared/leader-errors.ts';
-import { within } from '../../../shared/within.ts';
 import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
 import type { Pacer, Priority } from '../../pacer/pacer.ts';

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { resolveConnection } from '../../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { privateMode } from '../../../../shared/replace-files.ts';
-import type { SmallFile } from '../../../../shared/small-file.ts';
+import { privateMode } from '../../../../shared/files/replace-files.ts';
+import type { SmallFile } from '../../../../shared/files/small-file.ts';
 import type { Run } from '../../../command-context.ts';
 import { reworded } from '../../../errors.ts';
 import type { Keys } from '../followed-keys.ts';

@@ -1,6 +1,6 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { errnoCodeOf, fileErrorOf } from '../../../../shared/file-error.ts';
+import { errnoCodeOf, fileErrorOf } from '../../../../shared/files/file-error.ts';
 import { reworded } from '../../../errors.ts';
 import { type OutputFile, writeErrorOf } from './staged-file.ts';
 

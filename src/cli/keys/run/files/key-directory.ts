@@ -11,9 +11,9 @@ import {
 } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
-import { fileErrorOf } from '../../../../shared/file-error.ts';
-import { privateMode, syncPath } from '../../../../shared/replace-files.ts';
-import { readSmallFile } from '../../../../shared/small-file.ts';
+import { fileErrorOf } from '../../../../shared/files/file-error.ts';
+import { privateMode, syncPath } from '../../../../shared/files/replace-files.ts';
+import { readSmallFile } from '../../../../shared/files/small-file.ts';
 import { reworded } from '../../../errors.ts';
 import { type Entry, refusedKey } from '../followed-keys.ts';
 

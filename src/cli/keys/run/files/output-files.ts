@@ -1,9 +1,9 @@
 import { rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf, isMissingFile } from '../../../../shared/file-error.ts';
-import { privateMode, syncPath } from '../../../../shared/replace-files.ts';
-import { readSmallFile } from '../../../../shared/small-file.ts';
+import { errnoCodeOf, fileErrorOf, isMissingFile } from '../../../../shared/files/file-error.ts';
+import { privateMode, syncPath } from '../../../../shared/files/replace-files.ts';
+import { readSmallFile } from '../../../../shared/files/small-file.ts';
 import type { Entry } from '../followed-keys.ts';
 import { followLinks } from './follow-links.ts';
 import { writeInPlace } from './in-place.ts';

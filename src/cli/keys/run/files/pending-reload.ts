@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { fileErrorOf } from '../../../../shared/file-error.ts';
+import { fileErrorOf } from '../../../../shared/files/file-error.ts';
 import type { RunOptions } from '../run-options.ts';
 
 /**

@@ -13,9 +13,9 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../../../shared/file-error.ts';
-import { privateMode } from '../../../../shared/replace-files.ts';
-import type { SmallFile } from '../../../../shared/small-file.ts';
+import { errnoCodeOf, fileErrorOf } from '../../../../shared/files/file-error.ts';
+import { privateMode } from '../../../../shared/files/replace-files.ts';
+import type { SmallFile } from '../../../../shared/files/small-file.ts';
 import { reworded } from '../../../errors.ts';
 import { copyAttributes } from './file-attributes.ts';
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { CaseTag, Drop, type Liquid, type Template as Node, toValue } from 'liquidjs';
-import { endOfString } from '../../../../shared/json.ts';
+import { endOfString } from '../../../../shared/formats/json.ts';
 import { WrappedValue } from './data.ts';
 import { wrapFilters, wrapValue } from './hooks.ts';
 

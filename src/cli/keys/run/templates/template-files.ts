@@ -1,9 +1,9 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
-import { quoted } from '../../../../shared/quoted.ts';
-import { readSmallFile } from '../../../../shared/small-file.ts';
-import { decodeText } from '../../../../shared/text.ts';
+import { readSmallFile } from '../../../../shared/files/small-file.ts';
+import { decodeText } from '../../../../shared/formats/text.ts';
+import { quoted } from '../../../../shared/text/quoted.ts';
 import { absolutePath, followLinks } from '../files/follow-links.ts';
 import type { TemplateFile } from '../files/output-files.ts';
 import type { RunOptions } from '../run-options.ts';

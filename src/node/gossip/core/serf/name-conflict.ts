@@ -1,4 +1,4 @@
-import { majorityOf } from '../../../../shared/majority.ts';
+import { majorityOf } from '../../../../shared/cluster/majority.ts';
 import { copyEndpoint } from '../endpoint.ts';
 import { newPing, send } from '../memberlist/broadcast.ts';
 import type { NodeState } from '../memberlist/node-table.ts';

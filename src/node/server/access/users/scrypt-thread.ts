@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { serialQueue } from '../../../../shared/serial-queue.ts';
+import { serialQueue } from '../../../../shared/async/serial-queue.ts';
 
 /** Stored hashes depend on these (StoredSubject of log.proto). One takes 16 MiB, and about 40 ms. */
 const cost = { N: 16_384, r: 8, p: 1 } as const;

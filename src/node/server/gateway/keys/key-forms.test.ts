@@ -11,9 +11,9 @@ import {
   operationsAt,
 } from '../../../../../test/support/server/openapi.ts';
 import { TestServer } from '../../../../../test/support/server/test-server.ts';
-import { type ByteString, byteStringOfText } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { limits } from '../../../../shared/size-limits.ts';
+import { type ByteString, byteStringOfText } from '../../../../shared/keys/byte-string.ts';
+import { limits } from '../../../../shared/keys/size-limits.ts';
 import { parameters } from './target.ts';
 
 const policy = 'p, bob, *, produce\np, bob, *, consume\n';

@@ -1,10 +1,10 @@
 import { api, type mokv } from '../../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../../api/services.ts';
-import { bufferOf } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { millisecondsOf } from '../../../../shared/quantity.ts';
-import { quoted } from '../../../../shared/quoted.ts';
-import { requestIdOf } from '../../../../shared/request-id.ts';
+import { bufferOf } from '../../../../shared/keys/byte-string.ts';
+import { requestIdOf } from '../../../../shared/keys/request-id.ts';
+import { millisecondsOf } from '../../../../shared/text/quantity.ts';
+import { quoted } from '../../../../shared/text/quoted.ts';
 import type { RequestHead } from '../../grpc/http-exchange.ts';
 import { invalid } from '../../refusals.ts';
 import { keyNotFound } from '../../store/outcomes.ts';

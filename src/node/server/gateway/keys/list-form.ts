@@ -1,6 +1,6 @@
 import type { api, mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
-import { jsonText, quoted } from '../../../../shared/quoted.ts';
+import { jsonText, quoted } from '../../../../shared/text/quoted.ts';
 import { invalid } from '../../refusals.ts';
 import type { HttpForm } from '../http-call.ts';
 import { errorReply, formOf, itemFields, reply } from './replies.ts';

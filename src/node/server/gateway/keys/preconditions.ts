@@ -1,6 +1,6 @@
 import { type api, mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
-import { quoted } from '../../../../shared/quoted.ts';
+import { quoted } from '../../../../shared/text/quoted.ts';
 import type { RequestHead } from '../../grpc/http-exchange.ts';
 
 /** The key must be at one of these revisions, or at none of them. An absent key is at revision 0. */

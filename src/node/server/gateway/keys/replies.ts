@@ -2,9 +2,9 @@ import type { api } from '../../../../api/gen/messages.js';
 import type { Method } from '../../../../api/services.ts';
 import { errorOfCallStatus } from '../../../../api/status-of-error.ts';
 import type { ErrorCode, MokvError } from '../../../../shared/errors.ts';
-import { keyFields, metaFields, valueFields } from '../../../../shared/key-json.ts';
-import { jsonText } from '../../../../shared/quoted.ts';
-import { limits } from '../../../../shared/size-limits.ts';
+import { keyFields, metaFields, valueFields } from '../../../../shared/keys/key-json.ts';
+import { limits } from '../../../../shared/keys/size-limits.ts';
+import { jsonText } from '../../../../shared/text/quoted.ts';
 import type { HttpForm, Reply } from '../http-call.ts';
 
 /** Whoever writes a value must not get a browser to run it, another site to load it, or a cache to keep it. */

@@ -1,5 +1,5 @@
 import { MokvError } from '../../../../shared/errors.ts';
-import { quoted } from '../../../../shared/quoted.ts';
+import { quoted } from '../../../../shared/text/quoted.ts';
 import { invalid } from '../../refusals.ts';
 
 /** The query parameters of each kind of request. */

@@ -4,7 +4,7 @@ import { patientClockForFile } from '../../../../../test/support/patient-clock.t
 import { HttpClient, httpVersions } from '../../../../../test/support/server/http-client.ts';
 import { expectSchema } from '../../../../../test/support/server/openapi.ts';
 import { TestServer } from '../../../../../test/support/server/test-server.ts';
-import type { ByteString } from '../../../../shared/byte-string.ts';
+import type { ByteString } from '../../../../shared/keys/byte-string.ts';
 
 const eventSource = { accept: 'text/event-stream' };
 /** Just under the default read timeout of httpx. */

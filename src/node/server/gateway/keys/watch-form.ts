@@ -1,8 +1,8 @@
 import { type api, mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { authorFields, keyFields } from '../../../../shared/key-json.ts';
-import { jsonText, quoted } from '../../../../shared/quoted.ts';
+import { authorFields, keyFields } from '../../../../shared/keys/key-json.ts';
+import { jsonText, quoted } from '../../../../shared/text/quoted.ts';
 import type { RequestHead } from '../../grpc/http-exchange.ts';
 import { invalid } from '../../refusals.ts';
 import type { HttpForm, Reply } from '../http-call.ts';

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { MokvError } from '../../../../shared/errors.ts';
-import type { Logger } from '../../../../shared/logger.ts';
-import { openFilesMax } from '../../../../shared/open-files.ts';
+import type { Logger } from '../../../runtime/logger.ts';
+import { openFilesMax } from '../../../runtime/open-files.ts';
 import type { ClientMemory } from '../../memory/client-memory.ts';
 
 const limits = {

@@ -3,8 +3,8 @@ import { until } from '../../../../../test/support/poll.ts';
 import { call, TestServer } from '../../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
-import { byteStringOfText } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
+import { byteStringOfText } from '../../../../shared/keys/byte-string.ts';
 
 const policy = `p, root, *, produce
 p, root, *, consume

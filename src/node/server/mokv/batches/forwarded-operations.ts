@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
-import { MokvError } from '../../../../shared/errors.ts';
 import {
   isForLeader,
   isLeaderRefusal,
   isVerdict,
   leaderChange,
-} from '../../../../shared/leader-errors.ts';
+} from '../../../../shared/cluster/leader-errors.ts';
+import { MokvError } from '../../../../shared/errors.ts';
 import {
   callLeader,
   endOfLeaderWait,

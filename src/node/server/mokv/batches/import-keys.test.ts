@@ -3,9 +3,9 @@ import { sendAll } from '../../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
-import { byteStringOfText } from '../../../../shared/byte-string.ts';
+import { notLeader } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { notLeader } from '../../../../shared/leader-errors.ts';
+import { byteStringOfText } from '../../../../shared/keys/byte-string.ts';
 
 const policy = `p, root, *, produce
 p, writer, app/*, produce

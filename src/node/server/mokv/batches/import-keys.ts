@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../../api/gen/messages.js';
 import { errorOfFailure } from '../../../../api/status.ts';
-import { textOf } from '../../../../shared/byte-string.ts';
+import { afterWrites, isForLeader } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { afterWrites, isForLeader } from '../../../../shared/leader-errors.ts';
+import { textOf } from '../../../../shared/keys/byte-string.ts';
 import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
 import { pacing } from '../../../pacer/pacer.ts';

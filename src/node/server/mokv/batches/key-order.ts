@@ -1,5 +1,5 @@
-import type { ByteString } from '../../../../shared/byte-string.ts';
 import { ChurningMap } from '../../../../shared/churning-map.ts';
+import type { ByteString } from '../../../../shared/keys/byte-string.ts';
 import { contains, type KeyRange } from '../../../kv/key-range.ts';
 
 /** The keys that a write may change. */

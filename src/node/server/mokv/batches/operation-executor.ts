@@ -1,6 +1,6 @@
 import type { api, mokv } from '../../../../api/gen/messages.js';
-import type { ByteString } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
+import type { ByteString } from '../../../../shared/keys/byte-string.ts';
 import type { OperationKind, Statistics } from '../../../observability/operation-statistics.ts';
 import { withClientAddress } from '../../grpc/call-context.ts';
 import { sizes } from '../../memory/call-memory.ts';

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { byteStringOfText } from '../../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../../shared/keys/byte-string.ts';
 import { KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 

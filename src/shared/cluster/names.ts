@@ -1,5 +1,5 @@
-import { MokvError } from './errors.ts';
-import { quoted } from './quoted.ts';
+import { MokvError } from '../errors.ts';
+import { quoted } from '../text/quoted.ts';
 
 const namePattern = /^[A-Za-z0-9._-]{1,64}$/;
 

@@ -1,6 +1,6 @@
-import { MokvError } from './errors.ts';
-import { isOtherSpelling, isSlip, nearestName } from './nearest-name.ts';
-import { quoted } from './quoted.ts';
+import { MokvError } from '../errors.ts';
+import { isOtherSpelling, isSlip, nearestName } from '../text/nearest-name.ts';
+import { quoted } from '../text/quoted.ts';
 
 /** Returns what the value must be, for example "a number", or undefined if it is right. */
 export type Check = (value: unknown) => string | undefined;

@@ -1,6 +1,6 @@
+import { limits } from '../keys/size-limits.ts';
+import { quoted } from '../text/quoted.ts';
 import { isPlainObject } from './check-fields.ts';
-import { quoted } from './quoted.ts';
-import { limits } from './size-limits.ts';
 import { halfCharacterIn } from './text.ts';
 
 /** Parses JSON that a user gives. @throws SyntaxError, also for half of a character, which JSON.parse lets pass. */

@@ -1,4 +1,4 @@
-import { millisecondsOf } from './quantity.ts';
+import { millisecondsOf } from '../text/quantity.ts';
 import { formatUtcOffset, isLocalOffset, localOffsetsAround, offsetsOfZone } from './time-zones.ts';
 
 /** A time in Unix milliseconds, or so long before the present time of the cluster. */

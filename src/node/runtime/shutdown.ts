@@ -1,5 +1,5 @@
-import { MokvError } from './errors.ts';
-import { within } from './within.ts';
+import { within } from '../../shared/async/within.ts';
+import { MokvError } from '../../shared/errors.ts';
 
 type Stop = () => Promise<void> | void;
 

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
+import { formatPem, type PemCertificate } from '../formats/pem.ts';
 import { timeDefectOf } from './certificate-validity.ts';
-import { formatPem, type PemCertificate } from './pem.ts';
 
 /** The extended key usages serverAuth and clientAuth (RFC 5280 §4.2.1.12), each with its DER. */
 const purposes = [

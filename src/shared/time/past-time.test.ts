@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
-import { pastTimeOf } from './past-time.ts';
 import {
   count,
   formatAge,
@@ -11,7 +10,8 @@ import {
   formatTime,
   formatTtl,
   millisecondsOf,
-} from './quantity.ts';
+} from '../text/quantity.ts';
+import { pastTimeOf } from './past-time.ts';
 import { formatUtcOffset } from './time-zones.ts';
 
 const nowMs = Date.parse('2026-02-01T00:00Z');

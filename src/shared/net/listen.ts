@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
-import { MokvError, messageOf } from './errors.ts';
-import { errnoCodeOf } from './file-error.ts';
+import { MokvError, messageOf } from '../errors.ts';
+import { errnoCodeOf } from '../files/file-error.ts';
 
 export interface ListenOptions {
   readonly host: string;

@@ -1,4 +1,4 @@
-import { MokvError } from './errors.ts';
+import { MokvError } from '../errors.ts';
 
 /** The `reason` in the metadata of an error: leadership moves, nothing was done, and the next leader can do it. */
 export const leaderChange = 'leader-change';

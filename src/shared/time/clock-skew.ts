@@ -1,4 +1,4 @@
-import { MokvError } from './errors.ts';
+import { MokvError } from '../errors.ts';
 
 /** A client's clock may differ this much from the leader's. It includes the time that a request takes to arrive. */
 export const clientSkewMsMax = 5000;

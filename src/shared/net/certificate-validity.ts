@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { PeerCertificate } from 'node:tls';
-import { quoted } from './quoted.ts';
+import { quoted } from '../text/quoted.ts';
 
 const limits = {
   warningMsMax: 14 * 86_400_000,

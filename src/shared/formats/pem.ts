@@ -1,6 +1,6 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import { MokvError, messageOf } from './errors.ts';
+import { MokvError, messageOf } from '../errors.ts';
 
 /** The content of a PEM file, and what errors call it. */
 export interface PemSource {

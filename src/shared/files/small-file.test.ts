@@ -46,8 +46,8 @@ describe('readSmallFile', () => {
       'src/node/config/advertised-addresses.ts',
       'src/node/memory/headroom.ts',
       'src/node/memory/linux-limits.ts',
+      'src/node/runtime/open-files.ts',
       'src/node/server/grpc/file-descriptors.ts',
-      'src/shared/open-files.ts',
       'src/shared/processes/process-table.ts',
     ]);
   });

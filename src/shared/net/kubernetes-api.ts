@@ -2,9 +2,9 @@ import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { MokvError, messageOf } from './errors.ts';
-import { certificatesIn } from './pem.ts';
-import { readSmallText } from './small-file.ts';
+import { MokvError, messageOf } from '../errors.ts';
+import { readSmallText } from '../files/small-file.ts';
+import { certificatesIn } from '../formats/pem.ts';
 import { trustedPemOf } from './trusted-authorities.ts';
 
 const limits = { callMs: 5000 } as const;

@@ -1,4 +1,4 @@
-import type { StoredBytes } from './stored-bytes.ts';
+import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
 
 // Reads and writes protobuf without generated code, for messages on hot paths.
 

@@ -1,10 +1,10 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { describe, expect, it } from 'vitest';
-import { createAuthority, issueIdentity } from '../pki/authority.ts';
-import { builtInProfiles } from '../pki/profiles.ts';
+import { createAuthority, issueIdentity } from '../../pki/authority.ts';
+import { builtInProfiles } from '../../pki/profiles.ts';
+import { trustedPemOf } from '../net/trusted-authorities.ts';
 import { certificatesIn, keyPairIn, privateKeyIn, tlsPemsOf } from './pem.ts';
-import { trustedPemOf } from './trusted-authorities.ts';
 
 const now = new Date();
 const ca = await createAuthority(builtInProfiles.ca, now);

@@ -1,4 +1,4 @@
-import { MokvError } from './errors.ts';
+import { MokvError } from '../errors.ts';
 
 /** What the text of an access file begins with. */
 export const accessPrefix = 'mokv-access-';

@@ -1,4 +1,4 @@
-import { formatTime } from './quantity.ts';
+import { formatTime } from '../text/quantity.ts';
 
 // In this file, `shownMs` is what a clock shows, counted in Unix milliseconds as if the clock were in UTC.
 

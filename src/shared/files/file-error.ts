@@ -1,4 +1,4 @@
-import { MokvError, messageOf } from './errors.ts';
+import { MokvError, messageOf } from '../errors.ts';
 
 /**
  * Converts the error of a file operation to a message for users. `action` is a verb such as "read".

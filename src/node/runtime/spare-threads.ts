@@ -1,4 +1,4 @@
-import { serialQueue } from './serial-queue.ts';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
 
 // Every call to a file takes one of the four threads that Node gives a process, and keeps it while its file system
 // hangs. So the state of this module is that of the process, whichever number of nodes it runs.

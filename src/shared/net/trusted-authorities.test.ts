@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { beforeAll, expect, it } from 'vitest';
-import { type Issued, issued } from '../../test/support/issued-certificate.ts';
-import { certificatesIn } from './pem.ts';
+import { type Issued, issued } from '../../../test/support/issued-certificate.ts';
+import { certificatesIn } from '../formats/pem.ts';
 import { trustedPemOf } from './trusted-authorities.ts';
 
 let company: Issued;

@@ -11,9 +11,9 @@ import {
   type SchemaOptions,
   visit,
 } from 'yaml';
-import { MokvError } from './errors.ts';
-import { invariant } from './invariant.ts';
-import { limits as sizes } from './size-limits.ts';
+import { MokvError } from '../errors.ts';
+import { invariant } from '../invariant.ts';
+import { limits as sizes } from '../keys/size-limits.ts';
 import { halfCharacterIn, placeIn, type TextPlace } from './text.ts';
 
 const limits = {

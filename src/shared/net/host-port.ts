@@ -1,5 +1,5 @@
 import { isIP, isIPv4, isIPv6 } from 'node:net';
-import { MokvError } from './errors.ts';
+import { MokvError } from '../errors.ts';
 
 export interface HostPort {
   /** A name or an address; IPv6 without brackets. */

@@ -1,5 +1,5 @@
-import { MokvError } from './errors.ts';
-import { decode, encode, struct, text, uint } from './msgpack/codec.ts';
+import { MokvError } from '../errors.ts';
+import { decode, encode, struct, text, uint } from '../msgpack/codec.ts';
 
 /**
  * The id of a cluster, and the version of the rules that its log follows. An entry of the log sets both, so that all

@@ -1,5 +1,5 @@
 import { TextDecoder } from 'node:util';
-import { type ErrorCode, MokvError } from './errors.ts';
+import { type ErrorCode, MokvError } from '../errors.ts';
 
 const limits = {
   /** A whole document of JSON may be one line. */

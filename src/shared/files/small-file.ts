@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, promises, readSync, type Stats } from 'node:fs';
-import { MokvError } from './errors.ts';
+import { MokvError } from '../errors.ts';
+import type { PemSource } from '../formats/pem.ts';
 import { fileErrorOf } from './file-error.ts';
-import type { PemSource } from './pem.ts';
 
 const limits = {
   /** The limit for a file that has no limit of its own. */
