@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { backoffMs } from '../../shared/async/backoff.ts';
 import type { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
@@ -24,7 +25,7 @@ import type { Codec } from './value-codec.ts';
 const limits = {
   /** How long an update without a deadline is repeated while others write the same key. */
   updateMs: 30_000,
-  pauseMaxMs: 64,
+  retry: { initialMs: 1, maxMs: 64 },
 } as const;
 
 export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId' | keyof NoteOptions>;
@@ -132,7 +133,7 @@ export class KvView<Value> {
       const { value, refusal } = await outcome;
       if (refusal === undefined) return value;
       if (Date.now() > endsAt) throw refusal;
-      await delay(Math.random() * Math.min(2 ** failures, limits.pauseMaxMs));
+      await delay(Math.random() * backoffMs(limits.retry, failures));
     }
   }
 

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -12,10 +13,8 @@ const limits = {
   defaultTtlMs: 10_000,
   /** How long the call that revokes the lease may take. */
   releaseMs: 2000,
-  /** A holder starts to watch its key after this time, so that a brief lock costs no watch. */
-  watchAfterMs: 250,
-  /** The pause doubles after each failure, so that a denied or rejected watch does not flood the server. */
-  watchAgainMsMax: 4000,
+  /** A holder waits before it watches its key, so that a brief lock costs no watch and a denied one floods no server. */
+  watch: { initialMs: 250, maxMs: 4000 },
 } as const;
 
 export interface HeldLock extends AsyncDisposable {
@@ -145,9 +144,9 @@ export class LockKey {
   /** A deleted key lets the next waiter go ahead although the lease is intact. */
   async #watchOwnKey(): Promise<void> {
     const signal = AbortSignal.any([this.#lease.keeping.signal, this.lost]);
-    for (let pauseMs: number = limits.watchAfterMs; !signal.aborted; pauseMs *= 2) {
+    for (let retries = 0; !signal.aborted; retries += 1) {
       try {
-        await delay(Math.min(pauseMs, limits.watchAgainMsMax), undefined, { signal });
+        await delay(backoffMs(limits.watch, retries), undefined, { signal });
         // The read also works for a user who may not watch, or has too many watches.
         const { entries, revision } = await this.#client.range(only(this.key), { signal });
         const [item] = entries;

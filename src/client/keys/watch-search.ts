@@ -1,13 +1,12 @@
+import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { type MokvError, throwUncaught } from '../../shared/errors.ts';
 import type { ContactListeners } from '../kv-api.ts';
 import type { StateReport } from '../routing/client-state.ts';
-import { backoffMs } from '../routing/route.ts';
 
 const limits = {
   /** A watch that finds another server within this time has only moved, and nobody is told. */
   moveMs: 1500,
-  /** The longest time between two turns. */
-  turnMsMax: 1000,
+  betweenTurns: { initialMs: 40, maxMs: 1000 },
 } as const;
 
 /** What one watch does between the failure of its server and the next one that is current. */
@@ -111,8 +110,8 @@ export class WatchTurns {
 
   #schedule(): void {
     // The watches that have taken the earlier turns may have been closed since.
-    if (performance.now() - this.#lastTurnMs > 2 * limits.turnMsMax) this.#turns = 0;
-    const ms = backoffMs(this.#turns + 2, Math.random, limits.turnMsMax);
+    if (performance.now() - this.#lastTurnMs > 2 * limits.betweenTurns.maxMs) this.#turns = 0;
+    const ms = withJitter(backoffMs(limits.betweenTurns, this.#turns), Math.random);
     this.#timer = setTimeout(() => this.#giveTurn(), ms);
   }
 

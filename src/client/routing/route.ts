@@ -1,3 +1,4 @@
+import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import { isOfOtherCluster } from '../connection/cluster-pin.ts';
@@ -7,9 +8,7 @@ import { isAnswerOfLeader } from './call-errors.ts';
 
 const limits = {
   failuresMax: 16,
-  /** The wait before the second pass, doubled for each further one. */
-  firstBackoffMs: 20,
-  maxBackoffMs: 500,
+  betweenPasses: { initialMs: 20, maxMs: 500 },
 } as const;
 
 /** What the call does next. */
@@ -74,8 +73,9 @@ export class Route {
     if (this.#isHopeless()) throw this.summary();
     this.#tried = [];
     this.#hasOwnServer = false;
+    const delayMs = backoffMs(limits.betweenPasses, this.#passes);
     this.#passes += 1;
-    return { type: 'wait', ms: backoffMs(this.#passes, this.#options.random) };
+    return { type: 'wait', ms: withJitter(delayMs, this.#options.random) };
   }
 
   /** Whether every server has failed already. */
@@ -156,17 +156,4 @@ function isWorthAnotherServer(failure: MokvError): boolean {
     code === 'COMPACTED' ||
     code === 'RESOURCE_EXHAUSTED'
   );
-}
-
-/**
- * The wait after this pass, the first being 1. It is random, so that clients that failed together do not return
- * together.
- */
-export function backoffMs(
-  pass: number,
-  random: Random,
-  msMax: number = limits.maxBackoffMs,
-): number {
-  const ceiling = Math.min(limits.firstBackoffMs * 2 ** (pass - 1), msMax);
-  return ceiling / 2 + (ceiling / 2) * random();
 }

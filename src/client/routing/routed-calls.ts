@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { Method } from '../../api/services.ts';
+import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import {
@@ -35,8 +36,7 @@ const limits = {
   /** With less time than this left, the servers are not tried once more: their first errors say more. */
   passMs: 50,
   /** The age at which a connection that helps no call is made again. It doubles each time, until a call succeeds. */
-  redialMs: 50,
-  redialMsMax: 5000,
+  redial: { initialMs: 50, maxMs: 5000 },
 } as const;
 
 export interface RoutingOptions {
@@ -354,7 +354,7 @@ export class RoutedCalls {
   #redial(): void {
     const [only, ...others] = this.#connections.standing;
     if (only?.session === undefined || others.length > 0) return;
-    const ageMs = Math.min(limits.redialMs * 2 ** this.#redials, limits.redialMsMax);
+    const ageMs = backoffMs(limits.redial, this.#redials);
     if (performance.now() - only.session.begunMs < ageMs) return;
     this.#redials += 1;
     only.redial();

@@ -1,4 +1,5 @@
 import { kvService } from '../../api/services.ts';
+import { backoffMs } from '../../shared/async/backoff.ts';
 import { RepeatedTask } from '../../shared/async/repeated-task.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
@@ -92,7 +93,7 @@ export class ServerDiscovery {
     else if (isLed) this.#state.change('ready');
     if (hasNew) return limits.pauseMs;
     if (reachesLeader) return limits.everyMs;
-    return Math.min(limits.leaderlessMs * 2 ** this.#misses, limits.everyMs);
+    return backoffMs({ initialMs: limits.leaderlessMs, maxMs: limits.everyMs }, this.#misses);
   }
 
   async #query(address: string, call: CallLimits): Promise<readonly ListedServer[] | undefined> {

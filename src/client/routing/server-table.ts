@@ -1,11 +1,11 @@
+import { backoffMs } from '../../shared/async/backoff.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import type { Random } from '../../shared/random.ts';
 import type { PreferredServer } from './call-kinds.ts';
 
 const limits = {
-  /** For how long a server that failed is tried last: doubled at each failure in a row. */
-  backoffMs: 100,
-  backoffMaxMs: 5000,
+  /** For how long a server that failed is tried last. */
+  backoff: { initialMs: 100, maxMs: 5000 },
   /**
    * For how long a server that has failed a watch is tried last. It may well answer the query for the list of servers
    * meanwhile.
@@ -190,8 +190,7 @@ export class ServerTable {
     const state = this.#servers.get(address);
     if (state === undefined) return;
     state.isReached = false;
-    state.backsOffUntil =
-      this.#now() + Math.min(limits.backoffMs * 2 ** state.failures, limits.backoffMaxMs);
+    state.backsOffUntil = this.#now() + backoffMs(limits.backoff, state.failures);
     state.failures += 1;
   }
 

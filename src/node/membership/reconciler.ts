@@ -1,3 +1,4 @@
+import { backoffMs } from '../../shared/async/backoff.ts';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
@@ -24,9 +25,7 @@ import {
 
 const limits = {
   pollMs: 250,
-  /** The first pause after a failed change of a member. It doubles with each further failure. */
-  retryMsMin: 1000,
-  retryMsMax: 30_000,
+  retry: { initialMs: 1000, maxMs: 30_000 },
   /** Within this time a new leader has learned from gossip which nodes its predecessor has made voters. */
   emptyVoterMs: 3000,
   /** A tag with this many tokens fits into the 512 bytes that a member has for all of its tags. */
@@ -78,7 +77,7 @@ export interface ReconcilerOptions {
  */
 export class MembershipReconciler {
   readonly #options: ReconcilerOptions;
-  readonly #retries = new Map<string, { readonly at: number; readonly delayMs: number }>();
+  readonly #retries = new Map<string, { readonly at: number; readonly count: number }>();
   readonly #timer: Interval;
   /** When a voter began to ask to join, which only a voter that lost its disk does. */
   readonly #emptySince = new Map<string, number>();
@@ -281,18 +280,13 @@ export class MembershipReconciler {
       await work();
       this.#retries.delete(member);
     } catch (error) {
-      const delayMs = this.#backOff(member);
+      const count = this.#retries.get(member)?.count ?? 0;
+      const delayMs = backoffMs(limits.retry, count);
+      this.#retries.set(member, { at: performance.now() + delayMs, count: count + 1 });
       const facts = { member, step, reason: messageOf(error), delayMs };
       this.#options.log.warn(facts, 'membership does not follow gossip yet');
     }
     this.#underWay.delete(member);
-  }
-
-  #backOff(id: string): number {
-    const before = this.#retries.get(id)?.delayMs ?? limits.retryMsMin / 2;
-    const delayMs = Math.min(before * 2, limits.retryMsMax);
-    this.#retries.set(id, { at: performance.now() + delayMs, delayMs });
-    return delayMs;
   }
 }
 

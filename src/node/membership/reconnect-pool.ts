@@ -1,3 +1,4 @@
+import { backoffMs } from '../../shared/async/backoff.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import type { Member } from '../gossip/core/output.ts';
@@ -12,9 +13,8 @@ import type { RaftTransport } from '../transport/raft-transport.ts';
 const limits = {
   /** Longer than the poll of the reconciler, so that the tags of this node are up to date when others learn them. */
   pollMs: 500,
-  /** The first pause after a try. It doubles while the server stays away, as it does behind a firewall. */
-  retryMsMin: 2000,
-  retryMsMax: 30_000,
+  /** A server behind a firewall stays absent. */
+  retry: { initialMs: 2000, maxMs: 30_000 },
 } as const;
 
 export interface ReconnectOptions {
@@ -39,7 +39,7 @@ interface Contact extends Peer {
  * not vote until the pool has carried its request to the leader. @returns a function that ends this.
  */
 export function reconnectPool(options: ReconnectOptions): () => void {
-  const absent = new Map<string, { readonly tryAt: number; readonly retryMs: number }>();
+  const absent = new Map<string, { readonly tryAt: number; readonly retries: number }>();
   const timer = new Interval(() => {
     const now = performance.now();
     const contacts = contactsToReconnect(options);
@@ -47,13 +47,13 @@ export function reconnectPool(options: ReconnectOptions): () => void {
       if (!contacts.some((contact) => contact.id === id)) absent.delete(id);
     }
     for (const { id, address, silentMs = Number.POSITIVE_INFINITY } of contacts) {
-      const { tryAt, retryMs } = absent.get(id) ?? { tryAt: now, retryMs: limits.retryMsMin };
+      const { tryAt, retries } = absent.get(id) ?? { tryAt: now, retries: 0 };
       // A server that has just stopped was also heard a moment ago, but not since it is absent.
       if (now - silentMs <= tryAt) {
-        absent.set(id, { tryAt, retryMs });
+        absent.set(id, { tryAt, retries });
         continue;
       }
-      absent.set(id, { tryAt: now + retryMs, retryMs: Math.min(2 * retryMs, limits.retryMsMax) });
+      absent.set(id, { tryAt: now + backoffMs(limits.retry, retries), retries: retries + 1 });
       reconnect({ id, address }, options).catch((error: unknown) => {
         options.log.debug({ member: id, reason: messageOf(error) }, 'no gossip address was found');
       });

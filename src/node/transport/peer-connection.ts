@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -25,8 +26,7 @@ export const limits = {
    * the next one is made. A follower takes the end of its leader's last connection for a crash.
    */
   lingerTimeouts: 1.5,
-  delayMsMin: 10,
-  delayMsMax: 1000,
+  redial: { initialMs: 10, maxMs: 1000 },
 } as const;
 
 export interface PeerConnectionOptions {
@@ -274,12 +274,9 @@ export class PeerConnection {
   }
 }
 
-/**
- * Exponential backoff. It is random, so that the nodes of a cluster do not dial at the same moment.
- */
 export class ReconnectBackoff {
   readonly #random: Random;
-  #delayMs: number = limits.delayMsMin;
+  #failures = 0;
   #until = 0;
 
   constructor(random: Random) {
@@ -290,14 +287,13 @@ export class ReconnectBackoff {
     return now >= this.#until;
   }
 
-  /** Waits for between half and all of the delay, and then doubles the delay. */
   extend(now: number): void {
-    this.#until = now + this.#delayMs * (0.5 + this.#random() / 2);
-    this.#delayMs = Math.min(this.#delayMs * 2, limits.delayMsMax);
+    this.#until = now + withJitter(backoffMs(limits.redial, this.#failures), this.#random);
+    this.#failures += 1;
   }
 
   reset(): void {
-    this.#delayMs = limits.delayMsMin;
+    this.#failures = 0;
     this.#until = 0;
   }
 }

@@ -49,7 +49,7 @@ export class NodeStreams {
         this.#lastSecond = Math.max(this.#lastSecond, bucket.second);
         updates.addBucket(this.#id, bucketOf(bucket));
       }
-      return retryLimits.firstMs;
+      return retryLimits.initialMs;
     } catch (error) {
       return this.#failed('load', error, signal);
     }
@@ -71,7 +71,7 @@ export class NodeStreams {
         this.#lastEvent = { timeMs: event.timeMs, cursor: event.cursor };
         updates.addEvent(eventOf(event));
       }
-      return retryLimits.firstMs;
+      return retryLimits.initialMs;
     } catch (error) {
       return this.#failed('events', error, signal);
     }

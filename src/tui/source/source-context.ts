@@ -2,6 +2,7 @@ import type { AccessClient } from '../../client/administration/access-client.ts'
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { GossipClient } from '../../client/administration/gossip-client.ts';
 import type { KvClient } from '../../client/kv-client.ts';
+import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Failure, Part } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -33,10 +34,10 @@ export type SourceClient = Pick<
   readonly access: Pick<AccessClient, 'whoAmI'>;
 };
 
-/** Milliseconds to wait after a failure; the time doubles up to `mostMs`. */
+/** Milliseconds to wait after a failure; the time doubles up to `maxMs`. */
 export const retryLimits = {
-  firstMs: 500,
-  mostMs: 5000,
+  initialMs: 500,
+  maxMs: 5000,
   pollMsMin: 1000,
   /** A right can also come with another model, which the rules of a user do not show. */
   sameRulesMs: 15 * 60_000,
@@ -56,7 +57,7 @@ export function showFailure({ updates }: SourceContext, part: Part, error: unkno
 }
 
 export function retryMs(failures: number): number {
-  return Math.min(retryLimits.firstMs * 2 ** Math.min(failures, 10), retryLimits.mostMs);
+  return backoffMs(retryLimits, failures);
 }
 
 /** Shows why a pane gets no data. @returns how many milliseconds to wait before the next attempt. */
@@ -85,7 +86,7 @@ export async function untilRulesChange(
   while (!signal.aborted && Date.now() < endMs) {
     const waitMs = Math.max(intervalMs(), retryLimits.pollMsMin);
     try {
-      const deadline = Date.now() + retryLimits.mostMs;
+      const deadline = Date.now() + retryLimits.maxMs;
       const { nodeId, rules } = await client.access.whoAmI({ deadline, signal });
       const text = JSON.stringify(rules);
       if ((rulesByNode.get(nodeId) ?? text) !== text) break;
@@ -105,7 +106,7 @@ export async function untilRulesChange(
  * because the request may have waited out an outage.
  */
 export function restMs(startedMs: number, leastMs: number): number {
-  return Math.max(leastMs, Math.min(9 * (performance.now() - startedMs), retryLimits.mostMs));
+  return Math.max(leastMs, Math.min(9 * (performance.now() - startedMs), retryLimits.maxMs));
 }
 
 /** Makes the request of a pane, and shows its failure there. @returns how many milliseconds to wait. */

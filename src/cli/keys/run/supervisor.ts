@@ -1,4 +1,5 @@
 import type { KvClient } from '../../../client/kv-client.ts';
+import { backoffMs } from '../../../shared/async/backoff.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
@@ -16,7 +17,7 @@ import { type RunOptions, rolloutTimes } from './run-options.ts';
 import { Service } from './service.ts';
 
 /** A failure is retried without a further change: the cause may be a full disk or a daemon that was starting. */
-const limits = { retryMsMin: 2000, retryMsMax: 60_000 } as const;
+const limits = { retry: { initialMs: 2000, maxMs: 60_000 } } as const;
 
 interface Parts {
   readonly words: readonly string[];
@@ -145,12 +146,12 @@ export class Supervisor {
     // Deleting the status retries a halted rollout.
     if (this.#rollout)
       this.#keys.watchAlso(this.#rollout.status.key, () => this.#isHeldBack, signal);
-    let retryMs: number = limits.retryMsMin;
+    let retries = 0;
     while (!signal.aborted) {
       await service.reload(signal).catch(this.#told('the new files are not loaded yet', signal));
       const hasFailed = service.isReloadDue || this.#isHeldBack;
-      await this.#keys.nextBurst(signal, hasFailed ? retryMs : undefined);
-      retryMs = hasFailed ? Math.min(2 * retryMs, limits.retryMsMax) : limits.retryMsMin;
+      await this.#keys.nextBurst(signal, hasFailed ? backoffMs(limits.retry, retries) : undefined);
+      retries = hasFailed ? retries + 1 : 0;
       await this.#update(signal).catch(this.#told('the change is held back', signal));
     }
   }

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { backoffMs } from '../../../shared/async/backoff.ts';
 import { outvotedNode, overloaded } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
@@ -19,9 +20,7 @@ import { Waits, waitMs } from './waits.ts';
 const limits = {
   /** Reads that wait for a barrier; more are refused. */
   waitingMax: 65_536,
-  /** The pause between two looks at overdue keys doubles from the first to the second. */
-  overduePauseMsMin: 4,
-  overduePauseMsMax: 250,
+  overduePoll: { initialMs: 4, maxMs: 250 },
 } as const;
 
 /** Which state of the store a read wants. Without any field it is the present one, linearizably. */
@@ -166,13 +165,14 @@ export class StoreReads {
    */
   async #awaitExpiry(ranges: readonly KeyRange[]): Promise<void> {
     let timeMs = this.#node.barrierTimeMs;
-    let pauseMs: number = limits.overduePauseMsMin;
-    for (let pausedMs = 0; this.#hasOverdue(ranges, timeMs); pausedMs += pauseMs) {
+    let pausedMs = 0;
+    for (let polls = 0; this.#hasOverdue(ranges, timeMs); polls += 1) {
       if (pausedMs > waitMs) throw notExpired();
+      const pauseMs = backoffMs(limits.overduePoll, polls);
       await this.#pause(pauseMs);
       await this.barrier();
       timeMs = Math.min(timeMs, this.#node.barrierTimeMs);
-      pauseMs = Math.min(2 * pauseMs, limits.overduePauseMsMax);
+      pausedMs += pauseMs;
     }
   }
 

@@ -1,0 +1,16 @@
+import type { Random } from '../random.ts';
+
+interface Backoff {
+  readonly initialMs: number;
+  readonly maxMs: number;
+}
+
+/** Exponential backoff: the initial delay, doubled for each earlier retry, up to the maximum. */
+export function backoffMs({ initialMs, maxMs }: Backoff, retries: number): number {
+  return Math.min(initialMs * 2 ** retries, maxMs);
+}
+
+/** Between half and all of the delay, so that callers that failed together do not retry together. */
+export function withJitter(delayMs: number, random: Random): number {
+  return delayMs * (0.5 + random() / 2);
+}
