@@ -5,6 +5,7 @@ import type { AddressOptions } from '../client/contexts/resolve-connection.ts';
 import type { DashboardHost } from '../terminal/dashboard-host.ts';
 import type { Line } from '../terminal/styled-text.ts';
 import { splitCommandLine } from './arguments/argv.ts';
+import type { OptionsOf } from './arguments/flags.ts';
 import { sortArguments } from './arguments/sort-arguments.ts';
 import type { ClientPool } from './client-pool.ts';
 import type { Environment } from './environment.ts';
@@ -59,13 +60,20 @@ export interface CurrentFolder {
   change(prefix: string): void;
 }
 
-/** One run of a command that calls no cluster: the context, and the values of its flags. `Own` are its own flags. */
+/**
+ * One run of a command that calls no cluster: the context, and the values of its flags. `Own` is `typeof flags`, or
+ * the options that a shared function needs.
+ */
 export interface LocalRun<Own = unknown> extends CommandContext {
-  readonly options: Own & OutputOptions;
+  readonly options: OwnOptions<Own> & OutputOptions;
 }
 
 /** One run of a command that calls a cluster. */
-export type Run<Own = unknown> = LocalRun<Own & ConnectionOptions>;
+export interface Run<Own = unknown> extends CommandContext {
+  readonly options: OwnOptions<Own> & OutputOptions & ConnectionOptions;
+}
+
+type OwnOptions<Own> = Own extends Option | readonly Option[] ? OptionsOf<Own> : Own;
 
 export type OutputFormat = 'plain' | 'table' | 'json' | 'ndjson' | 'name' | 'raw' | 'yaml' | 'env';
 
@@ -89,7 +97,7 @@ export interface ConnectionOptions extends AddressOptions {
 export function withOptions<Options extends object>(
   context: CommandContext,
   options: Options,
-): LocalRun<Options> {
+): CommandContext & { readonly options: Options } {
   const copy: CommandContext = Object.create(null, Object.getOwnPropertyDescriptors(context));
   return Object.assign(copy, { options });
 }
@@ -135,6 +143,25 @@ export interface Declaration {
   readonly schema?: (parts: SchemaParts) => ZodType | OutputSchema;
   /** Receives the arguments in their order. It throws when it fails. */
   action(run: LocalRun, ...values: unknown[]): Promise<void>;
+}
+
+interface Definition<Flags, Connection>
+  extends Omit<Declaration, 'flags' | 'connection' | 'action'> {
+  readonly flags?: Flags;
+  readonly connection?: Connection;
+  readonly action: (
+    run: NoInfer<Connection extends 'none' ? LocalRun<Flags> : Run<Flags>>,
+    ...values: never[]
+  ) => Promise<void>;
+}
+
+/** Checks at compile time that the action reads only the options that the command declares. */
+export function defineCommand<
+  Flags extends readonly Option[] = [],
+  Connection extends Declaration['connection'] = undefined,
+>(definition: Definition<Flags, Connection>): Declaration;
+export function defineCommand(definition: object): object {
+  return definition;
 }
 
 /** A command that only has subcommands. Its help lists the exit codes of them all. */

@@ -10,7 +10,7 @@ import { colorLevel, paintFor } from '../output/color.ts';
 import { flag } from './flags.ts';
 
 export interface ConfirmOptions {
-  readonly yes?: boolean;
+  readonly yes?: boolean | undefined;
   /** False under --no-input, which forbids questions. */
   readonly input: boolean;
 }

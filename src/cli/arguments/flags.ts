@@ -2,10 +2,64 @@ import { Argument, InvalidArgumentError, Option } from 'commander';
 import { millisecondsOf } from '../../shared/text/quantity.ts';
 
 /** Throws InvalidArgumentError, whose message commander puts after the name of the flag or argument. */
-type Parser = (text: string) => unknown;
+type Parser<Value = unknown> = (text: string) => Value;
 
-export function flag(names: string, meaning: string, parse?: Parser): Option {
-  const option = new Option(names, meaning);
+/** A commander option whose type records everything that determines its value, for `OptionsOf`. */
+export interface Flag<Usage extends string, Value> extends Option {
+  flags: Usage;
+  default(value: Value, description?: string): this & { defaultValue: Value };
+  choices<Choice extends string>(values: readonly Choice[]): this & { argChoices: Choice[] };
+  makeOptionMandatory(): this & { mandatory: true };
+}
+
+/**
+ * The parsed values of a flag or a list of flags. A flag that may be omitted is `| undefined`, not optional, so that
+ * a command without the flag cannot call a function that reads it. Use `Partial` where that is intended.
+ */
+export type OptionsOf<Flags> = {
+  readonly [One in Each<Flags> as NameOf<One['flags']>]: ValueOf<One> | OmittedValue<One>;
+};
+
+type Each<Flags> = Extract<Flags extends readonly (infer One)[] ? One : Flags, Option>;
+
+/** `-l, --max-lag <n>` becomes `maxLag`, and `--no-input` becomes `input`. */
+type NameOf<Usage> = Usage extends `${string}--${infer Long} ${string}`
+  ? CamelCase<Long>
+  : Usage extends `${string}--${infer Long}`
+    ? CamelCase<Long extends `no-${infer Name}` ? Name : Long>
+    : never;
+
+type CamelCase<Name> = Name extends `${infer First}-${infer Rest}`
+  ? `${First}${Capitalize<CamelCase<Rest>>}`
+  : Name & string;
+
+type ValueOf<One extends Option> =
+  | (One extends { argChoices: string[] } ? ChoiceOf<One> : Parameters<One['default']>[0])
+  | (One['flags'] extends `${string}]` ? true : never);
+
+type ChoiceOf<One extends Option> = One['flags'] extends `${string}...${string}`
+  ? NonNullable<One['argChoices']>[number][]
+  : NonNullable<One['argChoices']>[number];
+
+type OmittedValue<One> = One extends AlwaysSet ? never : undefined;
+type AlwaysSet =
+  | { defaultValue: unknown }
+  | { mandatory: true }
+  | { flags: `${string}--no-${string}` };
+
+type UnparsedValue<Usage> = Usage extends `${string}...${string}`
+  ? string[]
+  : Usage extends `${string}${'>' | ']'}`
+    ? string
+    : boolean;
+
+export function flag<Usage extends string, Value = UnparsedValue<Usage>>(
+  usage: Usage,
+  meaning: string,
+  parse?: Parser<Value>,
+): Flag<Usage, NoInfer<Value>>;
+export function flag(usage: string, meaning: string, parse?: Parser): Option {
+  const option = new Option(usage, meaning);
   return parse ? option.argParser(parse) : option;
 }
 
@@ -51,7 +105,11 @@ export function parseWholeNumber(text: string): number {
 }
 
 /** A flag whose value is in milliseconds, and whose help shows the default as it is typed. */
-export function durationOption(name: string, meaning: string, byDefault: string): Option {
+export function durationOption<Name extends string>(
+  name: Name,
+  meaning: string,
+  byDefault: string,
+): Flag<`${Name} <duration>`, number> & { defaultValue: number } {
   return flag(`${name} <duration>`, meaning, parseDuration).default(
     parseDuration(byDefault),
     byDefault,

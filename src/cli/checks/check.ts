@@ -3,7 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, parseTtl, parseWholeNumber } from '../arguments/flags.ts';
-import type { CommandContext, Declaration, Run } from '../command-context.ts';
+import { type CommandContext, defineCommand, type Run } from '../command-context.ts';
 import { unreachableCodes } from '../errors.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { isJson, write, writeLines } from '../output/output.ts';
@@ -13,17 +13,30 @@ import {
   checkNames,
   checkStates,
   clusterChecks,
-  type Thresholds,
   worstOf,
 } from './cluster-checks.ts';
 
-interface CheckOptions extends Thresholds {
-  readonly format?: CheckFormat;
-}
-
 const checkFormats = ['text', 'nagios', 'prometheus', 'json'] as const;
 
-export const command: Declaration = {
+const flags = [
+  flag('--max-lag <n>', 'entries that a member may lack, even if it is current', parseWholeNumber),
+  flag('--max-contact <duration>', 'how long a member may be silent', parseTtl).default(
+    parseTtl('2s'),
+    '2s',
+  ),
+  flag(
+    '--cert-warn <duration>',
+    'time that a certificate must last (by default 14d, or a fifth of its life if that is less)',
+    parseTtl,
+  ),
+  flag('--voters <n>', 'how many voters there must be', parseWholeNumber),
+  flag(
+    '--format <format>',
+    'nagios is a plugin with its exit codes 0 to 3; prometheus is for a text file',
+  ).choices(checkFormats),
+];
+
+export const command = defineCommand({
   sentence: 'Check the cluster for a monitor; exit code 8 when something is not as it should be.',
   examples: [
     'mokv check',
@@ -32,27 +45,7 @@ export const command: Declaration = {
     'mokv check --format prometheus > /var/lib/node_exporter/mokv.prom',
   ],
   exitCodes: [0, 2, 5, 6, 8],
-  flags: [
-    flag(
-      '--max-lag <n>',
-      'entries that a member may lack, even if it is current',
-      parseWholeNumber,
-    ),
-    flag('--max-contact <duration>', 'how long a member may be silent', parseTtl).default(
-      parseTtl('2s'),
-      '2s',
-    ),
-    flag(
-      '--cert-warn <duration>',
-      'time that a certificate must last (by default 14d, or a fifth of its life if that is less)',
-      parseTtl,
-    ),
-    flag('--voters <n>', 'how many voters there must be', parseWholeNumber),
-    flag(
-      '--format <format>',
-      'nagios is a plugin with its exit codes 0 to 3; prometheus is for a text file',
-    ).choices(checkFormats),
-  ],
+  flags,
   formats: ['plain', 'json'],
   schema: ({ z }) => {
     const state = z.enum(checkStates);
@@ -69,9 +62,9 @@ export const command: Declaration = {
     return z.object({ state: state.describe('the worst'), checks: z.array(check) });
   },
   action: checkCluster,
-};
+});
 
-async function checkCluster(run: Run<CheckOptions>): Promise<void> {
+async function checkCluster(run: Run<typeof flags>): Promise<void> {
   const format = run.options.format ?? (isJson(run.options.output) ? 'json' : 'text');
   const view = await withClient(run, gatherView).catch(async (error: unknown) => {
     if (format === 'nagios' && error instanceof MokvError) throw await failedPlugin(run, error);

@@ -21,13 +21,13 @@ import { count } from '../../shared/text/quantity.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { failuresOf, outcomeOf } from '../cluster/call-nodes.ts';
 import { membersSummary } from '../cluster/member/member-table.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
 import { tokenFindings } from './token-findings.ts';
 
 const limits = { handshakeMs: 1000 } as const;
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Look for what is wrong with the cluster, worst first, and say how to fix it.',
   examples: ['mokv doctor', 'mokv doctor -j', 'mokv doctor -q || page-somebody'],
   exitCodes: [0, 2, 5, 6, 8],
@@ -44,7 +44,7 @@ export const command: Declaration = {
     });
   },
   action: examine,
-};
+});
 
 async function examine(run: Run): Promise<void> {
   const { security } = await resolveConnection(run.environment, run.options);

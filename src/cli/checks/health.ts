@@ -9,16 +9,23 @@ import { formatHostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { flag } from '../arguments/flags.ts';
+import { flag, type OptionsOf } from '../arguments/flags.ts';
 import { everyNode, type NodeTarget } from '../cluster/call-nodes.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { listFormats, printListing } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
 const limits = { nodeMs: 2000 } as const;
 
-export const command: Declaration = {
+const flags = [
+  flag('--all', 'every node of the cluster, not only the endpoints'),
+  flag('--live', 'it answers, ready or not').conflicts('ready'),
+  flag('--ready', 'it has caught up, knows a leader, is not drained (default)'),
+  flag('--http <addr>', 'ask this metrics port, which needs no certificate').conflicts('all'),
+];
+
+export const command = defineCommand({
   sentence: 'Tell whether each endpoint, or with --all each node, is ready; exit code 8 if not.',
   examples: [
     'mokv health',
@@ -28,12 +35,7 @@ export const command: Declaration = {
     'mokv health --http 127.0.0.1:4000',
   ],
   exitCodes: [0, 2, 5, 6, 8],
-  flags: [
-    flag('--all', 'every node of the cluster, not only the endpoints'),
-    flag('--live', 'it answers, ready or not').conflicts('ready'),
-    flag('--ready', 'it has caught up, knows a leader, is not drained (default)'),
-    flag('--http <addr>', 'ask this metrics port, which needs no certificate').conflicts('all'),
-  ],
+  flags,
   formats: listFormats,
   schema: (parts) => {
     const { z } = parts;
@@ -41,7 +43,7 @@ export const command: Declaration = {
     return { json: z.object({ healthy: z.boolean(), nodes: z.array(node) }), ndjson: node };
   },
   action: printHealth,
-};
+});
 
 function healthSchema({ z }: SchemaParts) {
   return z.object({
@@ -57,17 +59,11 @@ function healthSchema({ z }: SchemaParts) {
 
 type NodeHealth = output<ReturnType<typeof healthSchema>>;
 
-interface HealthOptions {
-  readonly all?: boolean;
-  readonly live?: boolean;
-  readonly http?: string;
-}
-
 /**
  * Throws UNHEALTHY when a node is not ready, or with --live does not answer. A node that refuses
  * the caller is an error, not an unhealthy node.
  */
-async function printHealth(run: Run<HealthOptions>): Promise<void> {
+async function printHealth(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const healths =
     options.http === undefined
@@ -127,7 +123,7 @@ async function healthOverHttp(addr: string, timeoutMs: number): Promise<NodeHeal
 
 async function healthOfEach(
   { cluster }: KvClient,
-  { all }: HealthOptions,
+  { all }: OptionsOf<typeof flags>,
   call: CallLimits,
 ): Promise<NodeHealth[]> {
   const targets = all

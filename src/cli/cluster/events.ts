@@ -3,9 +3,9 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { flag, parseWholeNumber } from '../arguments/flags.ts';
+import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
 import { parseSince } from '../arguments/past-options.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { printData, writeLines } from '../output/output.ts';
 import {
@@ -22,7 +22,18 @@ const limits = { retryMs: 1000 } as const;
 
 const transientCodes = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED'] as const;
 
-export const command: Declaration = {
+const flags = [
+  flag(
+    '--since <duration>',
+    'how far back, or a time such as 14:30 (by default all events)',
+    parseSince,
+  ),
+  flag('-n, --last <n>', 'only the last n past events', parseWholeNumber),
+  flag('-f, --follow', 'go on until interrupted'),
+  flag('--node <node>', 'only the events of this node'),
+];
+
+export const command = defineCommand({
   sentence: 'Tell what happened in the cluster and why, merged from all nodes by time.',
   examples: [
     'mokv events --since 1h',
@@ -31,16 +42,7 @@ export const command: Declaration = {
     'mokv events -j | jq \'select(.type == "leader")\'',
   ],
   exitCodes: [0, 2, 3, 5, 6],
-  flags: [
-    flag(
-      '--since <duration>',
-      'how far back, or a time such as 14:30 (by default all events)',
-      parseSince,
-    ),
-    flag('-n, --last <n>', 'only the last n past events', parseWholeNumber),
-    flag('-f, --follow', 'go on until interrupted'),
-    flag('--node <node>', 'only the events of this node'),
-  ],
+  flags,
   schema: ({ z, unixMs }) =>
     z.object({
       time_ms: unixMs,
@@ -54,20 +56,12 @@ export const command: Declaration = {
       fields: z.record(z.string(), z.string()),
     }),
   action: printEvents,
-};
-
-interface EventsOptions {
-  /** Unix milliseconds. */
-  readonly since?: number;
-  readonly last?: number;
-  readonly follow?: boolean;
-  readonly node?: string;
-}
+});
 
 type ClusterEvent = mokv.v1.ClusterEvent;
 
 /** Prints the past events of all nodes in order of time, and with --follow also the new ones. */
-async function printEvents(run: Run<EventsOptions>): Promise<void> {
+async function printEvents(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   await withClient(run, async ({ cluster }, call) => {
     const { node } = options;
@@ -95,7 +89,7 @@ async function pastOf(cluster: ClusterClient, call: NodeCallOptions): Promise<Cl
 
 function selectEvents(
   past: readonly ClusterEvent[],
-  { since = 0, last }: EventsOptions,
+  { since = 0, last }: OptionsOf<typeof flags>,
 ): ClusterEvent[] {
   const recent = past.filter(({ timeMs }) => timeMs >= since);
   return last === undefined ? recent : recent.slice(-last);

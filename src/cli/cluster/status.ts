@@ -25,7 +25,7 @@ import {
 import { buildText } from '../../shared/version.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { fieldLines, printResult } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import { backupAge } from './backup-check.ts';
@@ -39,13 +39,13 @@ const limits = {
   leaderMs: 500,
 } as const;
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Show the cluster as the server that answers sees it, on one screen.',
   examples: ['mokv status', 'mokv status -o json', 'mokv -e 10.0.0.2:8400 status'],
   exitCodes: [0, 2, 5, 6],
   schema: statusSchema,
   action: printStatus,
-};
+});
 
 async function printStatus(run: Run): Promise<void> {
   const view = await withClient(run, ({ cluster }, call) => viewOf(cluster, call));

@@ -9,8 +9,8 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { flag, parseWholeNumber } from '../arguments/flags.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { orFailure, reworded, unreachableCodes } from '../errors.ts';
 import { printResult } from '../output/output.ts';
 
@@ -21,17 +21,17 @@ const limits = {
   attemptMsMax: 8000,
 } as const;
 
-interface WaitOptions {
-  readonly leader?: boolean;
-  readonly ready?: boolean;
-  readonly nodes?: number;
-  readonly applied?: number;
-  readonly exists?: string;
-}
-
 const conditions = ['leader', 'ready', 'nodes', 'applied', 'exists'] as const;
 
-export const command: Declaration = {
+const flags = [
+  flag('--leader', 'a leader answers'),
+  flag('--ready', 'each endpoint knows a leader and has caught up with it'),
+  flag('--nodes <n>', 'n voters can vote, are current, and are alive in gossip', parseWholeNumber),
+  flag('--applied <revision>', 'each endpoint has applied this revision', parseWholeNumber),
+  flag('--exists <key>', 'the key exists'),
+].map((one) => one.conflicts(conditions.filter((name) => name !== one.name())));
+
+export const command = defineCommand({
   sentence: 'Wait for a leader, so many voters, a key, or until every endpoint is ready.',
   examples: [
     'mokv wait --leader',
@@ -42,23 +42,13 @@ export const command: Declaration = {
     'mokv -e 10.0.0.1:8400,10.0.0.2:8400 wait --ready',
   ],
   exitCodes: [0, 2, 5, 8],
-  flags: [
-    flag('--leader', 'a leader answers'),
-    flag('--ready', 'each endpoint knows a leader and has caught up with it'),
-    flag(
-      '--nodes <n>',
-      'n voters can vote, are current, and are alive in gossip',
-      parseWholeNumber,
-    ),
-    flag('--applied <revision>', 'each endpoint has applied this revision', parseWholeNumber),
-    flag('--exists <key>', 'the key exists'),
-  ].map((one) => one.conflicts(conditions.filter((name) => name !== one.name()))),
+  flags,
   timeout: '60s',
   schema: ({ z }) => z.object({ waited_ms: z.number() }),
   action: wait,
-};
+});
 
-async function wait(run: Run<WaitOptions>): Promise<void> {
+async function wait(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const condition = conditions.find((name) => options[name] !== undefined);
   if (condition === undefined) {
@@ -112,7 +102,7 @@ function isMissing(path: string): boolean {
 /** Rejects until the condition is met. */
 function checkCondition(
   client: KvClient,
-  { nodes, applied, exists, ready }: WaitOptions,
+  { nodes, applied, exists, ready }: OptionsOf<typeof flags>,
   call: CallLimits,
 ): Promise<unknown> {
   if (nodes !== undefined) return checkNodes(client, nodes, call);

@@ -2,17 +2,19 @@ import { MokvError } from '../../../shared/errors.ts';
 import { formatRtt } from '../../../shared/text/quantity.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
-import type { GroupDeclaration, Run } from '../../command-context.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../../command-context.ts';
 import { printListing, printResult } from '../../output/output.ts';
 import { keysCommand } from './keys.ts';
 import { eventCommand, eventsCommand, queryCommand } from './messages.ts';
 import { poolCells, poolColumns, poolMemberSchema, poolRecord } from './pool-member.ts';
 
+const forceLeaveFlags = [flag('--prune', 'forget it at once, too')];
+
 export const command: GroupDeclaration = {
   sentence: 'Look at and change the pool in which nodes find each other.',
   examples: ['mokv gossip members', 'mokv gossip join 10.0.0.2:8401', 'mokv gossip keys list'],
   subcommands: {
-    members: {
+    members: defineCommand({
       sentence: 'List the pool as one of its members sees it.',
       examples: ['mokv gossip members', 'mokv gossip members -o table', 'mokv gossip members -j'],
       exitCodes: [0, 2, 5, 6],
@@ -26,8 +28,8 @@ export const command: GroupDeclaration = {
         };
       },
       action: listPool,
-    },
-    join: {
+    }),
+    join: defineCommand({
       sentence: 'Have a node join the pool of others; one of the addresses must answer.',
       examples: ['mokv gossip join 10.0.0.2:8401', 'mokv -e 10.0.0.4:8400 gossip join n1:8401'],
       exitCodes: [0, 2, 5, 6, 7],
@@ -39,18 +41,18 @@ export const command: GroupDeclaration = {
           failed: z.array(z.object({ addr: z.string(), failure: z.string() })),
         }),
       action: joinPool,
-    },
-    'force-leave': {
+    }),
+    'force-leave': defineCommand({
       sentence: 'Mark a failed member as left, which removes it from the cluster too.',
       examples: ['mokv gossip force-leave n3', 'mokv gossip force-leave n3 --prune'],
       exitCodes: [0, 2, 3, 4, 5, 6, 7],
       arguments: [argument('<name>', 'name of the member')],
-      flags: [flag('--prune', 'forget it at once, too')],
+      flags: forceLeaveFlags,
       schema: ({ z }) => z.object({ name: z.string(), pruned: z.boolean() }),
       action: forceLeave,
-    },
+    }),
     keys: keysCommand,
-    rtt: {
+    rtt: defineCommand({
       sentence: 'Estimate the round-trip time between two members.',
       examples: ['mokv gossip rtt n2', 'mokv gossip rtt n2 n3'],
       exitCodes: [0, 2, 3, 5, 6],
@@ -60,16 +62,12 @@ export const command: GroupDeclaration = {
       ],
       schema: ({ z }) => z.object({ rtt_ms: z.number() }),
       action: printRtt,
-    },
+    }),
     events: eventsCommand,
     event: eventCommand,
     query: queryCommand,
   },
 };
-
-interface ForceLeaveOptions {
-  readonly prune?: boolean;
-}
 
 async function listPool(run: Run): Promise<void> {
   const pool = await withClient(run, ({ gossip }, call) => gossip.members(call));
@@ -101,7 +99,7 @@ async function joinPool(run: Run, addrs: string[]): Promise<void> {
   });
 }
 
-async function forceLeave(run: Run<ForceLeaveOptions>, name: string): Promise<void> {
+async function forceLeave(run: Run<typeof forceLeaveFlags>, name: string): Promise<void> {
   const prune = run.options.prune ?? false;
   await withClient(run, ({ gossip }, call) => gossip.forceLeave(name, prune, call));
   await printResult(run, { text: 'OK', record: { name, pruned: prune } });

@@ -7,7 +7,13 @@ import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { readDocument } from '../../arguments/read-input.ts';
-import type { CommandContext, Declaration, GroupDeclaration, Run } from '../../command-context.ts';
+import {
+  type CommandContext,
+  type Declaration,
+  defineCommand,
+  type GroupDeclaration,
+  type Run,
+} from '../../command-context.ts';
 import { printResult, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
@@ -20,14 +26,14 @@ export const keysCommand: GroupDeclaration = {
     'mokv gossip keys remove OLD',
   ],
   subcommands: {
-    list: {
+    list: defineCommand({
       sentence: 'List the keys and how many members have each of them.',
       examples: ['mokv gossip keys list', 'mokv gossip keys list -j'],
       exitCodes: [0, 2, 4, 5, 6, 7, 8],
       timeout: '20s',
       schema: keysSchema,
       action: listKeys,
-    },
+    }),
     install: changeCommand('install', 'Add a key that the members can decrypt with.'),
     use: changeCommand('use', 'Encrypt with an installed key from now on.'),
     remove: changeCommand('remove', 'Remove a key that is not in use.'),
@@ -37,7 +43,7 @@ export const keysCommand: GroupDeclaration = {
 type Operation = 'install' | 'use' | 'remove';
 
 function changeCommand(operation: Operation, sentence: string): Declaration {
-  return {
+  return defineCommand({
     sentence,
     examples: [`mokv gossip keys ${operation} -`, `mokv gossip keys ${operation} KEY`],
     exitCodes: [0, 2, 4, 5, 6, 7, 8],
@@ -45,7 +51,7 @@ function changeCommand(operation: Operation, sentence: string): Declaration {
     timeout: '20s',
     schema: keysSchema,
     action: async (run: Run, key: string) => changeKey(run, operation, await readKey(run, key)),
-  };
+  });
 }
 
 type Answers = readonly mokv.v1.IKeyAnswer[];

@@ -4,7 +4,7 @@ import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { readValue } from '../../arguments/read-input.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { printData, printResult } from '../../output/output.ts';
 import { poolCells, poolMemberSchema, poolRecord } from './pool-member.ts';
@@ -19,11 +19,13 @@ const payloadArgument = argument(
   'what it carries; - reads it from stdin, @FILE from a file',
 );
 
-export const eventsCommand: Declaration = {
+const eventsFlags = [flag('-f, --follow', 'go on until interrupted')];
+
+export const eventsCommand = defineCommand({
   sentence: 'Print what happens in the pool from now on, until --timeout is over.',
   examples: ['mokv gossip events -f', 'mokv gossip events --timeout 1m -j'],
   exitCodes: [0, 2, 5, 6],
-  flags: [flag('-f, --follow', 'go on until interrupted')],
+  flags: eventsFlags,
   schema: (parts) => {
     const { z, unixMs } = parts;
     return z.object({
@@ -36,18 +38,18 @@ export const eventsCommand: Declaration = {
     });
   },
   action: followEvents,
-};
+});
 
-export const eventCommand: Declaration = {
+export const eventCommand = defineCommand({
   sentence: 'Send an event to all members, which `mokv gossip events` and Serf agents see.',
   examples: ['mokv gossip event deploy v2', 'mokv gossip event deploy - < notes.txt'],
   exitCodes: [0, 2, 4, 5, 6],
   arguments: [argument('<name>', 'name of the event'), payloadArgument],
   schema: ({ z }) => z.object({ name: z.string(), bytes: z.int() }),
   action: sendEvent,
-};
+});
 
-export const queryCommand: Declaration = {
+export const queryCommand = defineCommand({
   sentence: 'Ask all members, and print who got it and what Serf agents answer.',
   examples: ['mokv gossip query uptime', 'mokv gossip query load 5m -j'],
   exitCodes: [0, 2, 4, 5, 6],
@@ -60,17 +62,13 @@ export const queryCommand: Declaration = {
       payload_b64: z.string().optional().describe('else the payload in Base64'),
     }),
   action: queryPool,
-};
-
-interface EventsOptions {
-  readonly follow?: boolean;
-}
+});
 
 /**
  * Prints each event as it arrives. Without --follow, the end of --timeout ends the command without
  * an error.
  */
-async function followEvents(run: Run<EventsOptions>): Promise<void> {
+async function followEvents(run: Run<typeof eventsFlags>): Promise<void> {
   await withClient(run, async ({ gossip }, { deadline, signal }) => {
     const until = run.options.follow ? Number.POSITIVE_INFINITY : deadline;
     try {

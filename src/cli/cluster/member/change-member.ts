@@ -4,8 +4,9 @@ import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/confirm.ts';
+import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
+import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, printResult, writeRaw } from '../../output/output.ts';
@@ -14,17 +15,18 @@ import { previewWith, previewWithout, printPreview } from './preview-change.ts';
 
 const limits = { pollMs: 500, statusMs: 2000 } as const;
 
-interface ChangeOptions {
-  readonly dryRun?: boolean;
-}
+export const dryRunFlag = flag('--dry-run', 'say what would come of it, and change nothing');
+export const addFlags = [
+  dryRunFlag,
+  flag('--non-voter', 'leave it a non-voter: it receives everything and does not vote'),
+];
+export const removeFlags = [dryRunFlag, ...confirmFlags];
 
-interface AddOptions extends ChangeOptions {
-  readonly nonVoter?: boolean;
-}
-
-interface RemoveOptions extends ChangeOptions, ConfirmOptions {}
-
-export async function addMember(run: Run<AddOptions>, id: string, addr: string): Promise<void> {
+export async function addMember(
+  run: Run<typeof addFlags>,
+  id: string,
+  addr: string,
+): Promise<void> {
   const { nonVoter = false, dryRun } = run.options;
   const record = { id, addr, voter: !nonVoter };
   if (dryRun) return previewWith(run, record);
@@ -58,13 +60,13 @@ async function addWithProgress(
   }
 }
 
-export async function promoteMember(run: Run<ChangeOptions>, id: string): Promise<void> {
+export async function promoteMember(run: Run<typeof dryRunFlag>, id: string): Promise<void> {
   if (run.options.dryRun) return previewWith(run, { id, voter: true });
   await withClient(run, (client, call) => client.cluster.promoteMember(id, call));
   await printResult(run, { text: 'OK', record: { id, voter: true } });
 }
 
-export async function demoteMember(run: Run<ChangeOptions>, id: string): Promise<void> {
+export async function demoteMember(run: Run<typeof dryRunFlag>, id: string): Promise<void> {
   if (run.options.dryRun) {
     const preview = await previewWithout(run, id, 'demoting');
     return printPreview(run, preview, { id, voter: false });
@@ -73,7 +75,7 @@ export async function demoteMember(run: Run<ChangeOptions>, id: string): Promise
   await printResult(run, { text: 'OK', record: { id, voter: false } });
 }
 
-export async function removeMember(run: Run<RemoveOptions>, id: string): Promise<void> {
+export async function removeMember(run: Run<typeof removeFlags>, id: string): Promise<void> {
   const { options } = run;
   if (!options.dryRun) requireAnswer(run, 'removing a member');
   if (!options.yes || options.dryRun) {
@@ -91,7 +93,7 @@ export async function removeMember(run: Run<RemoveOptions>, id: string): Promise
  * before.
  */
 export async function replaceMember(
-  run: Run<RemoveOptions>,
+  run: Run<typeof removeFlags>,
   old: string,
   id: string,
   givenAddr?: string,

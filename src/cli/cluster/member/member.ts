@@ -1,36 +1,36 @@
 import { gatherView } from '../../../client/administration/cluster-view.ts';
 import { memberRecords } from '../../../client/administration/member-records.ts';
 import { countVoters, quorumRecord } from '../../../client/administration/quorum.ts';
-import { confirmFlags } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument, flag } from '../../arguments/flags.ts';
-import type { GroupDeclaration, Run } from '../../command-context.ts';
+import { argument } from '../../arguments/flags.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../../command-context.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import {
+  addFlags,
   addMember,
   demoteMember,
+  dryRunFlag,
   promoteMember,
+  removeFlags,
   removeMember,
   replaceMember,
 } from './change-member.ts';
 import { memberCells, memberColumns, membersFooter } from './member-table.ts';
 
-const dryRunFlag = flag('--dry-run', 'say what would come of it, and change nothing');
-
 export const command: GroupDeclaration = {
   sentence: 'Show and change who belongs to the cluster.',
   examples: ['mokv member list', 'mokv member add n2 10.0.0.2:8400', 'mokv member remove n3'],
   subcommands: {
-    list: {
+    list: defineCommand({
       sentence: 'List the members and how far each one is.',
       examples: ['mokv member list', 'mokv member list -o table', 'mokv member list -o json'],
       exitCodes: [0, 2, 5, 6],
       formats: listFormats,
       schema: listSchema,
       action: listMembers,
-    },
-    add: {
+    }),
+    add: defineCommand({
       sentence: 'Add a node and wait until it has caught up and votes; repeat it to resume.',
       examples: [
         'mokv member add n2 10.0.0.2:8400',
@@ -41,18 +41,15 @@ export const command: GroupDeclaration = {
         argument('<name>', 'the node-name that it runs with'),
         argument('<addr>', 'host:port of its rpc-port, as the other nodes reach it'),
       ],
-      flags: [
-        dryRunFlag,
-        flag('--non-voter', 'leave it a non-voter: it receives everything and does not vote'),
-      ],
+      flags: addFlags,
       timeout: '70s',
       schema: (parts) => {
         const { z, addressedSchema } = parts;
         return addressedSchema.extend({ voter: z.boolean(), quorum: previewShape(parts).quorum });
       },
       action: addMember,
-    },
-    remove: {
+    }),
+    remove: defineCommand({
       sentence: 'Remove a member for good; refused when the cluster would stop without it.',
       examples: [
         'mokv member remove n3 --dry-run',
@@ -61,12 +58,12 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
       arguments: [argument('<name>', 'name of the member')],
-      flags: [dryRunFlag, ...confirmFlags],
+      flags: removeFlags,
       timeout: '20s',
       schema: (parts) => parts.z.object({ id: parts.z.string(), ...previewShape(parts) }),
       action: removeMember,
-    },
-    promote: {
+    }),
+    promote: defineCommand({
       sentence: 'Make a non-voter a voter as soon as it has caught up.',
       examples: ['mokv member promote n4'],
       exitCodes: [0, 2, 3, 5, 6, 7],
@@ -75,8 +72,8 @@ export const command: GroupDeclaration = {
       timeout: '70s',
       schema: changedSchema,
       action: promoteMember,
-    },
-    demote: {
+    }),
+    demote: defineCommand({
       sentence: 'Make a voter a non-voter; refused when the cluster would stop without its vote.',
       examples: ['mokv member demote n3 --dry-run', 'mokv member demote n3'],
       exitCodes: [0, 2, 3, 4, 5, 6, 7, 8],
@@ -85,8 +82,8 @@ export const command: GroupDeclaration = {
       timeout: '20s',
       schema: changedSchema,
       action: demoteMember,
-    },
-    replace: {
+    }),
+    replace: defineCommand({
       sentence: 'Add a node, wait until it votes, and then remove another one for good.',
       examples: [
         'mokv member replace n3 n4 --dry-run',
@@ -99,7 +96,7 @@ export const command: GroupDeclaration = {
         argument('<new>', 'the node-name of the node that comes'),
         argument('[addr]', 'host:port of its rpc-port (by default as it announces it)'),
       ],
-      flags: [dryRunFlag, ...confirmFlags],
+      flags: removeFlags,
       timeout: '90s',
       schema: (parts) => {
         const { z } = parts;
@@ -111,7 +108,7 @@ export const command: GroupDeclaration = {
         });
       },
       action: replaceMember,
-    },
+    }),
   },
 };
 
