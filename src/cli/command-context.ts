@@ -89,8 +89,6 @@ export interface ConnectionOptions extends AddressOptions {
   readonly timeout: number;
   readonly timeoutSource?: OptionValueSource;
   readonly verbose?: boolean;
-  /** Only in commands that have `noteFlag`. */
-  readonly note?: string;
 }
 
 /** Makes a run with these options. A spread of the context would open stdin, which takes time. */
@@ -118,7 +116,7 @@ export interface CommandEntry {
   readonly load: () => Promise<{ readonly command: Declaration | GroupDeclaration }>;
 }
 
-/** A command or a subcommand. declare.ts hands it to commander. */
+/** A command or a subcommand, as `defineCommand` returns it. declare.ts hands it to commander. */
 export interface Declaration {
   readonly sentence: string;
   readonly examples: readonly string[];
@@ -142,7 +140,7 @@ export interface Declaration {
   /** What it prints under `-o json`. It receives zod, which only `mokv schema` and the tests take the time to load. */
   readonly schema?: (parts: SchemaParts) => ZodType | OutputSchema;
   /** Receives the arguments in their order. It throws when it fails. */
-  action(run: LocalRun, ...values: unknown[]): Promise<void>;
+  readonly action: (run: LocalRun, ...values: unknown[]) => Promise<void>;
 }
 
 interface Definition<Flags, Connection>
@@ -150,7 +148,7 @@ interface Definition<Flags, Connection>
   readonly flags?: Flags;
   readonly connection?: Connection;
   readonly action: (
-    run: NoInfer<Connection extends 'none' ? LocalRun<Flags> : Run<Flags>>,
+    run: NoInfer<[Connection] extends ['none'] ? LocalRun<Flags> : Run<Flags>>,
     ...values: never[]
   ) => Promise<void>;
 }

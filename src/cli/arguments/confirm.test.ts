@@ -59,9 +59,9 @@ it.each([
   [{ stdin: '' }, { input: true }, 'deleting needs a yes, and stdin is no terminal'],
   [{ typed: 'y\n' }, { input: false }, 'deleting needs a yes, and --no-input is given'],
 ] as const)('a question that nobody answers is refused before: %j %j', (run, options, message) => {
-  expect(() => requireAnswer(withOptions(commandContext([], run), options), 'deleting')).toThrow(
-    message,
-  );
+  expect(() =>
+    requireAnswer(withOptions(commandContext([], run), { yes: false, ...options }), 'deleting'),
+  ).toThrow(message);
 });
 
 async function ask(
@@ -69,7 +69,7 @@ async function ask(
   options: Partial<ConfirmOptions> & AddressOptions & OutputOptions,
 ): Promise<readonly [answer: unknown, shown: string]> {
   const context = commandContext([], { ...run, environment: { home } });
-  const asking = withOptions(context, { input: true, ...options });
+  const asking = withOptions(context, { yes: false, input: true, ...options });
   const answer = await confirm(asking, 'Delete 2 keys?').then(
     () => 'yes',
     ({ code }) => code,

@@ -7,18 +7,15 @@ import { MokvError } from '../../shared/errors.ts';
 import { escapeBytes } from '../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import { colorLevel, paintFor } from '../output/color.ts';
-import { flag } from './flags.ts';
-
-export interface ConfirmOptions {
-  readonly yes?: boolean | undefined;
-  /** False under --no-input, which forbids questions. */
-  readonly input: boolean;
-}
+import { flag, type OptionsOf } from './flags.ts';
 
 export const confirmFlags = [
   flag('-y, --yes', 'do not ask'),
   flag('--no-input', 'fail where a question would be asked'),
 ];
+
+/** `input` is false under --no-input, which forbids questions. */
+export type ConfirmOptions = OptionsOf<typeof confirmFlags>;
 
 /** Throws USAGE if the command would have to ask and nobody could answer. Call it before anything else. */
 export function requireAnswer({ stdin, options }: LocalRun<ConfirmOptions>, what: string): void {

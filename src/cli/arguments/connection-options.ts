@@ -16,7 +16,8 @@ import { withoutSecrets } from '../../shared/text/secret-text.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import type { Declaration, Run } from '../command-context.ts';
 import { reworded } from '../errors.ts';
-import { durationOption } from './flags.ts';
+import { durationOption, type OptionsOf } from './flags.ts';
+import type { noteFlag } from './write-options.ts';
 
 /** Adds the flags of ConnectionOptions. */
 export function addConnectionFlags(
@@ -47,12 +48,14 @@ export function addConnectionFlags(
     .option('-v, --verbose', 'log each request and its result to stderr');
 }
 
+type NoteOptions = Partial<OptionsOf<typeof noteFlag>>;
+
 /**
  * Runs `use` with a client of the cluster that the options name. It closes the client afterwards, unless the client
  * comes from the pool of a shell.
  */
 export function withClient<Result>(
-  run: Run,
+  run: Run<NoteOptions>,
   use: (client: KvClient, call: CallLimits) => Promise<Result>,
 ): Promise<Result> {
   const { timeout, note } = run.options;
@@ -62,7 +65,7 @@ export function withClient<Result>(
 
 /** Like withClient, but --timeout only limits the time without progress. A large transfer may take longer. */
 export function withTransferClient<Result>(
-  run: Run,
+  run: Run<NoteOptions>,
   use: (client: KvClient, call: CallOptions) => Promise<Result>,
 ): Promise<Result> {
   const call = { patienceMs: run.options.timeout, signal: run.signal, note: run.options.note };

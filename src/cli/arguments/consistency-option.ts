@@ -3,15 +3,9 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Run } from '../command-context.ts';
 import { withClient } from './connection-options.ts';
-import { flag, parseDuration } from './flags.ts';
+import { flag, type OptionsOf, parseDuration } from './flags.ts';
 
 const choices: readonly Consistency[] = ['linearizable', 'stale'];
-
-export interface ConsistencyOptions {
-  readonly consistency: Consistency;
-  /** Milliseconds. */
-  readonly maxLag?: number;
-}
 
 export const consistencyFlags = [
   flag(
@@ -26,6 +20,7 @@ export const consistencyFlags = [
     parseDuration,
   ).implies({ consistency: 'stale' }),
 ];
+export type ConsistencyOptions = OptionsOf<typeof consistencyFlags>;
 
 /** Like withClient, for reads: the options of the call also have the consistency that the flags ask for. */
 export function withReadClient<Result>(

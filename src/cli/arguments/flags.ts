@@ -10,6 +10,9 @@ export interface Flag<Usage extends string, Value> extends Option {
   default(value: Value, description?: string): this & { defaultValue: Value };
   choices<Choice extends string>(values: readonly Choice[]): this & { argChoices: Choice[] };
   makeOptionMandatory(): this & { mandatory: true };
+  /** These would change the value without changing its type. */
+  argParser: never;
+  preset: never;
 }
 
 /**
@@ -53,11 +56,15 @@ type UnparsedValue<Usage> = Usage extends `${string}...${string}`
     ? string
     : boolean;
 
-export function flag<Usage extends string, Value = UnparsedValue<Usage>>(
+export function flag<Usage extends string>(
   usage: Usage,
   meaning: string,
-  parse?: Parser<Value>,
-): Flag<Usage, NoInfer<Value>>;
+): Flag<Usage, UnparsedValue<Usage>>;
+export function flag<Usage extends string, Value>(
+  usage: Usage,
+  meaning: string,
+  parse: Parser<Value>,
+): Flag<Usage, Value>;
 export function flag(usage: string, meaning: string, parse?: Parser): Option {
   const option = new Option(usage, meaning);
   return parse ? option.argParser(parse) : option;

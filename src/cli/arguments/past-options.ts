@@ -7,11 +7,6 @@ import { flag, parseWholeNumber } from './flags.ts';
 /** A revision or a time. */
 export type Past = number | PastTime;
 
-export interface PastOptions {
-  readonly rev?: number;
-  readonly at?: PastTime;
-}
-
 const times = "10m, 14:30 or '2026-01-31 14:30'";
 
 export const pastFlags = [

@@ -7,10 +7,6 @@ import { limits } from '../../shared/keys/size-limits.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
-export interface RequestIdOptions {
-  readonly requestId?: RequestId;
-}
-
 /** Makes a write safe to repeat. */
 export const requestIdFlag = flag(
   '--request-id <id>',

@@ -6,10 +6,10 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import { confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { durationOption, flag } from '../arguments/flags.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { durationOption, flag, type OptionsOf } from '../arguments/flags.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { formatTable } from '../output/format-table.ts';
 import { printResult, writeLines } from '../output/output.ts';
@@ -32,7 +32,20 @@ const limits = {
 
 const drivers = ['mokv', 'grpc-js'] as const;
 
-export const command: Declaration = {
+const flags = [
+  durationOption('--duration', 'how long to measure', '10s'),
+  flag('--clients <n>', 'callers at a time', numberUpTo(limits.clientsMax)).default(16),
+  flag('--value-size <bytes>', 'size of each value', numberUpTo(limits.valueBytesMax)).default(128),
+  flag('--read <percent>', 'share of reads', parsePercent).default(0.8, '80%'),
+  flag('--keys <n>', 'how many keys', numberUpTo(limits.keysMax)).default(1000),
+  flag('--prefix <prefix>', 'what its keys start with').default('mokv-bench/'),
+  flag('--driver <name>', "mokv's own client, or grpc-js with the mokv:/// resolver")
+    .choices(drivers)
+    .default('mokv'),
+  ...confirmFlags,
+];
+
+export const command = defineCommand({
   sentence: 'Measure a live cluster under load, on keys of its own that are gone afterwards.',
   examples: [
     'mokv bench',
@@ -41,20 +54,7 @@ export const command: Declaration = {
     'mokv bench --value-size 4096 --keys 10000 -j',
   ],
   exitCodes: [0, 2, 5, 6, 7, 9],
-  flags: [
-    durationOption('--duration', 'how long to measure', '10s'),
-    flag('--clients <n>', 'callers at a time', numberUpTo(limits.clientsMax)).default(16),
-    flag('--value-size <bytes>', 'size of each value', numberUpTo(limits.valueBytesMax)).default(
-      128,
-    ),
-    flag('--read <percent>', 'share of reads', parsePercent).default(0.8, '80%'),
-    flag('--keys <n>', 'how many keys', numberUpTo(limits.keysMax)).default(1000),
-    flag('--prefix <prefix>', 'what its keys start with').default('mokv-bench/'),
-    flag('--driver <name>', "mokv's own client, or grpc-js with the mokv:/// resolver")
-      .choices(drivers)
-      .default('mokv'),
-    ...confirmFlags,
-  ],
+  flags,
   schema: ({ z }) => {
     const operations = z.object({
       kind: z.enum(['get', 'set']),
@@ -78,7 +78,7 @@ export const command: Declaration = {
     });
   },
   action: bench,
-};
+});
 
 function numberUpTo(max: number): (text: string) => number {
   return (text) => {
@@ -95,20 +95,8 @@ function parsePercent(text: string): number {
   throw new InvalidArgumentError('It must be a share from 0% to 100%.');
 }
 
-interface BenchOptions extends ConfirmOptions {
-  /** Milliseconds. */
-  readonly duration: number;
-  readonly clients: number;
-  readonly valueSize: number;
-  /** Share of reads, from 0 to 1. */
-  readonly read: number;
-  readonly keys: number;
-  readonly prefix: string;
-  readonly driver: (typeof drivers)[number];
-}
-
 /** Puts load on a live cluster. Its keys are deleted afterwards, also after an interruption. */
-async function bench(run: Run<BenchOptions>): Promise<void> {
+async function bench(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const { production } = await resolveConnection(run.environment, options);
   if (production) {
@@ -144,7 +132,7 @@ async function bench(run: Run<BenchOptions>): Promise<void> {
   });
 }
 
-async function measure(run: Run<BenchOptions>, client: KvClient, load: Load): Promise<LoadResult> {
+async function measure(run: Run<typeof flags>, client: KvClient, load: Load): Promise<LoadResult> {
   const { signal } = run;
   const task = { label: 'preparing', unit: 'keys', total: load.keys } as const;
   const preparing = createProgress(run, task);
@@ -172,7 +160,14 @@ async function cleanUp(run: Run, client: KvClient, { prefix }: Load): Promise<vo
   await writeLines(run.stderr, [`the keys were not deleted: ${answer.message}; ${remedy}`]);
 }
 
-function loadOf({ prefix, keys, valueSize, read, clients, duration }: BenchOptions): Load {
+function loadOf({
+  prefix,
+  keys,
+  valueSize,
+  read,
+  clients,
+  duration,
+}: OptionsOf<typeof flags>): Load {
   return {
     prefix: `${prefix}${randomUUID()}/`,
     keys,

@@ -6,7 +6,7 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { flag } from '../arguments/flags.ts';
+import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { LocalRun, Run } from '../command-context.ts';
 import { orFailure, reworded } from '../errors.ts';
 import { isJson, printJsonList, writeLines } from '../output/output.ts';
@@ -31,10 +31,6 @@ export interface NodeReport {
   readonly record: object;
 }
 
-export interface TargetOptions {
-  readonly all?: boolean;
-}
-
 export const allFlag = flag('--all', 'every node of the cluster');
 
 /** Asks the node with this name, or else the one that answers. */
@@ -57,7 +53,7 @@ export function askEveryNode<Answer>(run: Run, ask: Ask<Answer>): Promise<NodeOu
 
 /** Acts on the node with this name, on all under --all, or else on the only endpoint, and prints what each one did. */
 export async function actOnNodes(
-  run: Run<TargetOptions>,
+  run: Run<Partial<OptionsOf<typeof allFlag>>>,
   id: string | undefined,
   act: Ask<NodeReport>,
 ): Promise<void> {

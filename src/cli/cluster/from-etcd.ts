@@ -6,14 +6,24 @@ import type { CallOptions } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import { confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
 import { withTransferClient } from '../arguments/connection-options.ts';
 import { argument, flag } from '../arguments/flags.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 
-export const command: Declaration = {
+const flags = [
+  flag('--etcd-cacert <file>', 'CA of the servers of etcd'),
+  flag('--etcd-cert <file>', 'your certificate for etcd'),
+  flag('--etcd-key <file>', 'its key'),
+  flag('--etcd-user <user>', 'NAME:PASSWORD, or NAME with ETCDCTL_PASSWORD'),
+  flag('--allow-writes', 'go on if etcd changes, and leave those writes behind'),
+  flag('--dry-run', 'read and check everything, and change nothing'),
+  ...confirmFlags,
+];
+
+export const command = defineCommand({
   sentence: 'Replace all keys by the keys and leases of a running etcd.',
   examples: [
     'mokv from-etcd 127.0.0.1:2379',
@@ -25,15 +35,7 @@ asks before it replaces keys here. The variables ETCDCTL_ENDPOINTS, _CACERT,
 _CERT, _KEY, _USER and _PASSWORD count as they do for etcdctl.`,
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   arguments: [argument('[etcd]', 'its endpoints, with commas between them')],
-  flags: [
-    flag('--etcd-cacert <file>', 'CA of the servers of etcd'),
-    flag('--etcd-cert <file>', 'your certificate for etcd'),
-    flag('--etcd-key <file>', 'its key'),
-    flag('--etcd-user <user>', 'NAME:PASSWORD, or NAME with ETCDCTL_PASSWORD'),
-    flag('--allow-writes', 'go on if etcd changes, and leave those writes behind'),
-    flag('--dry-run', 'read and check everything, and change nothing'),
-    ...confirmFlags,
-  ],
+  flags,
   connection: 'transfer',
   schema: ({ z, revisionSchema }) =>
     z.object({
@@ -45,16 +47,7 @@ _CERT, _KEY, _USER and _PASSWORD count as they do for etcdctl.`,
       dry_run: z.boolean(),
     }),
   action: moveFromEtcd,
-};
-
-interface Options extends ConfirmOptions {
-  readonly etcdCacert?: string;
-  readonly etcdCert?: string;
-  readonly etcdKey?: string;
-  readonly etcdUser?: string;
-  readonly allowWrites?: boolean;
-  readonly dryRun?: boolean;
-}
+});
 
 /** The cluster that gets the keys. */
 interface Target {
@@ -62,7 +55,7 @@ interface Target {
   readonly call: CallOptions;
 }
 
-async function moveFromEtcd(run: Run<Options>, endpoints: string | undefined): Promise<void> {
+async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefined): Promise<void> {
   const { allowWrites, dryRun = false, yes } = run.options;
   const access = accessOf(run, endpoints);
   // Help and completion load this file, and should not load grpc-js.
@@ -106,7 +99,7 @@ async function moveFromEtcd(run: Run<Options>, endpoints: string | undefined): P
     await printNote(run, "the users of etcd are not copied: 'mokv user add' makes them here");
 }
 
-function accessOf(run: Run<Options>, given: string | undefined): EtcdAccess {
+function accessOf(run: Run<typeof flags>, given: string | undefined): EtcdAccess {
   const { environment, options, signal } = run;
   const { etcdCacert, etcdCert: cert, etcdKey: key, etcdUser } = { ...environment, ...options };
   const endpoints = given ?? environment.etcdEndpoints;
@@ -151,7 +144,7 @@ async function checkTarget({ cluster, call }: Target): Promise<void> {
 
 /** The client would take a failure of `source` for one of its server, and try the next. So the call is cancelled. */
 async function restore(
-  run: Run<Options>,
+  run: Run<typeof flags>,
   { cluster, call }: Target,
   source: () => AsyncIterable<Uint8Array>,
 ) {

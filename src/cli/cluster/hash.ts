@@ -3,8 +3,8 @@ import type { ClusterClient } from '../../client/administration/cluster-client.t
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { flag, parseWholeNumber } from '../arguments/flags.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { listFormats, printListing } from '../output/output.ts';
 import {
   answersOf,
@@ -23,7 +23,17 @@ const limits = {
   contentsAttempts: 3,
 } as const;
 
-export const command: Declaration = {
+const flags = [
+  flag('--all', 'ask every node at one index; exit code 8 when they differ'),
+  flag(
+    '--at-index <index>',
+    'after this entry of the log (by default what is committed now)',
+    parseWholeNumber,
+  ),
+  flag('--contents', 'also hash the keys and values, which takes a while'),
+];
+
+export const command = defineCommand({
   sentence: 'Show the hash of everything applied; with --all compare all nodes at one index.',
   examples: [
     'mokv hash',
@@ -32,15 +42,7 @@ export const command: Declaration = {
     'mokv hash --all --at-index 48213 -j',
   ],
   exitCodes: [0, 2, 4, 5, 6, 8],
-  flags: [
-    flag('--all', 'ask every node at one index; exit code 8 when they differ'),
-    flag(
-      '--at-index <index>',
-      'after this entry of the log (by default what is committed now)',
-      parseWholeNumber,
-    ),
-    flag('--contents', 'also hash the keys and values, which takes a while'),
-  ],
+  flags,
   formats: listFormats,
   timeout: '15s',
   schema: ({ z, revisionSchema }) => {
@@ -61,18 +63,12 @@ export const command: Declaration = {
     };
   },
   action: printHashes,
-};
-
-interface HashOptions {
-  readonly all?: boolean;
-  readonly atIndex?: number;
-  readonly contents?: boolean;
-}
+});
 
 type Hash = mokv.v1.HashResponse;
 
 /** Throws UNHEALTHY when the hashes differ or a node does not answer. */
-async function printHashes(run: Run<HashOptions>): Promise<void> {
+async function printHashes(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const outcomes = await withClient(run, ({ cluster }, call) =>
     options.all ? hashOfAll(cluster, options, call) : hashOfOne(cluster, options, call),
@@ -108,7 +104,7 @@ async function printHashes(run: Run<HashOptions>): Promise<void> {
 
 async function hashOfOne(
   cluster: ClusterClient,
-  { atIndex = 0, contents = false }: HashOptions,
+  { atIndex = 0, contents = false }: OptionsOf<typeof flags>,
   call: CallLimits,
 ): Promise<NodeOutcome<Hash>[]> {
   const answer = await cluster.hash({ index: atIndex, contents }, call);
@@ -117,7 +113,7 @@ async function hashOfOne(
 
 async function hashOfAll(
   cluster: ClusterClient,
-  { atIndex, contents = false }: HashOptions,
+  { atIndex, contents = false }: OptionsOf<typeof flags>,
   call: CallLimits,
 ): Promise<NodeOutcome<Hash>[]> {
   const targets = await everyNode(cluster, call);

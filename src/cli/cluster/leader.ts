@@ -1,21 +1,21 @@
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument } from '../arguments/flags.ts';
-import type { GroupDeclaration, Run } from '../command-context.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
 
 export const command: GroupDeclaration = {
   sentence: 'Show and change who leads.',
   examples: ['mokv leader show', 'mokv leader transfer n2', 'mokv leader step-down'],
   subcommands: {
-    show: {
+    show: defineCommand({
       sentence: 'Print name and address of the leader, after asking it whether it still leads.',
       examples: ['mokv leader show', 'mokv leader show | cut -f1'],
       exitCodes: [0, 2, 5, 6],
       schema: ({ z, addressedSchema }) => addressedSchema.extend({ term: z.number() }),
       action: showLeader,
-    },
-    transfer: {
+    }),
+    transfer: defineCommand({
       sentence: 'Hand leadership over, by default to the voter that holds most of the log.',
       examples: ['mokv leader transfer', 'mokv leader transfer n2'],
       exitCodes: [0, 2, 3, 5, 6, 7],
@@ -23,14 +23,14 @@ export const command: GroupDeclaration = {
       timeout: '10s',
       schema: ({ z }) => z.object({ id: z.string() }),
       action: transferLeadership,
-    },
-    'step-down': {
+    }),
+    'step-down': defineCommand({
       sentence: 'Make the leader a follower; the voters elect one, perhaps the same again.',
       examples: ['mokv leader step-down', 'mokv leader step-down && mokv wait --leader'],
       exitCodes: [0, 2, 5, 6, 7],
       schema: ({ z }) => z.object({ stepped_down: z.boolean() }),
       action: stepDown,
-    },
+    }),
   },
 };
 

@@ -1,10 +1,10 @@
 import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
 import { removalText } from './member/preview-change.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Have a node leave the cluster and the gossip pool for good, and stop.',
   examples: ['mokv -e 10.0.0.3:8400 leave', 'mokv -e 10.0.0.3:8400 leave -y'],
   exitCodes: [0, 2, 4, 5, 6, 7, 9],
@@ -12,7 +12,7 @@ export const command: Declaration = {
   timeout: '30s',
   schema: ({ z }) => z.object({ id: z.string() }),
   action: leave,
-};
+});
 
 /** Asks the leader first: it refuses when the cluster would stop without the node. */
 async function leave(run: Run<ConfirmOptions>): Promise<void> {

@@ -4,17 +4,21 @@ import { formatBytes, formatContact } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../arguments/flags.ts';
-import type { GroupDeclaration, Run } from '../command-context.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
 import { formatTable } from '../output/format-table.ts';
 import { fieldLines, listFormats, printListing, printResult } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
-import { actOnNodes, allFlag, askNode, type TargetOptions } from './call-nodes.ts';
+import { actOnNodes, allFlag, askNode } from './call-nodes.ts';
+
+const tailFlags = [
+  flag('-n, --last <n>', 'how many entries, at most 1000', parseWholeNumber).default(20),
+];
 
 export const command: GroupDeclaration = {
   sentence: 'Look at the consensus underneath.',
   examples: ['mokv raft info', 'mokv raft info n2', 'mokv raft log tail', 'mokv raft config'],
   subcommands: {
-    info: {
+    info: defineCommand({
       sentence:
         'Show term, log and snapshot of a node, and on the leader how far each other one is.',
       examples: ['mokv raft info', 'mokv raft info n2', 'mokv raft info -o json'],
@@ -22,26 +26,24 @@ export const command: GroupDeclaration = {
       arguments: [argument('[name]', 'the node to ask (by default the leader)')],
       schema: infoSchema,
       action: printRaftInfo,
-    },
+    }),
     log: {
       sentence: 'Look into the Raft log.',
       examples: ['mokv raft log tail', 'mokv raft log tail n2 -n 100'],
       subcommands: {
-        tail: {
+        tail: defineCommand({
           sentence: 'List the last entries of the log of a node: what they are, not what they say.',
           examples: ['mokv raft log tail', 'mokv raft log tail n2 -n 100', 'mokv raft log tail -j'],
           exitCodes: [0, 2, 3, 5, 6],
           arguments: [argument('[name]', 'the node to ask (by default the one that answers)')],
-          flags: [
-            flag('-n, --last <n>', 'how many entries, at most 1000', parseWholeNumber).default(20),
-          ],
+          flags: tailFlags,
           formats: listFormats,
           schema: tailSchema,
           action: tailRaftLog,
-        },
+        }),
       },
     },
-    compact: {
+    compact: defineCommand({
       sentence: 'Have a node write a snapshot and drop the entries that it covers.',
       examples: ['mokv raft compact n2', 'mokv raft compact --all'],
       exitCodes: [0, 2, 3, 5, 6, 7],
@@ -50,21 +52,17 @@ export const command: GroupDeclaration = {
       timeout: '60s',
       schema: ({ z, nodesSchemas }) => nodesSchemas({ snapshot_index: z.number().optional() }),
       action: compactLogs,
-    },
-    config: {
+    }),
+    config: defineCommand({
       sentence: 'List who belongs to the cluster and who votes, as the leader has it.',
       examples: ['mokv raft config', 'mokv raft config -o table', 'mokv raft config -j'],
       exitCodes: [0, 2, 5, 6],
       formats: listFormats,
       schema: configSchema,
       action: printConfiguration,
-    },
+    }),
   },
 };
-
-interface TailOptions {
-  readonly last: number;
-}
 
 async function printRaftInfo(run: Run, id?: string): Promise<void> {
   const status = await withClient(run, ({ cluster }, call) =>
@@ -74,7 +72,7 @@ async function printRaftInfo(run: Run, id?: string): Promise<void> {
 }
 
 /** Lists the newest entries of a log with their type and size, without their contents. */
-async function tailRaftLog(run: Run<TailOptions>, id?: string): Promise<void> {
+async function tailRaftLog(run: Run<typeof tailFlags>, id?: string): Promise<void> {
   const { entries, firstIndex } = await askNode(run, id, ({ cluster }, call) =>
     cluster.raftLog(run.options.last, call),
   );
@@ -96,7 +94,7 @@ async function tailRaftLog(run: Run<TailOptions>, id?: string): Promise<void> {
   });
 }
 
-function compactLogs(run: Run<TargetOptions>, id?: string): Promise<void> {
+function compactLogs(run: Run<typeof allFlag>, id?: string): Promise<void> {
   return actOnNodes(run, id, async ({ cluster }, call) => {
     const index = await cluster.compact(call);
     return { text: `snapshot through entry ${index}`, record: { snapshot_index: index } };

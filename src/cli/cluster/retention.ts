@@ -8,7 +8,7 @@ import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../ar
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../arguments/flags.ts';
 import { checkKey, onlyKey, underPrefix } from '../arguments/key-argument.ts';
-import type { GroupDeclaration, Run } from '../command-context.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
 import {
   listFormats,
   printListing,
@@ -18,16 +18,18 @@ import {
 } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
-interface SetOptions {
-  readonly versions: number;
-  readonly deletedFor?: number;
-}
-
-interface PurgeOptions extends ConfirmOptions {
-  readonly prefix?: string;
-}
-
 const prefixArgument = argument('<prefix>', "the keys that start with this; '' for all");
+
+const setFlags = [
+  flag(
+    '--versions <n>',
+    'how many values, with the present one',
+    parseVersions,
+  ).makeOptionMandatory(),
+  flag('--deleted-for <duration>', 'how long a deleted key keeps them; at first 30d', parseTtl),
+];
+
+const purgeFlags = [flag('--prefix <prefix>', 'all keys that start with this'), ...confirmFlags];
 
 export const command: GroupDeclaration = {
   sentence: 'Let the keys of a prefix keep their last versions, whatever else is written.',
@@ -37,7 +39,7 @@ export const command: GroupDeclaration = {
     'mokv retention purge config/db/password',
   ],
   subcommands: {
-    set: {
+    set: defineCommand({
       sentence: 'Add or change the rule of a prefix.',
       examples: [
         'mokv retention set config/ --versions 50',
@@ -47,22 +49,11 @@ export const command: GroupDeclaration = {
       notes: `A key follows the rule with the longest prefix, from its next change on. Kept
 versions count in the size of the store. Keys with a lease keep none.`,
       arguments: [prefixArgument],
-      flags: [
-        flag(
-          '--versions <n>',
-          'how many values, with the present one',
-          parseVersions,
-        ).makeOptionMandatory(),
-        flag(
-          '--deleted-for <duration>',
-          'how long a deleted key keeps them; at first 30d',
-          parseTtl,
-        ),
-      ],
+      flags: setFlags,
       schema: ({ z }) => z.object({ prefix: z.string(), versions: z.number() }),
       action: set,
-    },
-    list: {
+    }),
+    list: defineCommand({
       sentence: 'List the rules, with the size of what they keep.',
       examples: ['mokv retention list', 'mokv retention list -j'],
       exitCodes: [0, 2, 5, 6],
@@ -70,8 +61,8 @@ versions count in the size of the store. Keys with a lease keep none.`,
       formats: listFormats,
       schema: (parts) => parts.listSchemas('rules', ruleSchema(parts)),
       action: list,
-    },
-    remove: {
+    }),
+    remove: defineCommand({
       sentence: 'Remove a rule, and the versions that no other rule keeps.',
       examples: ['mokv retention remove config/'],
       exitCodes: [0, 1, 2, 3, 5, 6, 7],
@@ -80,8 +71,8 @@ versions count in the size of the store. Keys with a lease keep none.`,
       flags: confirmFlags,
       schema: ({ z }) => z.object({ prefix: z.string(), freed_bytes: z.number() }),
       action: remove,
-    },
-    purge: {
+    }),
+    purge: defineCommand({
       sentence: 'Forget all earlier values of a key, such as a secret written by mistake.',
       examples: [
         'mokv retention purge config/db/password',
@@ -91,14 +82,14 @@ versions count in the size of the store. Keys with a lease keep none.`,
       notes: `The present value stays, so replace or delete it first. If the recent history has
 an earlier value, it is cut there for all keys. Their kept versions stay.`,
       arguments: [argument('[key]', 'key whose past to forget')],
-      flags: [flag('--prefix <prefix>', 'all keys that start with this'), ...confirmFlags],
+      flags: purgeFlags,
       schema: ({ z }) =>
         z.object({
           freed_bytes: z.number(),
           compacted_rev: z.number().optional().describe('the history up to here is forgotten'),
         }),
       action: purge,
-    },
+    }),
   },
 };
 
@@ -118,7 +109,7 @@ function ruleSchema({ z, unixMs }: SchemaParts) {
   });
 }
 
-async function set(run: Run<SetOptions>, prefix: string): Promise<void> {
+async function set(run: Run<typeof setFlags>, prefix: string): Promise<void> {
   const { versions, deletedFor: deletedMs } = run.options;
   // A rule for "config/*" would keep nothing, and nobody would notice before it is needed.
   if (prefix.endsWith('*')) {
@@ -190,7 +181,7 @@ async function remove(run: Run<ConfirmOptions>, prefix: string): Promise<void> {
   });
 }
 
-async function purge(run: Run<PurgeOptions>, key: string | undefined): Promise<void> {
+async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Promise<void> {
   const { prefix } = run.options;
   if ((key === undefined) === (prefix === undefined)) {
     throw new MokvError('USAGE', 'give either a key or --prefix');

@@ -4,20 +4,19 @@ import { originRecord, type SnapshotOrigin } from '../../api/snapshot-head.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { count, formatBytes } from '../../shared/text/quantity.ts';
+import { flag } from '../arguments/flags.ts';
 import type { LocalRun } from '../command-context.ts';
 import { printResult, write } from '../output/output.ts';
 import { createProgress, type Progress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
-export interface SaveFileOptions {
-  readonly force?: boolean;
-}
+export const replaceFileFlag = flag('--force', 'replace a file that is there');
 
 /** Opens a snapshot, passes its parts to `take`, and returns the result of `take`. */
 type SnapshotSource = <Result>(take: (parts: SnapshotParts) => Promise<Result>) => Promise<Result>;
 
 export async function saveParts(
-  run: LocalRun<SaveFileOptions>,
+  run: LocalRun<typeof replaceFileFlag>,
   file: string,
   source: SnapshotSource,
 ): Promise<void> {

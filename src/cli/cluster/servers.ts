@@ -1,8 +1,8 @@
 import { withClient } from '../arguments/connection-options.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { listFormats, printListing } from '../output/output.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'List the servers of the cluster and which one leads.',
   examples: ['mokv servers', 'mokv servers -o json', 'mokv servers -o plain | cut -f2'],
   exitCodes: [0, 2, 5, 6],
@@ -12,7 +12,7 @@ export const command: Declaration = {
     return listSchemas('servers', server);
   },
   action: printServers,
-};
+});
 
 async function printServers(run: Run): Promise<void> {
   const servers = await withClient(run, (client, call) => client.getServers(call));

@@ -9,21 +9,37 @@ import { originRecord } from '../../api/snapshot-head.ts';
 import { startingOver } from '../../client/start-over.ts';
 import { count, formatBytes } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import { confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
 import { withTransferClient } from '../arguments/connection-options.ts';
-import { argument, flag } from '../arguments/flags.ts';
+import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
 import { withSpooledStdin } from '../arguments/read-input.ts';
-import type { CommandContext, GroupDeclaration, LocalRun, Run } from '../command-context.ts';
+import {
+  type CommandContext,
+  defineCommand,
+  type GroupDeclaration,
+  type LocalRun,
+  type Run,
+} from '../command-context.ts';
 import { hasCode, reworded } from '../errors.ts';
 import { fieldLines, printNote, printResult, printWarning } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import {
-  type SaveFileOptions,
+  replaceFileFlag,
   savedSnapshotSchema,
   saveParts,
   snapshotOriginSchema,
 } from './save-snapshot.ts';
+
+const restoreFlags = [
+  flag('--with-users', 'also replace users, roles, passwords and tokens'),
+  flag(
+    '--discard-existing',
+    'empty the store first to make room; it stays empty if the restore fails',
+  ),
+  flag('--dry-run', 'have the server check everything, and change nothing'),
+  ...confirmFlags,
+];
 
 export const command: GroupDeclaration = {
   sentence: 'Back the whole store up and restore it.',
@@ -33,17 +49,17 @@ export const command: GroupDeclaration = {
     'mokv snapshot restore backup.snap --dry-run',
   ],
   subcommands: {
-    save: {
+    save: defineCommand({
       sentence: 'Save all keys as they are at one revision; a failure leaves no file.',
       examples: ['mokv snapshot save backup.snap', 'mokv snapshot save - | gzip > backup.snap.gz'],
       exitCodes: [0, 2, 4, 5, 6],
       arguments: [argument('<file>', 'the file to write; - writes it to stdout')],
-      flags: [flag('--force', 'replace a file that is there')],
+      flags: [replaceFileFlag],
       connection: 'transfer',
       schema: savedSnapshotSchema,
       action: saveSnapshot,
-    },
-    verify: {
+    }),
+    verify: defineCommand({
       sentence: 'Check digest, records and number of keys of a file; needs no cluster.',
       examples: [
         'mokv snapshot verify backup.snap',
@@ -54,8 +70,8 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: contentsSchema,
       action: verifySnapshot,
-    },
-    inspect: {
+    }),
+    inspect: defineCommand({
       sentence: 'Show where a snapshot comes from and what it holds; needs no cluster.',
       examples: ['mokv snapshot inspect backup.snap', 'mokv snapshot inspect backup.snap -j'],
       exitCodes: [0, 2, 8],
@@ -63,8 +79,8 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: contentsSchema,
       action: inspectSnapshot,
-    },
-    restore: {
+    }),
+    restore: defineCommand({
       sentence: 'Replace all keys, on all nodes and at one revision.',
       examples: [
         'mokv snapshot restore backup.snap --dry-run',
@@ -74,15 +90,7 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 4, 5, 6, 7, 8, 9],
       arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
-      flags: [
-        flag('--with-users', 'also replace users, roles, passwords and tokens'),
-        flag(
-          '--discard-existing',
-          'empty the store first to make room; it stays empty if the restore fails',
-        ),
-        flag('--dry-run', 'have the server check everything, and change nothing'),
-        ...confirmFlags,
-      ],
+      flags: restoreFlags,
       connection: 'transfer',
       schema: ({ z, revisionSchema }) =>
         z.object({
@@ -93,22 +101,13 @@ export const command: GroupDeclaration = {
           ...usersSchema(z, 'with --with-users'),
         }),
       action: restoreSnapshot,
-    },
+    }),
   },
 };
 
-export interface UsersOptions {
-  readonly withUsers?: boolean;
-}
-
 const whatComesBack = 'removed users, revoked tokens and old passwords come back';
 
-interface RestoreOptions extends ConfirmOptions, UsersOptions {
-  readonly dryRun?: boolean;
-  readonly discardExisting?: boolean;
-}
-
-function saveSnapshot(run: Run<SaveFileOptions>, file: string): Promise<void> {
+function saveSnapshot(run: Run<typeof replaceFileFlag>, file: string): Promise<void> {
   return saveParts(run, file, (take) =>
     withTransferClient(run, ({ cluster }, call) => {
       // What was written to stdout cannot be taken back.
@@ -157,7 +156,7 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
 }
 
 /** Reads the whole file before it asks the user or sends anything. */
-async function restoreSnapshot(run: Run<RestoreOptions>, file: string): Promise<void> {
+async function restoreSnapshot(run: Run<typeof restoreFlags>, file: string): Promise<void> {
   if (!run.options.dryRun) requireAnswer(run, 'replacing all keys');
   await withFile(run, file, async (path) => {
     const contents = await examined(run, path);
@@ -167,7 +166,10 @@ async function restoreSnapshot(run: Run<RestoreOptions>, file: string): Promise<
   });
 }
 
-async function confirmRestore(run: Run<RestoreOptions>, contents: SnapshotContents): Promise<void> {
+async function confirmRestore(
+  run: Run<typeof restoreFlags>,
+  contents: SnapshotContents,
+): Promise<void> {
   const { keys, revision } = await withTransferClient(run, ({ cluster }, call) =>
     cluster.leaderStatus(call),
   );
@@ -182,7 +184,7 @@ async function confirmRestore(run: Run<RestoreOptions>, contents: SnapshotConten
 }
 
 async function restore(
-  run: Run<RestoreOptions>,
+  run: Run<typeof restoreFlags>,
   path: string,
   contents: SnapshotContents,
 ): Promise<void> {
@@ -217,7 +219,7 @@ async function restore(
 
 /** Prints the result of a restore, and what became of the users of the backup. */
 export async function printRestored(
-  run: LocalRun<Pick<RestoreOptions, 'dryRun' | 'withUsers'>>,
+  run: LocalRun<Partial<OptionsOf<typeof restoreFlags>>>,
   contents: SnapshotContents,
   result: { readonly lines: readonly string[]; readonly record: object },
 ): Promise<void> {

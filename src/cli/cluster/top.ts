@@ -17,8 +17,8 @@ import {
   whenAnswered,
 } from '../../tui/text/run-text.ts';
 import { withMonitoringClient } from '../arguments/connection-options.ts';
-import { flag, parseDuration } from '../arguments/flags.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { flag, type OptionsOf, parseDuration } from '../arguments/flags.ts';
+import { defineCommand, type OutputOptions, type Run } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { colorLevel } from '../output/color.ts';
 import { isJson, write } from '../output/output.ts';
@@ -27,7 +27,25 @@ import { dashboardSchema } from './top-schema.ts';
 
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
 
-export const command: Declaration = {
+const flags = [
+  flag('--once', 'print one page and end').conflicts(['batch', 'count']),
+  flag('-b, --batch', 'print a line for each interval'),
+  flag('-n, --count <number>', 'end after so many lines', countOf),
+  flag('-d, --interval <seconds>', 'how often to ask, also with a unit', intervalOf).default(
+    2000,
+    '2s',
+  ),
+  flag('--check', 'as --once, and exit with 8 when the cluster is unhealthy').conflicts([
+    'batch',
+    'count',
+  ]),
+  flag('--write', 'start as after W: single keys may change something'),
+  flag('--read-only', 'allow no changes, typed or not').conflicts('write'),
+  flag('--ascii', 'draw with ASCII only'),
+  flag('--no-mouse', 'leave the mouse to the terminal; M toggles it'),
+];
+
+export const command = defineCommand({
   sentence: 'Watch the cluster live and work with its keys: search, edit, watch, any command.',
   examples: [
     'mokv top',
@@ -39,26 +57,10 @@ export const command: Declaration = {
   exitCodes: [0, 2, 5, 6, 8],
   notes:
     'Without a terminal it prints a line for each interval, as with -b. On the\nscreen ? is help.',
-  flags: [
-    flag('--once', 'print one page and end').conflicts(['batch', 'count']),
-    flag('-b, --batch', 'print a line for each interval'),
-    flag('-n, --count <number>', 'end after so many lines', countOf),
-    flag('-d, --interval <seconds>', 'how often to ask, also with a unit', intervalOf).default(
-      2000,
-      '2s',
-    ),
-    flag('--check', 'as --once, and exit with 8 when the cluster is unhealthy').conflicts([
-      'batch',
-      'count',
-    ]),
-    flag('--write', 'start as after W: single keys may change something'),
-    flag('--read-only', 'allow no changes, typed or not').conflicts('write'),
-    flag('--ascii', 'draw with ASCII only'),
-    flag('--no-mouse', 'leave the mouse to the terminal; M toggles it'),
-  ],
+  flags,
   schema: dashboardSchema,
   action: runTop,
-};
+});
 
 function countOf(text: string): number {
   const count = Number(text);
@@ -73,20 +75,11 @@ function intervalOf(text: string): number {
   throw new InvalidArgumentError('It must be from 0.5 seconds to an hour, such as 2 or 500ms.');
 }
 
-interface TopOptions extends Omit<TopModeOptions, 'output'> {
-  /** Milliseconds. */
-  readonly interval: number;
-  readonly ascii?: boolean;
-  readonly mouse?: boolean;
-  readonly write?: boolean;
-  readonly readOnly?: boolean;
-}
-
 /**
  * Shows the cluster until the output ends or the user quits. Throws CANCELLED when a signal ends
  * it.
  */
-async function runTop(run: Run<TopOptions>): Promise<void> {
+async function runTop(run: Run<typeof flags>): Promise<void> {
   const mode = topMode(run.options, {
     environment: run.environment,
     isTerminal: () => Boolean(run.stdout.isTTY && run.stdin.isTTY),
@@ -121,7 +114,7 @@ async function runTop(run: Run<TopOptions>): Promise<void> {
   });
 }
 
-async function createStore(run: Run<TopOptions>, mode: TopMode): Promise<DashboardStore> {
+async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<DashboardStore> {
   const { environment, options } = run;
   const connection = await resolveConnection(environment, options);
   const isDev = run.dashboardHost?.type === 'dev' || connection.endpoints.source === devSource;
@@ -149,7 +142,7 @@ interface Dashboard {
   readonly signal: AbortSignal;
 }
 
-async function show(run: Run<TopOptions>, mode: TopMode, dashboard: Dashboard): Promise<void> {
+async function show(run: Run<typeof flags>, mode: TopMode, dashboard: Dashboard): Promise<void> {
   if (mode === 'screen') return showScreen(run, dashboard);
   const { count = Number.POSITIVE_INFINITY, quiet, output, timeout } = run.options;
   const text: TextOptions = {
@@ -185,7 +178,7 @@ function unreachable(store: DashboardStore): MokvError {
 }
 
 async function showScreen(
-  run: Run<TopOptions>,
+  run: Run<typeof flags>,
   { store, source, signal }: Dashboard,
 ): Promise<void> {
   const [{ runScreen }, { openCommandShell }] = await Promise.all([
@@ -218,14 +211,6 @@ async function showScreen(
   }
 }
 
-interface TopModeOptions {
-  readonly once?: boolean;
-  readonly check?: boolean;
-  readonly batch?: boolean;
-  readonly count?: number;
-  readonly output?: string;
-}
-
 /**
  * How `mokv top` shows the cluster: one page, a line for each interval, each change, or the screen.
  */
@@ -238,7 +223,7 @@ interface Terminal {
 }
 
 export function topMode(
-  { once, check, batch, count, output }: TopModeOptions,
+  { once, check, batch, count, output }: Partial<OptionsOf<typeof flags>> & OutputOptions,
   { environment, isTerminal }: Terminal,
 ): TopMode {
   if (once || check) return 'once';

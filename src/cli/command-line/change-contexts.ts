@@ -1,5 +1,6 @@
 import { realpath, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { InvalidArgumentError } from 'commander';
 import { type Document, parseDocument } from 'yaml';
 import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
 import { contextFilePath, readContextText } from '../../client/contexts/context-file.ts';
@@ -11,25 +12,36 @@ import {
 import { contextNamed } from '../../client/contexts/resolve-connection.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { splitEndpoints } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { refuseSecret } from '../../shared/text/secret-text.ts';
+import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { printResult } from '../output/output.ts';
 
-export interface AddContextOptions {
-  readonly endpoints?: readonly string[];
-  readonly cacert?: string;
-  readonly cert?: string;
-  readonly key?: string;
-  readonly tokenFile?: string;
-  readonly serverName?: string;
-  readonly insecure?: boolean;
-  readonly production?: boolean;
-  readonly force?: boolean;
+export const addContextFlags = [
+  flag('-e, --endpoints <list>', 'servers to try in order', splitList),
+  flag('--cacert <file>', 'CA of the servers'),
+  flag('--cert <file>', 'your certificate'),
+  flag('--key <file>', 'its key'),
+  flag('--token-file <file>', 'your token, in place of a certificate'),
+  flag('--server-name <name>', 'name in the certificate of the server'),
+  flag('--insecure', 'no TLS: for nodes that run with --insecure'),
+  flag('--production', 'questions before a removal want the name of the context as the answer'),
+  flag('--force', 'replace what is there'),
+];
+
+function splitList(text: string): readonly string[] {
+  const parts = splitEndpoints(text);
+  if (parts.every((part) => part !== '')) return parts;
+  throw new InvalidArgumentError('It must be addresses, separated by commas.');
 }
 
-export async function addContext(run: LocalRun<AddContextOptions>, name: string): Promise<void> {
+export async function addContext(
+  run: LocalRun<typeof addContextFlags>,
+  name: string,
+): Promise<void> {
   checkName(name);
   const { endpoints, cacert, cert, key, tokenFile, serverName, insecure, production } = run.options;
   refuseSecret(tokenFile ?? '', '--token-file');
@@ -90,7 +102,12 @@ export function checkName(name: string): void {
   throw new MokvError('USAGE', `the name ${quoted(name)} of a context must be ${expected}`);
 }
 
-function refuseIdentity({ cacert, cert, key, serverName }: AddContextOptions): void {
+function refuseIdentity({
+  cacert,
+  cert,
+  key,
+  serverName,
+}: OptionsOf<typeof addContextFlags>): void {
   const flags = { '--cacert': cacert, '--cert': cert, '--key': key, '--server-name': serverName };
   const given = Object.entries(flags).find(([, value]) => value !== undefined);
   if (given === undefined) return;

@@ -1,10 +1,10 @@
 import { argument } from '../arguments/flags.ts';
-import type { CommandContext, Declaration } from '../command-context.ts';
+import { type CommandContext, defineCommand } from '../command-context.ts';
 import { completeWords } from '../completion/complete-words.ts';
 import { completionScripts } from '../completion/completion-scripts.ts';
 import { write } from '../output/output.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Print the script that completes commands, flags, nodes, contexts and keys in a shell.',
   examples: [
     'source <(mokv completion bash)         # in ~/.bashrc',
@@ -17,13 +17,13 @@ export const command: Declaration = {
   connection: 'none',
   action: (context: CommandContext, shell: Shell) =>
     write(context.stdout, completionScripts[shell]),
-};
+});
 
 /**
  * `mokv __complete -- WORDS...`: called by the completion scripts. The first line tells the script what to do after
  * the candidates.
  */
-export const completeCommand: Declaration = {
+export const completeCommand = defineCommand({
   sentence: 'Complete the last word of a command line.',
   examples: ['mokv __complete -- get cf'],
   exitCodes: [0],
@@ -37,6 +37,6 @@ export const completeCommand: Declaration = {
     );
     await write(context.stdout, [`:${next}`, ...lines].map((line) => `${line}\n`).join(''));
   },
-};
+});
 
 type Shell = keyof typeof completionScripts;

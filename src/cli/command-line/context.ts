@@ -1,12 +1,16 @@
-import { InvalidArgumentError } from 'commander';
-import { splitEndpoints } from '../../shared/net/host-port.ts';
 import { argument, flag } from '../arguments/flags.ts';
-import type { GroupDeclaration } from '../command-context.ts';
+import { defineCommand, type GroupDeclaration } from '../command-context.ts';
 import { listFormats } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
-import { addContext, removeContext, renameContext, useContext } from './change-contexts.ts';
-import { importContext } from './import-context.ts';
-import { listContexts, showContext, testContext } from './show-contexts.ts';
+import {
+  addContext,
+  addContextFlags,
+  removeContext,
+  renameContext,
+  useContext,
+} from './change-contexts.ts';
+import { importContext, importContextFlags } from './import-context.ts';
+import { listContexts, showContext, showContextFlags, testContext } from './show-contexts.ts';
 
 export const command: GroupDeclaration = {
   sentence: 'Keep clusters, and who you are there, under names.',
@@ -17,7 +21,7 @@ export const command: GroupDeclaration = {
     'mokv -c prod status',
   ],
   subcommands: {
-    add: {
+    add: defineCommand({
       sentence: 'Save a cluster under a name; the first one becomes the current one.',
       examples: [
         'mokv context add dev',
@@ -25,25 +29,12 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 4],
       arguments: [argument('<new>', 'its name')],
-      flags: [
-        flag('-e, --endpoints <list>', 'servers to try in order', splitList),
-        flag('--cacert <file>', 'CA of the servers'),
-        flag('--cert <file>', 'your certificate'),
-        flag('--key <file>', 'its key'),
-        flag('--token-file <file>', 'your token, in place of a certificate'),
-        flag('--server-name <name>', 'name in the certificate of the server'),
-        flag('--insecure', 'no TLS: for nodes that run with --insecure'),
-        flag(
-          '--production',
-          'questions before a removal want the name of the context as the answer',
-        ),
-        flag('--force', 'replace what is there'),
-      ],
+      flags: addContextFlags,
       connection: 'none',
       schema: nameSchema,
       action: addContext,
-    },
-    import: {
+    }),
+    import: defineCommand({
       sentence: 'Save an access file as a context.',
       examples: [
         'mokv context import bob.mokv',
@@ -55,11 +46,7 @@ export const command: GroupDeclaration = {
       arguments: [
         argument('<file>', "a file from 'mokv user add NAME --out FILE', or - for stdin"),
       ],
-      flags: [
-        flag('--name <new>', 'name of the context (by default that of the user)'),
-        flag('--use', 'make it the current context'),
-        flag('--force', 'replace what is there'),
-      ],
+      flags: importContextFlags,
       connection: 'none',
       schema: ({ z }) =>
         z.object({
@@ -69,8 +56,8 @@ export const command: GroupDeclaration = {
           current: z.boolean(),
         }),
       action: importContext,
-    },
-    use: {
+    }),
+    use: defineCommand({
       sentence: 'Make a context the one that is used when nobody names one.',
       examples: ['mokv context use prod'],
       exitCodes: [0, 2, 3],
@@ -78,8 +65,8 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: nameSchema,
       action: useContext,
-    },
-    list: {
+    }),
+    list: defineCommand({
       sentence: 'List the contexts; the current one has a star.',
       examples: ['mokv context list', 'mokv context list -o name'],
       exitCodes: [0, 2],
@@ -87,8 +74,8 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: (parts) => parts.listSchemas('contexts', contextSchema(parts)),
       action: listContexts,
-    },
-    show: {
+    }),
+    show: defineCommand({
       sentence: 'Show a context, or with --resolved what a command would use and who says so.',
       examples: [
         'mokv context show',
@@ -97,16 +84,11 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 3],
       arguments: [argument('[context]', 'its name (by default the one in use)')],
-      flags: [
-        flag(
-          '--resolved',
-          'every setting, and whether it comes from a flag, the environment, a context or the defaults',
-        ),
-      ],
+      flags: showContextFlags,
       schema: (parts) => parts.z.union([contextSchema(parts), settingsSchema(parts)]),
       action: showContext,
-    },
-    test: {
+    }),
+    test: defineCommand({
       sentence: 'Ask the cluster of a context who answers there.',
       examples: ['mokv context test', 'mokv context test prod', 'mokv context test prod --pin'],
       exitCodes: [0, 2, 3, 4, 5, 6],
@@ -124,8 +106,8 @@ export const command: GroupDeclaration = {
           cluster: z.string().nullable().describe('the id of the cluster; null: it has none yet'),
         }),
       action: testContext,
-    },
-    remove: {
+    }),
+    remove: defineCommand({
       sentence: 'Forget a context. Certificates and tokens stay, unless they were imported.',
       examples: ['mokv context remove dev'],
       exitCodes: [0, 2, 3],
@@ -133,8 +115,8 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: nameSchema,
       action: removeContext,
-    },
-    rename: {
+    }),
+    rename: defineCommand({
       sentence: 'Give a context another name.',
       examples: ['mokv context rename dev old-dev'],
       exitCodes: [0, 2, 3, 4],
@@ -142,7 +124,7 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: ({ z }) => z.object({ name: z.string(), from: z.string() }),
       action: renameContext,
-    },
+    }),
   },
 };
 
@@ -174,10 +156,4 @@ function settingsSchema({ z }: SchemaParts) {
     source: z.string().describe('flag, env, context or default, and which'),
   });
   return z.record(z.string(), setting).describe('under --resolved: every setting');
-}
-
-function splitList(text: string): readonly string[] {
-  const parts = splitEndpoints(text);
-  if (parts.every((part) => part !== '')) return parts;
-  throw new InvalidArgumentError('It must be addresses, separated by commas.');
 }

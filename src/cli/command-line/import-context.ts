@@ -13,6 +13,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { refuseSecret } from '../../shared/text/secret-text.ts';
+import { flag } from '../arguments/flags.ts';
 import { readDocument } from '../arguments/read-input.ts';
 import type { LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
@@ -20,13 +21,16 @@ import { reworded } from '../errors.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
 
-interface ImportOptions {
-  readonly name?: string;
-  readonly use?: boolean;
-  readonly force?: boolean;
-}
+export const importContextFlags = [
+  flag('--name <new>', 'name of the context (by default that of the user)'),
+  flag('--use', 'make it the current context'),
+  flag('--force', 'replace what is there'),
+];
 
-export async function importContext(run: LocalRun<ImportOptions>, file: string): Promise<void> {
+export async function importContext(
+  run: LocalRun<typeof importContextFlags>,
+  file: string,
+): Promise<void> {
   const { environment, options } = run;
   refuseSecret(file, 'the argument');
   const from = file === '-' ? 'stdin' : file;

@@ -1,16 +1,16 @@
 import { flag } from '../arguments/flags.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { runShell } from '../repl/run-shell.ts';
 import { shellEnvironment } from '../repl/shell-environment.ts';
 
-interface ReplOptions {
-  readonly commands?: string;
-  readonly continue?: boolean;
-  readonly join?: string | true;
-}
+const flags = [
+  flag('-c, --commands <text>', 'run these commands, with ; between them, and end'),
+  flag('--continue', 'go on after commands that fail; the exit code is still theirs'),
+  flag('--join [addr]', "run a temporary non-voter; addr is a member's gossip address"),
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Run commands in a shell that stays connected: from the keyboard, stdin or -c.',
   examples: [
     'mokv repl',
@@ -24,16 +24,12 @@ export const command: Declaration = {
 run, and so each command waits for the one before it. With --continue those of a
 script that are about different keys run at the same time, which is many times
 quicker. In the shell, help names all that it does.`,
-  flags: [
-    flag('-c, --commands <text>', 'run these commands, with ; between them, and end'),
-    flag('--continue', 'go on after commands that fail; the exit code is still theirs'),
-    flag('--join [addr]', "run a temporary non-voter; addr is a member's gossip address"),
-  ],
+  flags,
   formats: [],
   action: repl,
-};
+});
 
-async function repl(run: Run<ReplOptions>): Promise<void> {
+async function repl(run: Run<typeof flags>): Promise<void> {
   const isTimeoutGiven = run.options.timeoutSource === 'cli';
   const environment = {
     ...(await shellEnvironment(run.environment, run.options)),

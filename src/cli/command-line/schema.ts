@@ -5,6 +5,7 @@ import {
   type CommandContext,
   type CommandEntry,
   type Declaration,
+  defineCommand,
   findCommand,
   type GroupDeclaration,
   type LocalRun,
@@ -13,7 +14,9 @@ import {
 import { write } from '../output/output.ts';
 import { schemaParts } from '../output/schema-parts.ts';
 
-export const command: Declaration = {
+const flags = [flag('--lines', 'of each line under -o ndjson')];
+
+export const command = defineCommand({
   sentence: 'Print the JSON Schema of what a command prints under -o json.',
   examples: [
     'mokv schema                    # the commands that have one',
@@ -22,16 +25,13 @@ export const command: Declaration = {
   ],
   exitCodes: [0, 2, 3],
   arguments: [argument('[command...]', 'words of the command')],
-  flags: [flag('--lines', 'of each line under -o ndjson')],
+  flags,
   formats: [],
   connection: 'none',
   action: printSchema,
-};
+});
 
-async function printSchema(
-  run: LocalRun<{ readonly lines?: boolean }>,
-  words: string[],
-): Promise<void> {
+async function printSchema(run: LocalRun<typeof flags>, words: string[]): Promise<void> {
   const { stdout, options } = run;
   if (words.length === 0) {
     await write(stdout, (await commandsWithSchema(run)).map((path) => `${path}\n`).join(''));

@@ -9,14 +9,18 @@ import type { CallOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
+import { flag } from '../arguments/flags.ts';
 import { type LocalRun, type Run, withOptions } from '../command-context.ts';
 import { hasCode } from '../errors.ts';
 import { printListing, printResult } from '../output/output.ts';
 import { pinContext } from './change-contexts.ts';
 
-export interface ShowOptions {
-  readonly resolved?: boolean;
-}
+export const showContextFlags = [
+  flag(
+    '--resolved',
+    'every setting, and whether it comes from a flag, the environment, a context or the defaults',
+  ),
+];
 
 export async function listContexts(run: LocalRun): Promise<void> {
   const { contexts, current } = await readContexts(run.environment);
@@ -35,17 +39,20 @@ export async function listContexts(run: LocalRun): Promise<void> {
   });
 }
 
-export async function showContext(given: Run<ShowOptions>, name?: string): Promise<void> {
+export async function showContext(
+  given: Run<typeof showContextFlags>,
+  name?: string,
+): Promise<void> {
   const run = inContext(given, name);
   const inUse = (await resolveConnection(run.environment, run.options)).context.value;
-  if (run.options.resolved || inUse === undefined) return showResolved(run);
+  if (given.options.resolved || inUse === undefined) return showResolved(run);
   const saved = await readContexts(run.environment);
   const record = recordOf(inUse, contextNamed(saved, inUse), saved.current);
   await printResult(run, { text: textOf(Object.entries(record)), record });
 }
 
 /** A name as the argument means what --context does. */
-function inContext(run: Run<ShowOptions>, name: string | undefined): Run<ShowOptions> {
+function inContext(run: Run, name: string | undefined): Run {
   return name === undefined ? run : withOptions(run, { ...run.options, context: name });
 }
 

@@ -10,23 +10,16 @@ import {
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { argument, flag } from '../arguments/flags.ts';
+import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
 import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type Place, pathHere } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';
 
-export interface SelectionOptions {
-  /** True for the flag without a value, which makes the argument the prefix, as in etcdctl. */
-  readonly prefix?: string | true;
-  readonly match?: string;
-  readonly ignoreCase?: boolean;
-}
-
 /** The keys that are in the range and match. `matching` holds options of the client. */
 export interface Selection {
   readonly range: KeyRange;
-  readonly matching: Pick<SelectionOptions, 'match' | 'ignoreCase'>;
+  readonly matching: { readonly match?: string; readonly ignoreCase?: boolean };
 }
 
 /** The argument of the commands that take their selection with `selectionOf`. */
@@ -41,8 +34,14 @@ export function selectionFlags(prefixMeaning: string) {
   return [flag('--prefix [prefix]', prefixMeaning), ...matchFlags];
 }
 
+/** `prefix` is true for the flag without a value, which makes the argument the prefix, as in etcdctl. */
+export type SelectionOptions = OptionsOf<ReturnType<typeof selectionFlags>>;
+
 /** The selection of a command whose argument is a prefix. */
-export function selectionOf(argument: string | undefined, options: SelectionOptions): Selection {
+export function selectionOf(
+  argument: string | undefined,
+  options: Partial<SelectionOptions>,
+): Selection {
   const { prefix, match, ignoreCase = false } = options;
   if (prefix === true && argument === undefined) {
     throw new MokvError('USAGE', '--prefix needs a prefix', { hint: 'as in --prefix cfg/' });

@@ -1,21 +1,12 @@
 import { jsonText } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import type { Line } from '../../terminal/styled-text.ts';
-import { flag } from '../arguments/flags.ts';
-import type { LocalRun } from '../command-context.ts';
+import { flag, type OptionsOf } from '../arguments/flags.ts';
+import type { LocalRun, OutputOptions } from '../command-context.ts';
 import { BufferedOutput, isJson, write, writeRaw } from '../output/output.ts';
 import type { AlignedRows } from '../output/shown-output.ts';
-import {
-  renderValue,
-  type StoredKey,
-  screenOf,
-  type ValueOutputOptions,
-  valueLine,
-} from '../output/value-output.ts';
+import { renderValue, type StoredKey, screenOf, valueLine } from '../output/value-output.ts';
 import { LeftOutKeys, whyNoArgument } from './left-out-keys.ts';
-export interface RecordOptions extends ValueOutputOptions {
-  readonly null?: boolean;
-}
 
 export const recordFormats = ['plain', 'json', 'ndjson', 'raw'] as const;
 
@@ -25,6 +16,7 @@ export const recordFlags = [
   flag('--hex', 'values as hexadecimal').conflicts(['raw', 'json', 'output']),
   flag('-0, --null', 'end each record with a NUL byte in place of a line end'),
 ].map((one) => one.helpGroup('Output:'));
+export type RecordOptions = Partial<OptionsOf<typeof recordFlags>> & OutputOptions;
 
 /** Whether a person reads stdout and has asked for no format, so that it may have more than a program expects. */
 export function isForPerson({ stdout, options }: LocalRun<RecordOptions>): boolean {

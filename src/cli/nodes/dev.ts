@@ -8,8 +8,8 @@ import { writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { flag } from '../arguments/flags.ts';
-import type { CommandContext, Declaration, LocalRun } from '../command-context.ts';
+import { flag, type OptionsOf } from '../arguments/flags.ts';
+import { type CommandContext, defineCommand, type LocalRun } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { printData, write } from '../output/output.ts';
 import { withStatusLine } from '../output/progress.ts';
@@ -28,15 +28,6 @@ import { openDashboard, openRepl, requireTerminal } from './foreground.ts';
 
 const limits = { nodesMax: 7 } as const;
 
-interface DevOptions {
-  readonly nodes?: number;
-  readonly port?: number;
-  readonly keep?: string;
-  readonly tokens?: boolean;
-  readonly top?: boolean;
-  readonly repl?: boolean;
-}
-
 interface Place {
   readonly directory: string;
   readonly isTemporary: boolean;
@@ -50,7 +41,16 @@ interface RunningCluster {
   readonly isFound: boolean;
 }
 
-export const command: Declaration = {
+const flags = [
+  flag('--top', 'open the dashboard, where you can kill and restart nodes').conflicts('repl'),
+  flag('--repl', 'open the REPL'),
+  flag('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount),
+  flag('--port <port>', 'first port, of ten for each node (by default, free ones)', parsePort),
+  flag('--keep <directory>', 'keep the data here; the next run goes on with it'),
+  flag('--tokens', 'let users in with tokens and passwords, too'),
+];
+
+export const command = defineCommand({
   sentence: 'Run a throw-away cluster on this machine, with TLS and access control, until Ctrl-C.',
   examples: [
     'mokv dev --top            # with the dashboard: K kills a node, U restarts it',
@@ -60,14 +60,7 @@ export const command: Declaration = {
     'mokv dev --keep ~/dev-cluster',
   ],
   exitCodes: [0, 2, 6, 8],
-  flags: [
-    flag('--top', 'open the dashboard, where you can kill and restart nodes').conflicts('repl'),
-    flag('--repl', 'open the REPL'),
-    flag('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount),
-    flag('--port <port>', 'first port, of ten for each node (by default, free ones)', parsePort),
-    flag('--keep <directory>', 'keep the data here; the next run goes on with it'),
-    flag('--tokens', 'let users in with tokens and passwords, too'),
-  ],
+  flags,
   formats: ['plain', 'json'],
   connection: 'none',
   schema: ({ z }) => {
@@ -88,7 +81,7 @@ export const command: Declaration = {
     });
   },
   action: dev,
-};
+});
 
 function parseCount(text: string): number {
   if (/^[1-7]$/.test(text)) return Number(text);
@@ -102,7 +95,7 @@ function parsePort(text: string): number {
   throw new InvalidArgumentError(`It must be a port from 1 to ${max}.`);
 }
 
-async function dev(run: LocalRun<DevOptions>): Promise<void> {
+async function dev(run: LocalRun<typeof flags>): Promise<void> {
   if (run.options.top) requireTerminal(run, 'dev');
   const place = await placeOf(run.options);
   const children = new DevNodes(place.directory);
@@ -144,7 +137,7 @@ async function dev(run: LocalRun<DevOptions>): Promise<void> {
   }
 }
 
-async function placeOf({ keep }: DevOptions): Promise<Place> {
+async function placeOf({ keep }: OptionsOf<typeof flags>): Promise<Place> {
   if (keep !== undefined) return { directory: resolve(keep), isTemporary: false };
   return { directory: await mkdtemp(join(tmpdir(), 'mokv-dev-')), isTemporary: true };
 }
@@ -154,7 +147,7 @@ function removeIfTemporary({ directory, isTemporary }: Place): void {
 }
 
 async function printCluster(
-  run: LocalRun<DevOptions>,
+  run: LocalRun<typeof flags>,
   { place, nodes, processes, isFound }: RunningCluster,
 ): Promise<void> {
   const { directory, isTemporary } = place;
@@ -178,7 +171,7 @@ async function printCluster(
 
 /** Runs the dashboard or the REPL until the user quits. */
 async function runForeground(
-  run: LocalRun<DevOptions>,
+  run: LocalRun<typeof flags>,
   { place: { directory }, nodes, isFound }: RunningCluster,
   children: DevNodes,
 ): Promise<void> {

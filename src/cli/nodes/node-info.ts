@@ -3,15 +3,17 @@ import { formatBytes, formatDays } from '../../shared/text/quantity.ts';
 import { buildText } from '../../shared/version.ts';
 import { argument, flag, parseWholeNumber } from '../arguments/flags.ts';
 import { askNode } from '../cluster/call-nodes.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { fieldLines, printResult } from '../output/output.ts';
 
-export const infoCommand: Declaration = {
+const flags = [flag('--log <n>', 'its last n log lines, too; at most 500', parseWholeNumber)];
+
+export const infoCommand = defineCommand({
   sentence: 'Show process, configuration, certificates and last log lines of a node.',
   examples: ['mokv node info', 'mokv node info n2 --log 50', 'mokv node info n2 -j'],
   exitCodes: [0, 2, 3, 5, 6],
   arguments: [argument('[node]', 'name of the node (by default the one that answers)')],
-  flags: [flag('--log <n>', 'its last n log lines, too; at most 500', parseWholeNumber)],
+  flags,
   schema: ({ z, commitSchema, unixMs }) => {
     const certificate = z.object({
       use: z.string().describe('"server", "peer" or "ca"'),
@@ -34,13 +36,9 @@ export const infoCommand: Declaration = {
     });
   },
   action: printNodeInfo,
-};
+});
 
-interface InfoOptions {
-  readonly log?: number;
-}
-
-async function printNodeInfo(run: Run<InfoOptions>, id?: string): Promise<void> {
+async function printNodeInfo(run: Run<typeof flags>, id?: string): Promise<void> {
   const { log = 0 } = run.options;
   const info = await askNode(run, id, ({ cluster }, call) => cluster.nodeInfo(log, call));
   await printResult(run, { lines: infoLines(info, Date.now()), record: nodeInfoRecord(info) });

@@ -1,13 +1,18 @@
 import { MokvError } from '../../shared/errors.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { argument, flag } from '../arguments/flags.ts';
-import { actOnNodes, allFlag, type TargetOptions } from '../cluster/call-nodes.ts';
-import type { GroupDeclaration, Run } from '../command-context.ts';
+import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
+import { actOnNodes, allFlag } from '../cluster/call-nodes.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
 import { isJson, printResult } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import { infoCommand } from './node-info.ts';
 
 const nodeArgument = argument('[node]', 'name of the node (by default the only endpoint)');
+
+const logLevelFlags = [
+  flag('--node <node>', 'name of the node (by default the only endpoint)').conflicts('all'),
+  allFlag,
+];
 
 export const command: GroupDeclaration = {
   sentence: 'Look at single nodes, and prepare them for a restart.',
@@ -18,7 +23,7 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     info: infoCommand,
-    'ok-to-stop': {
+    'ok-to-stop': defineCommand({
       sentence:
         'Tell whether the cluster goes on when these nodes stop; exit code 8 when it does not.',
       examples: [
@@ -37,26 +42,26 @@ export const command: GroupDeclaration = {
           quorum: z.int().describe('voters that are needed'),
         }),
       action: okToStop,
-    },
-    drain: {
+    }),
+    drain: defineCommand({
       sentence: 'Have a node hand leadership over, lead no more and say that it is not ready.',
       examples: ['mokv node drain n2', 'mokv -e 10.0.0.2:8400 node drain'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [nodeArgument],
       timeout: '10s',
       schema: drainedSchema,
-      action: (run: Run<TargetOptions>, id?: string) => drainNodes(run, id, { drained: true }),
-    },
-    undrain: {
+      action: (run, id?: string) => drainNodes(run, id, { drained: true }),
+    }),
+    undrain: defineCommand({
       sentence: 'Take a drained node back; `--all` takes all back.',
       examples: ['mokv node undrain n2', 'mokv node undrain --all'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [nodeArgument],
       flags: [allFlag],
       schema: drainedSchema,
-      action: (run: Run<TargetOptions>, id?: string) => drainNodes(run, id, { drained: false }),
-    },
-    reload: {
+      action: (run, id?: string) => drainNodes(run, id, { drained: false }),
+    }),
+    reload: defineCommand({
       sentence: 'Have a node read its certificates and access control files again.',
       examples: ['mokv node reload n2', 'mokv node reload --all'],
       exitCodes: [0, 2, 3, 5, 6, 7],
@@ -64,8 +69,8 @@ export const command: GroupDeclaration = {
       flags: [allFlag],
       schema: ({ z, nodesSchemas }) => nodesSchemas({ reloaded: z.boolean().optional() }),
       action: reloadNodes,
-    },
-    'log-level': {
+    }),
+    'log-level': defineCommand({
       sentence: 'Show or set how much a node logs, until it is started again.',
       examples: [
         'mokv node log-level --all',
@@ -76,19 +81,12 @@ export const command: GroupDeclaration = {
       arguments: [
         argument('[level]', 'debug, info, warn or error (without it, the level is only shown)'),
       ],
-      flags: [
-        flag('--node <node>', 'name of the node (by default the only endpoint)').conflicts('all'),
-        allFlag,
-      ],
+      flags: logLevelFlags,
       schema: ({ z, nodesSchemas }) => nodesSchemas({ log_level: z.string().optional() }),
       action: setLogLevels,
-    },
+    }),
   },
 };
-
-interface LogLevelOptions extends TargetOptions {
-  readonly node?: string;
-}
 
 /** Throws UNHEALTHY, with the numbers, when the cluster would stop. */
 async function okToStop(run: Run, ids: readonly string[]): Promise<void> {
@@ -103,7 +101,7 @@ async function okToStop(run: Run, ids: readonly string[]): Promise<void> {
 }
 
 function drainNodes(
-  run: Run<TargetOptions>,
+  run: Run<Partial<OptionsOf<typeof allFlag>>>,
   id: string | undefined,
   { drained }: { readonly drained: boolean },
 ): Promise<void> {
@@ -113,14 +111,14 @@ function drainNodes(
   });
 }
 
-function reloadNodes(run: Run<TargetOptions>, id?: string): Promise<void> {
+function reloadNodes(run: Run<typeof allFlag>, id?: string): Promise<void> {
   return actOnNodes(run, id, async ({ cluster }, call) => {
     await cluster.reload(call);
     return { text: 'reloaded', record: { reloaded: true } };
   });
 }
 
-function setLogLevels(run: Run<LogLevelOptions>, level?: string): Promise<void> {
+function setLogLevels(run: Run<typeof logLevelFlags>, level?: string): Promise<void> {
   return actOnNodes(run, run.options.node, async ({ cluster }, call) => {
     const inForce = await cluster.setLogLevel(level, call);
     return { text: inForce, record: { log_level: inForce } };

@@ -1,5 +1,4 @@
 import { hostname } from 'node:os';
-import type { Option } from 'commander';
 import {
   configFileKey,
   configKeyNames,
@@ -11,22 +10,15 @@ import type { ConfigInput } from '../../node/config/config-source.ts';
 import { type LoadedConfig, loadConfig } from '../../node/config/load-config.ts';
 import { reloadNode } from '../../node/start/reload-node.ts';
 import { flag } from '../arguments/flags.ts';
-import type { CommandContext, Declaration, LocalRun } from '../command-context.ts';
+import { type CommandContext, defineCommand, type LocalRun } from '../command-context.ts';
 import { configVariables, workingDirectory } from '../environment.ts';
 import { ReportedExit } from '../exit-codes.ts';
+import type { NodeFlags } from './child-node.ts';
 import { logFileOf, reportFailure, reportStart, stopRequested } from './serve/attached.ts';
 import { checkConfig } from './serve/check-config.ts';
 import { leaveThreadsAtExit } from './serve/leave-threads.ts';
 import { runNode, unlessStopped } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
-
-interface ServeOptions {
-  readonly repl?: boolean;
-  readonly top?: boolean;
-  readonly attached?: string | true;
-  readonly checkConfig?: boolean;
-  readonly [configKey: string]: string | boolean | undefined;
-}
 
 /** The keys that most nodes set. The help lists them first. */
 const commonKeys: readonly (typeof configKeyNames)[number][] = [
@@ -52,7 +44,18 @@ const configFlags = [
     .map((key) => configFlag(key).helpGroup('Other configuration:')),
 ];
 
-export const command: Declaration = {
+const serveFlags = [
+  flag(
+    '--check-config',
+    'print each value and where it comes from, refuse what a start would, and change nothing',
+  ),
+  flag('--top', 'open the dashboard; the node stops when you quit').conflicts('repl'),
+  flag('--repl', 'open the REPL; the node stops when you quit'),
+  flag('--attached [log-file]', 'run as the child process of another mokv command').hideHelp(),
+  ...configFlags,
+];
+
+export const command = defineCommand({
   sentence: 'Run a node: by default a single one that keeps everything under ~/.mokv.',
   examples: [
     'mokv serve',
@@ -64,16 +67,7 @@ export const command: Declaration = {
   notes: `Signals: SIGTERM and SIGINT stop the node in order. SIGHUP reads certificates, access
 rules and log-level again; what is bad is logged, and the old one stays.
 Under systemd, the node reports to a unit with Type=notify and NotifyAccess=all.`,
-  flags: [
-    flag(
-      '--check-config',
-      'print each value and where it comes from, refuse what a start would, and change nothing',
-    ),
-    flag('--top', 'open the dashboard; the node stops when you quit').conflicts('repl'),
-    flag('--repl', 'open the REPL; the node stops when you quit'),
-    flag('--attached [log-file]', 'run as the child process of another mokv command').hideHelp(),
-    ...configFlags,
-  ],
+  flags: serveFlags,
   formats: ['plain', 'json'],
   connection: 'none',
   schema: ({ z }) => {
@@ -83,9 +77,9 @@ Under systemd, the node reports to a unit with Type=notify and NotifyAccess=all.
       .describe('under --check-config: every configuration key');
   },
   action: serve,
-};
+});
 
-function configFlag(key: (typeof configKeyNames)[number]): Option {
+function configFlag(key: (typeof configKeyNames)[number]) {
   const { help, default: value } = configKeys[key];
   const shown = defaultHelpOf(key);
   const note = shown === value ? `default: ${shown}` : `by default ${shown}`;
@@ -93,9 +87,10 @@ function configFlag(key: (typeof configKeyNames)[number]): Option {
   return flag(`--${key} ${isSwitch(key) ? '[true|false]' : '<value>'}`, description);
 }
 
-async function serve(run: LocalRun<ServeOptions>): Promise<void> {
+async function serve(run: LocalRun<typeof serveFlags>): Promise<void> {
+  const values: NodeFlags = { ...run.options };
   const flags = Object.fromEntries(
-    configFlags.map((one) => [one.name(), run.options[one.attributeName()]]),
+    configFlags.map((one) => [one.name(), values[one.attributeName()]]),
   );
   if (run.options.checkConfig) return checkConfig(run, await load(run, flags));
   const { repl, top, attached } = run.options;
@@ -114,7 +109,7 @@ async function serve(run: LocalRun<ServeOptions>): Promise<void> {
 }
 
 async function serveUntilStopped(
-  run: LocalRun<ServeOptions>,
+  run: LocalRun<typeof serveFlags>,
   flags: ConfigInput['flags'],
 ): Promise<void> {
   // Listens before the first file is read, so that no change of a file goes unnoticed.

@@ -2,18 +2,16 @@ import { buildText, commit, version } from '../../shared/version.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag } from '../arguments/flags.ts';
-import type { Declaration, Run } from '../command-context.ts';
+import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
 
-interface VersionOptions {
-  readonly server?: boolean;
-}
+const flags = [flag('--server', 'ask the server for its version too')];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Show the version and the commit of this program, and of a server.',
   examples: ['mokv version', 'mokv version --server'],
   exitCodes: [0, 2, 5, 6],
-  flags: [flag('--server', 'ask the server for its version too')],
+  flags,
   schema: ({ z, commitSchema }) =>
     z.object({
       version: z.string(),
@@ -25,9 +23,9 @@ export const command: Declaration = {
         .describe('under --server'),
     }),
   action: printVersion,
-};
+});
 
-async function printVersion(run: Run<VersionOptions>): Promise<void> {
+async function printVersion(run: Run<typeof flags>): Promise<void> {
   const own = { version, commit: commit || null, node: process.versions.node };
   const text = `mokv ${version} (${commit && `${commit}, `}node ${own.node})`;
   if (!run.options.server) {

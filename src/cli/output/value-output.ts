@@ -8,8 +8,8 @@ import { writeRaw } from './output.ts';
 import type { ShellScreen } from './shown-output.ts';
 
 export interface ValueOutputOptions extends OutputOptions {
-  readonly base64?: boolean;
-  readonly hex?: boolean;
+  readonly base64?: boolean | undefined;
+  readonly hex?: boolean | undefined;
 }
 
 /** The screen of a shell, if a person reads stdout there and has asked for no format. */

@@ -1,7 +1,7 @@
 import { isSea } from 'node:sea';
 import { ProcessTree, type TreeRoot } from '../../shared/processes/process-tree.ts';
 import { argument } from '../arguments/flags.ts';
-import type { Declaration } from '../command-context.ts';
+import { defineCommand } from '../command-context.ts';
 import { variablesOfChild } from '../environment.ts';
 import { HelperShell } from './helper-shell.ts';
 
@@ -48,7 +48,7 @@ export class Watchdog {
 }
 
 /** After an upgrade, an older watchdog may call this command, so its argument must stay compatible. */
-export const stopCommand: Declaration = {
+export const stopCommand = defineCommand({
   sentence: 'Stop the programs of a mokv process that has died.',
   examples: ["mokv __stop '[]'"],
   exitCodes: [0, 2],
@@ -58,4 +58,4 @@ export const stopCommand: Declaration = {
   action: async (_run, trees: readonly GuardedTree[]) => {
     await Promise.all(trees.map((tree) => new ProcessTree(tree, () => true).terminate(tree)));
   },
-};
+});

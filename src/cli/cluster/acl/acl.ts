@@ -4,7 +4,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { withoutSecrets } from '../../../shared/text/secret-text.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import type { GroupDeclaration, Run } from '../../command-context.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../../command-context.ts';
 import { fieldLines, isJson, listFormats, printListing, printResult } from '../../output/output.ts';
 import { policyCommand } from './policy.ts';
 
@@ -26,7 +26,7 @@ export const command: GroupDeclaration = {
     'mokv acl policy get > policy.csv',
   ],
   subcommands: {
-    whoami: {
+    whoami: defineCommand({
       sentence: 'Show who you are, and what the rules say about you.',
       examples: ['mokv acl whoami', 'mokv acl whoami --cert alice.pem --key alice-key.pem'],
       exitCodes: [0, 2, 5, 6],
@@ -40,8 +40,8 @@ export const command: GroupDeclaration = {
           token_id: z.string().nullable(),
         }),
       action: printWhoAmI,
-    },
-    test: {
+    }),
+    test: defineCommand({
       sentence: 'Tell whether a user may do something; exit code 4 when not.',
       examples: ['mokv acl test alice write cfg/a', 'mokv acl test ops admin -q && echo yes'],
       exitCodes: [0, 2, 4, 5, 6],
@@ -52,8 +52,8 @@ export const command: GroupDeclaration = {
           rules: z.array(z.string()).describe('lines of the policy'),
         }),
       action: testAccess,
-    },
-    explain: {
+    }),
+    explain: defineCommand({
       sentence: 'Tell which rules let a user do something, or which one would.',
       examples: ['mokv acl explain alice write cfg/a', 'mokv acl explain ops admin -j'],
       exitCodes: [0, 2, 5, 6],
@@ -72,8 +72,8 @@ export const command: GroupDeclaration = {
             .describe('the line that would grant it; null: it is granted'),
         }),
       action: explainAccess,
-    },
-    'who-can': {
+    }),
+    'who-can': defineCommand({
       sentence: 'List every user who may do something.',
       examples: ['mokv acl who-can write cfg/a', 'mokv acl who-can admin'],
       exitCodes: [0, 2, 5, 6],
@@ -85,7 +85,7 @@ export const command: GroupDeclaration = {
           z.object({ user: z.string(), origin: z.string().describe('file, cluster or both') }),
         ),
       action: listWhoCan,
-    },
+    }),
     policy: policyCommand,
   },
 };

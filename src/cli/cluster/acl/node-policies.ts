@@ -19,10 +19,6 @@ import {
   throwFailure,
 } from '../call-nodes.ts';
 
-export interface SilenceOptions {
-  readonly skipSilent?: boolean;
-}
-
 /** The policy and the model that a node has now. */
 export interface NodePolicy extends NodeTarget {
   readonly has: mokv.v1.GetPolicyResponse;
@@ -39,7 +35,7 @@ export interface PolicyChange extends NodePolicy {
  * those that do not.
  */
 export async function readPolicies(
-  run: Run<SilenceOptions>,
+  run: Run<{ readonly skipSilent: boolean | undefined }>,
   { cluster, access }: KvClient,
   call: CallLimits,
 ): Promise<NodePolicy[]> {

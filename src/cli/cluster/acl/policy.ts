@@ -1,10 +1,14 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
-import { confirmFlags } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { readDocument } from '../../arguments/read-input.ts';
-import type { CommandContext, GroupDeclaration, Run } from '../../command-context.ts';
+import {
+  type CommandContext,
+  defineCommand,
+  type GroupDeclaration,
+  type Run,
+} from '../../command-context.ts';
 import { lineDifferences } from '../../keys/files/line-differences.ts';
 import { isJson, printData, write, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
@@ -20,11 +24,10 @@ import {
   differenceLines,
   readPolicies,
   refusalLines,
-  type SilenceOptions,
   setAt,
   writeInTurn,
 } from './node-policies.ts';
-import { syncPolicy } from './sync-policy.ts';
+import { syncFlags, syncPolicy } from './sync-policy.ts';
 
 const limits = {
   /** A node takes no larger message. */
@@ -32,6 +35,10 @@ const limits = {
 } as const;
 
 const fileArgument = argument('<file>', 'the policy; - reads it from stdin');
+
+const getFlags = [flag('--node <node>', 'name of the node (by default the one that answers)')];
+
+const setFlags = [flag('--skip-silent', 'leave out nodes that do not answer; set it there later')];
 
 export const policyCommand: GroupDeclaration = {
   sentence: 'Show and change the rules; each node has a file of its own.',
@@ -42,12 +49,12 @@ export const policyCommand: GroupDeclaration = {
     'mokv acl policy sync --from n1',
   ],
   subcommands: {
-    get: {
+    get: defineCommand({
       sentence:
         'Print the policy of a node as its file has it, or that in force if the file is bad.',
       examples: ['mokv acl policy get > policy.csv', 'mokv acl policy get --node n2 -j'],
       exitCodes: [0, 2, 3, 5, 6],
-      flags: [flag('--node <node>', 'name of the node (by default the one that answers)')],
+      flags: getFlags,
       schema: (parts) => {
         const { z } = parts;
         return z.object({
@@ -58,8 +65,8 @@ export const policyCommand: GroupDeclaration = {
         });
       },
       action: printPolicy,
-    },
-    set: {
+    }),
+    set: defineCommand({
       sentence: 'Write a policy to every node, after every node has accepted it.',
       examples: [
         'mokv acl policy diff policy.csv; mokv acl policy set policy.csv',
@@ -67,7 +74,7 @@ export const policyCommand: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 4, 5, 6, 7],
       arguments: [fileArgument],
-      flags: [flag('--skip-silent', 'leave out nodes that do not answer; set it there later')],
+      flags: setFlags,
       timeout: '15s',
       schema: (parts) => {
         const { z, nodesSchemas } = parts;
@@ -78,8 +85,8 @@ export const policyCommand: GroupDeclaration = {
         });
       },
       action: setPolicy,
-    },
-    validate: {
+    }),
+    validate: defineCommand({
       sentence: 'Have every node check a policy, and change nothing.',
       examples: ['mokv acl policy validate policy.csv'],
       exitCodes: [0, 2, 4, 5, 6],
@@ -92,8 +99,8 @@ export const policyCommand: GroupDeclaration = {
         });
       },
       action: validatePolicy,
-    },
-    diff: {
+    }),
+    diff: defineCommand({
       sentence: 'Show how a file differs from the policy of each node; exit code 4 when it does.',
       examples: ['mokv acl policy diff policy.csv', 'mokv acl policy get | mokv acl policy diff -'],
       exitCodes: [0, 2, 4, 5, 6],
@@ -109,8 +116,8 @@ export const policyCommand: GroupDeclaration = {
         return z.object({ nodes: z.array(differing) });
       },
       action: diffPolicy,
-    },
-    sync: {
+    }),
+    sync: defineCommand({
       sentence: 'Give every node the rules of one, after every node has accepted them.',
       examples: [
         'mokv acl policy sync --dry-run',
@@ -118,24 +125,15 @@ export const policyCommand: GroupDeclaration = {
         'mokv acl policy sync --from n1',
       ],
       exitCodes: [0, 1, 2, 3, 4, 5, 6, 7, 9],
-      flags: [
-        flag('--from <node>', 'whose rules are right (by default it offers those of most nodes)'),
-        flag('--dry-run', 'only show what the others would lose and get'),
-        flag('--skip-silent', 'leave out nodes that do not answer; run it again later'),
-        ...confirmFlags,
-      ],
+      flags: syncFlags,
       timeout: '15s',
       schema: syncSchema,
       action: syncPolicy,
-    },
+    }),
   },
 };
 
-interface GetPolicyOptions {
-  readonly node?: string;
-}
-
-async function printPolicy(run: Run<GetPolicyOptions>): Promise<void> {
+async function printPolicy(run: Run<typeof getFlags>): Promise<void> {
   const found = await askNode(run, run.options.node, ({ access }, call) => access.getPolicy(call));
   const { policy, model, digest, file, refusal } = found;
   const json = `${jsonText({ policy, model, digest, file })}\n`;
@@ -158,7 +156,7 @@ async function validatePolicy(run: Run, file: string): Promise<void> {
  * Writes nothing before every node has reported its policy and accepted the new one. A node refuses
  * the change when somebody else has changed its policy in between.
  */
-async function setPolicy(run: Run<SilenceOptions>, file: string): Promise<void> {
+async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void> {
   const policy = await policyIn(run, file);
   const outcomes = await withClient(run, async (client, call) => {
     const nodes = await readPolicies(run, client, call);

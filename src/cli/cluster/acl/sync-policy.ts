@@ -2,8 +2,9 @@ import { agreementOf } from '../../../client/administration/agreement.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/confirm.ts';
+import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
+import { flag } from '../../arguments/flags.ts';
 import type { CommandContext, Run } from '../../command-context.ts';
 import { lineDifferences } from '../../keys/files/line-differences.ts';
 import { isJson, writeLines } from '../../output/output.ts';
@@ -14,21 +15,22 @@ import {
   type PolicyChange,
   readPolicies,
   refusalLines,
-  type SilenceOptions,
   setAt,
   writeInTurn,
 } from './node-policies.ts';
 
-interface SyncPolicyOptions extends SilenceOptions, ConfirmOptions {
-  readonly from?: string;
-  readonly dryRun?: boolean;
-}
+export const syncFlags = [
+  flag('--from <node>', 'whose rules are right (by default it offers those of most nodes)'),
+  flag('--dry-run', 'only show what the others would lose and get'),
+  flag('--skip-silent', 'leave out nodes that do not answer; run it again later'),
+  ...confirmFlags,
+];
 
 /**
  * Copies the rules of one node to all nodes with different ones. Without --from it proposes the
  * rules of the majority and asks, because these may be the wrong ones.
  */
-export async function syncPolicy(run: Run<SyncPolicyOptions>): Promise<void> {
+export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
   const { options } = run;
   const { from, dryRun = false } = options;
   const isGuess = from === undefined && !dryRun;
@@ -67,7 +69,7 @@ interface Step extends PolicyChange {
 
 /** Rejects unless every node accepts its new policy. */
 async function planOf(
-  run: Run<SyncPolicyOptions>,
+  run: Run<typeof syncFlags>,
   client: KvClient,
   call: CallLimits,
 ): Promise<{ readonly source: string; readonly steps: readonly Step[] }> {

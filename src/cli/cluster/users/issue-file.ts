@@ -1,7 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { lstat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { InvalidArgumentError, type Option } from 'commander';
 import type { mokv } from '../../../api/gen/messages.js';
 import type { SubjectChange } from '../../../client/administration/access-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
@@ -11,46 +10,17 @@ import { type Authority, issueIdentity } from '../../../pki/authority.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { replaceFiles } from '../../../shared/files/replace-files.ts';
-import {
-  isLoopback,
-  parseEndpoint,
-  parseHostPort,
-  splitEndpoints,
-} from '../../../shared/net/host-port.ts';
+import { isLoopback, parseEndpoint } from '../../../shared/net/host-port.ts';
 import { refuseSecret } from '../../../shared/text/secret-text.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { flag, parseTtl } from '../../arguments/flags.ts';
+import { parseTtl } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure, reworded } from '../../errors.ts';
 import { isJson, printResult, write } from '../../output/output.ts';
-import { type PlanOptions, planFile } from './plan-file.ts';
+import type { FileOptions } from './credential-flags.ts';
+import { planFile } from './plan-file.ts';
 import { expiryText, printWarnings } from './subject-output.ts';
-
-export interface FileOptions extends PlanOptions {
-  readonly out?: string;
-  /** Milliseconds; 0 means never. */
-  readonly ttl?: number;
-  readonly note?: string;
-}
-
-export const fileFlags = [
-  flag('--out <file>', 'write endpoints, CA and credential to this new access file; - is stdout'),
-  flag('--address <list>', 'endpoints for that file, such as a proxy', (text) => {
-    const addresses = splitEndpoints(text);
-    if (addresses.every(parseHostPort)) return addresses;
-    throw new InvalidArgumentError('It must be host:port, or several with commas between them.');
-  }),
-  flag('--public-ca', 'that proxy has a certificate of a public CA'),
-];
-
-export function ttlFlag(byDefault: string): Option {
-  return flag(
-    '--ttl <duration>',
-    `how long it is valid, or never (by default ${byDefault})`,
-    (text) => (text === 'never' ? 0 : parseTtl(text)),
-  );
-}
 
 export function tokenRequest(user: string, { ttl = parseTtl('30d'), note = '' }: FileOptions) {
   refuseSecret(note, '--note');

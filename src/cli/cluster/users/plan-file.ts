@@ -13,13 +13,7 @@ import { certificatesIn, type PemCertificate } from '../../../shared/formats/pem
 import { isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-
-export interface PlanOptions {
-  readonly address?: readonly string[];
-  readonly publicCa?: boolean;
-  readonly credential?: 'certificate' | 'token';
-  readonly dir?: string;
-}
+import type { FileOptions } from './credential-flags.ts';
 
 interface FilePlan {
   readonly place: Omit<Access, 'user' | 'cert' | 'key' | 'token'>;
@@ -29,7 +23,7 @@ interface FilePlan {
 
 /** Finds out where an access file leads, and which credential it can have. It changes nothing. */
 export async function planFile(
-  run: Run<PlanOptions>,
+  run: Run<FileOptions>,
   client: KvClient,
   call: CallLimits,
 ): Promise<FilePlan> {
@@ -92,7 +86,7 @@ async function trustedBy({
 
 /** Only a CA that this client trusts will do: ~/.mokv may belong to another cluster. */
 async function authorityAtHand(
-  { environment: { home }, options: { dir, credential } }: Run<PlanOptions>,
+  { environment: { home }, options: { dir, credential } }: Run<FileOptions>,
   cacert: Sourced<string>,
   trusted: readonly PemCertificate[] = [],
 ): Promise<Authority | undefined> {

@@ -9,8 +9,8 @@ import {
   requireAnswer,
 } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument, flag, repeatable } from '../../arguments/flags.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { argument, flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { listFormats, printData, printListing, printResult } from '../../output/output.ts';
 import {
   type Kind,
@@ -23,13 +23,16 @@ import {
   subjectSchema,
 } from './subject-output.ts';
 
-export interface RightOptions {
-  readonly read?: string[];
-  readonly write?: string[];
-  readonly admin?: boolean;
-  readonly observe?: boolean;
-  readonly role?: string[];
+export function permissionFlags(kind: Kind) {
+  return [
+    flag('--read <keys>', 'get, list and watch these keys', repeatable),
+    flag('--write <keys>', 'set and delete these keys', repeatable),
+    flag('--observe', 'see the state of the cluster, but no keys'),
+    flag('--admin', 'change the cluster and its users'),
+    ...(kind === 'role' ? [] : [flag('--role <role>', 'all that this role may do', repeatable)]),
+  ];
 }
+type RightOptions = OptionsOf<ReturnType<typeof permissionFlags>>;
 
 /** The subcommands that `mokv user` and `mokv role` share. */
 export function subjectCommands(kind: Kind, example: string) {
@@ -39,38 +42,32 @@ export function subjectCommands(kind: Kind, example: string) {
     ...named,
     exitCodes: [0, 2, 3, 4, 5, 6, 7],
     notes: `<keys> is a key, a prefix that ends in / or *, or '*' for all keys.\nFlags with rights may repeat. To write does not include to read.`,
-    flags: [
-      flag('--read <keys>', 'get, list and watch these keys', repeatable),
-      flag('--write <keys>', 'set and delete these keys', repeatable),
-      flag('--observe', 'see the state of the cluster, but no keys'),
-      flag('--admin', 'change the cluster and its users'),
-      ...(isRole ? [] : [flag('--role <role>', 'all that this role may do', repeatable)]),
-    ],
+    flags: permissionFlags(kind),
   } as const;
   return {
-    add: {
+    add: defineCommand({
       ...change,
       sentence: `Add a ${kind} with these rights.`,
       examples: [`mokv ${kind} add ${example} --read config/prod/ --write jobs/`],
-      action: (run: Run<RightOptions>, name: string) =>
+      action: (run, name: string) =>
         changeSubject(run, { name, isRole, add: true, ...grantOf(run.options) }),
-    },
-    list: {
+    }),
+    list: defineCommand({
       sentence: `List the ${kind}s of the cluster, without those of the policy file.`,
       examples: [`mokv ${kind} list`, `mokv ${kind} list -o name`],
       exitCodes: [0, 2, 5, 6],
       formats: listFormats,
       schema: (parts) => parts.listSchemas(`${kind}s`, subjectSchema(parts)),
-      action: (run: Run) => listSubjects(run, kind),
-    },
-    show: {
+      action: (run) => listSubjects(run, kind),
+    }),
+    show: defineCommand({
       ...named,
       sentence: `Show the rights${isRole ? '' : ' and credentials'} of a ${kind}.`,
       examples: [`mokv ${kind} show ${example}`],
       exitCodes: [0, 2, 3, 5, 6],
-      action: (run: Run, name: string) => showSubject(run, kind, name),
-    },
-    remove: {
+      action: (run, name: string) => showSubject(run, kind, name),
+    }),
+    remove: defineCommand({
       ...named,
       sentence: isRole
         ? 'Remove a role that no user has.'
@@ -78,22 +75,22 @@ export function subjectCommands(kind: Kind, example: string) {
       examples: [`mokv ${kind} remove ${example}`],
       exitCodes: change.exitCodes,
       flags: confirmFlags,
-      action: (run: Run<ConfirmOptions>, name: string) => removeSubject(run, kind, name),
-    },
-    grant: {
+      action: (run, name: string) => removeSubject(run, kind, name),
+    }),
+    grant: defineCommand({
       ...change,
       sentence: `Give a ${kind} more rights.`,
       examples: [`mokv ${kind} grant ${example} --read jobs/ --read motd`],
-      action: (run: Run<RightOptions>, name: string) =>
+      action: (run, name: string) =>
         changeSubject(run, { name, isRole, ...grantOf(withSomeRight(run.options)) }),
-    },
-    revoke: {
+    }),
+    revoke: defineCommand({
       ...change,
       sentence: `Take rights from a ${kind}, as they were granted.`,
       examples: [`mokv ${kind} revoke ${example} --write jobs/`],
-      action: (run: Run<RightOptions>, name: string) => revokeRights(run, kind, name),
-    },
-  } satisfies Record<string, Declaration>;
+      action: (run, name: string) => revokeRights(run, kind, name),
+    }),
+  };
 }
 
 export function grantOf({ read = [], write = [], admin, observe, role = [] }: RightOptions) {

@@ -1,7 +1,12 @@
 import { formatDate } from '../../../shared/text/quantity.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument, flag } from '../../arguments/flags.ts';
-import { type GroupDeclaration, type Run, withOptions } from '../../command-context.ts';
+import { argument } from '../../arguments/flags.ts';
+import {
+  defineCommand,
+  type GroupDeclaration,
+  type Run,
+  withOptions,
+} from '../../command-context.ts';
 import {
   listFormats,
   printData,
@@ -9,15 +14,8 @@ import {
   printNote,
   printResult,
 } from '../../output/output.ts';
-import {
-  type FileOptions,
-  fileFlags,
-  issueFile,
-  printIssued,
-  refuseWithoutFile,
-  tokenRequest,
-  ttlFlag,
-} from './issue-file.ts';
+import { tokenFlags } from './credential-flags.ts';
+import { issueFile, printIssued, refuseWithoutFile, tokenRequest } from './issue-file.ts';
 import {
   expiryText,
   printWarnings,
@@ -34,7 +32,7 @@ export const command: GroupDeclaration = {
     'mokv token revoke 3f9a1c07b2e4',
   ],
   subcommands: {
-    create: {
+    create: defineCommand({
       sentence: 'Print a new token of a user, this one time.',
       examples: [
         'mokv token create bob --ttl 30d',
@@ -44,15 +42,15 @@ export const command: GroupDeclaration = {
       notes:
         'Nodes take tokens with client-auth: [certificate, token]. Commands take one\nfrom MOKV_TOKEN, --token-file or a context.',
       arguments: [argument('<user>', 'a user of the cluster')],
-      flags: [ttlFlag('30d'), flag('-m, --note <text>', 'what it is for'), ...fileFlags],
+      flags: tokenFlags,
       schema: (parts) =>
         tokenSchema(parts).extend({
           token: parts.z.string().optional().describe('the secret, unless it went into a file'),
           file: parts.z.string().optional(),
         }),
       action: createToken,
-    },
-    list: {
+    }),
+    list: defineCommand({
       sentence: 'List the ids of the tokens, and when they expire.',
       examples: ['mokv token list', 'mokv token list bob -o name'],
       exitCodes: [0, 2, 3, 5, 6],
@@ -60,19 +58,19 @@ export const command: GroupDeclaration = {
       formats: listFormats,
       schema: (parts) => parts.listSchemas('tokens', tokenSchema(parts)),
       action: listTokens,
-    },
-    revoke: {
+    }),
+    revoke: defineCommand({
       sentence: 'End a token, and its connections and watches.',
       examples: ['mokv token revoke 3f9a1c07b2e4'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [argument('<token-id>', 'the part of the token between its underscores')],
       schema: tokenSchema,
       action: revokeToken,
-    },
+    }),
   },
 };
 
-async function createToken(run: Run<FileOptions>, user: string): Promise<void> {
+async function createToken(run: Run<typeof tokenFlags>, user: string): Promise<void> {
   const { options } = run;
   if (options.out !== undefined) {
     const issued = await issueFile(

@@ -1,22 +1,16 @@
 import type { SubjectChange } from '../../../client/administration/access-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { flag } from '../../arguments/flags.ts';
-import type { GroupDeclaration, Run } from '../../command-context.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../../command-context.ts';
 import { printNote } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
-import {
-  type FileOptions,
-  fileFlags,
-  issueFile,
-  printIssued,
-  refuseWithoutFile,
-  ttlFlag,
-} from './issue-file.ts';
+import { issueFlags } from './credential-flags.ts';
+import { issueFile, printIssued, refuseWithoutFile } from './issue-file.ts';
 import { readPassword } from './read-password.ts';
 import {
   changeSubject,
   grantOf,
-  type RightOptions,
+  permissionFlags,
   rightsLine,
   subjectCommands,
 } from './subject-commands.ts';
@@ -24,50 +18,46 @@ import { readSubjects, subjectRecord, subjectSchema } from './subject-output.ts'
 
 const shared = subjectCommands('user', 'bob');
 
-const issueFlags = [
-  ...fileFlags,
-  flag('--credential <kind>', 'by default a certificate, if the key of the CA is here').choices([
-    'certificate',
-    'token',
-  ]),
-  ttlFlag('365d for a certificate, 30d for a token'),
-  flag('--dir <dir>', 'where the key of the CA is (by default beside --cacert)'),
-];
+const userArgument = argument('<user>', 'the name');
+
+const addFlags = [...permissionFlags('user'), ...issueFlags];
 
 const example = 'mokv user add bob --read config/prod/ --write jobs/ --out bob.mokv';
+
+const passwdFlags = [flag('--remove', 'leave the user without a password')];
 
 export const command: GroupDeclaration = {
   sentence: 'Let people and programs in, and say what they may do.',
   examples: [example, 'mokv user list', 'mokv user remove bob'],
   subcommands: {
     ...shared,
-    add: {
+    add: defineCommand({
       ...shared.add,
       sentence: 'Add a user with these rights; --out writes the file to hand over.',
       examples: [example, 'mokv user add ci --role workers --out ci.mokv --credential token'],
-      flags: [...shared.add.flags, ...issueFlags],
+      flags: addFlags,
       schema: schemaWithFile,
       action: addUser,
-    },
-    issue: {
+    }),
+    issue: defineCommand({
       sentence: 'Write a new access file for a user; earlier ones stay valid.',
       examples: ['mokv user issue bob --out bob.mokv'],
       exitCodes: shared.add.exitCodes,
-      arguments: shared.show.arguments,
+      arguments: [userArgument],
       flags: issueFlags,
       schema: schemaWithFile,
-      action: (run: Run<FileOptions>, name: string) => changeWithFile(run, { name }),
-    },
-    passwd: {
+      action: (run, name: string) => changeWithFile(run, { name }),
+    }),
+    passwd: defineCommand({
       sentence: 'Set the password with which clients of etcd log in.',
       examples: ['mokv user passwd bob', 'mokv user passwd bob < password.txt'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       notes: 'It asks twice at a terminal, and else reads one line from stdin.',
-      arguments: shared.show.arguments,
-      flags: [flag('--remove', 'leave the user without a password')],
+      arguments: [userArgument],
+      flags: passwdFlags,
       schema: subjectSchema,
       action: setPassword,
-    },
+    }),
   },
 };
 
@@ -75,7 +65,7 @@ function schemaWithFile(parts: SchemaParts) {
   return subjectSchema(parts).extend({ file: parts.z.string().optional() });
 }
 
-async function addUser(run: Run<RightOptions & FileOptions>, name: string): Promise<void> {
+async function addUser(run: Run<typeof addFlags>, name: string): Promise<void> {
   if (name.includes(':')) {
     // etcdctl takes NAME:PASSWORD, which no error may repeat.
     throw new MokvError('USAGE', 'a name has no colon, and a password is no argument', {
@@ -90,7 +80,7 @@ async function addUser(run: Run<RightOptions & FileOptions>, name: string): Prom
     await printNote(run, `to let ${name} in: mokv user issue ${name} --out ${name}.mokv`);
 }
 
-async function changeWithFile(run: Run<FileOptions>, change: SubjectChange): Promise<void> {
+async function changeWithFile(run: Run<typeof issueFlags>, change: SubjectChange): Promise<void> {
   const { out } = run.options;
   if (out === undefined)
     throw new MokvError('USAGE', 'no file is named', {
@@ -101,7 +91,7 @@ async function changeWithFile(run: Run<FileOptions>, change: SubjectChange): Pro
   await printIssued(run, issued, { lines: [rightsLine(record)], record });
 }
 
-async function setPassword(run: Run<{ readonly remove?: boolean }>, name: string): Promise<void> {
+async function setPassword(run: Run<typeof passwdFlags>, name: string): Promise<void> {
   // Nobody shall type a password twice for a user who is not there.
   await readSubjects(run, 'user', name);
   const password = run.options.remove ? '' : await readPassword(run, name);

@@ -10,7 +10,7 @@ import { isForPerson, type RecordOptions, RecordPrinter } from '../record-printe
 import { type KeyChange, recordOfChange } from './change-output.ts';
 
 export interface ChangeOptions extends RecordOptions {
-  readonly diff?: boolean;
+  readonly diff?: boolean | undefined;
 }
 
 /** Prints a record for each change. A person gets them below a line with the author of their revision. */

@@ -7,8 +7,8 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
-import { type Past, parsePastStart } from '../../arguments/past-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { parsePastStart } from '../../arguments/past-options.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, printWarning } from '../../output/output.ts';
 import { contactNotes } from '../contact-notes.ts';
@@ -16,7 +16,6 @@ import { folderHint } from '../folder-hint.ts';
 import {
   keyTest,
   patternHint,
-  type SelectionOptions,
   samplesText,
   selectionFlags,
   selectionInsteadOf,
@@ -26,15 +25,22 @@ import {
 import { keyToPaste, type Place } from '../key-to-paste.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
-import { type ChangeOptions, ChangePrinter } from './change-printer.ts';
+import { ChangePrinter } from './change-printer.ts';
 import { findWindow, readWindow } from './history-window.ts';
 
-interface HistoryOptions extends SelectionOptions, ChangeOptions {
-  readonly since?: Past;
-  readonly limit?: number;
-}
+const flags = [
+  ...selectionFlags('all keys that start with this'),
+  flag(
+    '--since <when>',
+    "start at a revision, or a time: 10m, 14:30 or '2026-01-31 14:30'",
+    parsePastStart,
+  ),
+  flag('--limit <n>', 'print only the latest n changes', parseWholeNumber),
+  flag('--diff', 'print the lines that have changed').conflicts(['raw', 'base64', 'hex', 'null']),
+  ...recordFlags,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Print who changed a key, when, and to what, the oldest change first.',
   examples: [
     'mokv history cfg/a',
@@ -47,26 +53,16 @@ export const command: Declaration = {
   notes: `A pipe gets the authors only with -j or --diff. Servers remember the latest
 changes of the store, and the versions that 'mokv retention' keeps.`,
   arguments: [argument('[key]', 'key to look at')],
-  flags: [
-    ...selectionFlags('all keys that start with this'),
-    flag(
-      '--since <when>',
-      "start at a revision, or a time: 10m, 14:30 or '2026-01-31 14:30'",
-      parsePastStart,
-    ),
-    flag('--limit <n>', 'print only the latest n changes', parseWholeNumber),
-    flag('--diff', 'print the lines that have changed').conflicts(['raw', 'base64', 'hex', 'null']),
-    ...recordFlags,
-  ],
+  flags,
   formats: recordFormats,
   schema: ({ z, changeSchema, valueShape }) =>
     changeSchema.extend({
       previous: z.object(valueShape).optional().describe('under --diff: what it replaced'),
     }),
   action: history,
-};
+});
 
-async function history(run: Run<HistoryOptions>, key: string | undefined): Promise<void> {
+async function history(run: Run<typeof flags>, key: string | undefined): Promise<void> {
   const selection = selectionInsteadOf(key === undefined ? [] : [key], run.options);
   const range = selection ? watchedRange(selection) : onlyKey(key ?? '');
   const isSelected = selection ? keyTest(selection) : () => true;

@@ -4,8 +4,8 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { formatTtl } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { flag, parseDuration, parseWholeNumber } from '../../arguments/flags.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { flag, type OptionsOf, parseDuration, parseWholeNumber } from '../../arguments/flags.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote, write } from '../../output/output.ts';
 import { Launcher } from '../../programs/launcher.ts';
@@ -17,7 +17,6 @@ import {
   patternHint,
   prefixArgument,
   type Selection,
-  type SelectionOptions,
   selectionFlags,
   selectionOf,
   selectionText,
@@ -25,12 +24,22 @@ import {
 } from '../key-selection.ts';
 import { whyNoArgument } from '../left-out-keys.ts';
 import { hasKey, peek } from '../read-keys.ts';
-import { type RecordOptions, recordFlags, recordFormats } from '../record-printer.ts';
+import { recordFlags, recordFormats } from '../record-printer.ts';
 import { changesOf, type KeyChange } from './change-output.ts';
 import { ChangePrinter } from './change-printer.ts';
 import { IdleLimit } from './idle-limit.ts';
 
-export const command: Declaration = {
+const flags = [
+  ...selectionFlags('the same as the argument'),
+  flag('--from-rev <n>', 'begin with the changes of this revision', parseWholeNumber),
+  flag('--initial', 'print the keys as they are first').conflicts('fromRev'),
+  flag('--exec <command>', 'run this by the shell for each change, one at a time'),
+  flag('--count <n>', 'end after n changes', parseWholeNumber),
+  flag('--idle <duration>', 'end when nothing has changed for so long', parseDuration),
+  ...recordFlags,
+];
+
+export const command = defineCommand({
   sentence:
     'Print every change as it happens, without a gap, until Ctrl-C; --timeout is for its beginning.',
   examples: [
@@ -46,28 +55,12 @@ export const command: Declaration = {
 MOKV_WATCH_EXPIRED (1 for a key whose time was over) and, of text that is not too long,
 MOKV_WATCH_VALUE; stdin is the value. When it fails, watch ends with its exit code.`,
   arguments: [prefixArgument],
-  flags: [
-    ...selectionFlags('the same as the argument'),
-    flag('--from-rev <n>', 'begin with the changes of this revision', parseWholeNumber),
-    flag('--initial', 'print the keys as they are first').conflicts('fromRev'),
-    flag('--exec <command>', 'run this by the shell for each change, one at a time'),
-    flag('--count <n>', 'end after n changes', parseWholeNumber),
-    flag('--idle <duration>', 'end when nothing has changed for so long', parseDuration),
-    ...recordFlags,
-  ],
+  flags,
   formats: recordFormats,
   // One document for each change.
   schema: ({ changeSchema }) => changeSchema,
   action: watchKeys,
-};
-
-interface WatchOptions extends SelectionOptions, RecordOptions {
-  readonly fromRev?: number;
-  readonly initial?: boolean;
-  readonly exec?: string;
-  readonly count?: number;
-  readonly idle?: number;
-}
+});
 
 const limits = {
   /** Size of an environment variable. Linux limits it to 128 KiB. */
@@ -77,7 +70,7 @@ const limits = {
 } as const;
 
 /** Prints changes or runs a command for each, until --count, --idle or a signal ends it. */
-async function watchKeys(run: Run<WatchOptions>, argument: string | undefined): Promise<void> {
+async function watchKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { options } = run;
   const selection = selectionOf(argument, options);
   const range = watchedRange(selection);
@@ -106,7 +99,7 @@ async function watchKeys(run: Run<WatchOptions>, argument: string | undefined): 
 }
 
 /** Warns of a prefix that no key has and that looks like a pattern. No key need match it yet. */
-async function checkPrefix(run: Run<WatchOptions>, argument = ''): Promise<void> {
+async function checkPrefix(run: Run<typeof flags>, argument = ''): Promise<void> {
   if (argument.includes('*') && isAttended(run)) throw patternAsPrefix(run, 'watch', argument);
   const hint = patternHint(run, 'watch', argument);
   if (hint) await printNote(run, `${quoted(argument)} is taken as a prefix`, hint);
@@ -121,7 +114,7 @@ interface Following {
 }
 
 async function follow(
-  run: Run<WatchOptions>,
+  run: Run<typeof flags>,
   client: KvClient,
   { selection, idle, printer, launcher }: Following,
 ): Promise<void> {
@@ -153,12 +146,15 @@ async function follow(
   }
 }
 
-function hasItemsToCome({ type }: WatchMessage, { initial = false }: WatchOptions): boolean {
+function hasItemsToCome(
+  { type }: WatchMessage,
+  { initial = false }: OptionsOf<typeof flags>,
+): boolean {
   return type === 'initial' || (type === 'created' && initial);
 }
 
 async function handleChange(
-  run: Run<WatchOptions>,
+  run: Run<typeof flags>,
   change: KeyChange,
   printer: ChangePrinter,
   launcher: Launcher | undefined,

@@ -3,9 +3,9 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
-import { type ConfirmOptions, confirm, confirmFlags } from '../../arguments/confirm.ts';
+import { confirm, confirmFlags } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
-import { flag } from '../../arguments/flags.ts';
+import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure, reworded } from '../../errors.ts';
@@ -17,11 +17,8 @@ import { type Plan, type PlannedChange, partsOf, plannedRevision, transactionOf 
 import { printOutcome, printPlan } from './plan-output.ts';
 import { readItems } from './read-items.ts';
 
-export interface ApplyOptions extends ConfirmOptions {
-  readonly dryRun?: boolean;
-}
-
 export const applyFlags = [noteFlag, flag('--dry-run', 'only print the plan'), ...confirmFlags];
+export type ApplyOptions = OptionsOf<typeof applyFlags>;
 
 type Changes = readonly PlannedChange[];
 

@@ -1,18 +1,20 @@
 import { count } from '../../../shared/text/quantity.ts';
 import { requireAnswer } from '../../arguments/confirm.ts';
-import { argument, flag } from '../../arguments/flags.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { argument } from '../../arguments/flags.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
 import { samplesText } from '../key-selection.ts';
-import { type ApplyOptions, applyFlags, applyPlan } from './apply-plan.ts';
-import { fileFlags } from './file-format.ts';
-import { checkPrune, makePlan, type PlanOptions, planHelp } from './file-plan.ts';
+import { applyFlags, applyPlan } from './apply-plan.ts';
+import { checkPrune, makePlan, planFlags, planHelp } from './file-plan.ts';
 import type { Plan } from './plan.ts';
 import { outcomeSchema } from './plan-output.ts';
-import { siblingsFlag } from './sibling-trees.ts';
-import { replaceListsFlag } from './stored-lists.ts';
 
-export const command: Declaration = {
+const flags = [
+  ...planFlags('delete the keys under --prefix that the file does not have'),
+  ...applyFlags,
+];
+
+export const command = defineCommand({
   sentence: 'Make keys have the values of a file, unless somebody changes them meanwhile.',
   examples: [
     'mokv apply config.yaml --dry-run',
@@ -24,20 +26,13 @@ export const command: Declaration = {
   exitCodes: [0, 2, 4, 5, 6, 7, 9],
   notes: planHelp,
   arguments: [argument('<path>', 'directory or file; -: stdin')],
-  flags: [
-    flag('--prefix <prefix>', 'put this before every key'),
-    flag('--prune', 'delete the keys under --prefix that the file does not have'),
-    siblingsFlag,
-    replaceListsFlag,
-    ...fileFlags,
-    ...applyFlags,
-  ],
+  flags,
   connection: 'transfer',
   schema: outcomeSchema,
   action: apply,
-};
+});
 
-async function apply(run: Run<PlanOptions & ApplyOptions>, path: string): Promise<void> {
+async function apply(run: Run<typeof flags>, path: string): Promise<void> {
   const { options } = run;
   checkPrune(options);
   if (options.prune && !options.dryRun) requireAnswer(run, '--prune');

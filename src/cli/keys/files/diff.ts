@@ -1,18 +1,20 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { valueFields } from '../../../shared/keys/key-json.ts';
-import { argument, flag } from '../../arguments/flags.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { argument } from '../../arguments/flags.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printResult, printWarning } from '../../output/output.ts';
-import { fileFlags } from './file-format.ts';
-import { type FilePlan, makePlan, type PlanOptions, planHelp } from './file-plan.ts';
+import { type FilePlan, makePlan, planFlags, planHelp } from './file-plan.ts';
 import type { PlannedChange } from './plan.ts';
 import { countsOf, printPlan, summaryOf } from './plan-output.ts';
-import { siblingsFlag } from './sibling-trees.ts';
-import { replaceListsFlag } from './stored-lists.ts';
-import { compareTrees, refuseTreeFlags, type TreeOptions, treeFlags, treeOf } from './two-trees.ts';
+import { compareTrees, refuseTreeFlags, treeFlags, treeOf } from './two-trees.ts';
 
-export const command: Declaration = {
+const flags = [
+  ...planFlags('show the keys under --prefix that the file does not have, too'),
+  ...treeFlags,
+];
+
+export const command = defineCommand({
   sentence: 'Show what apply or copy -r would change; the exit code is 4 when there is something.',
   examples: [
     'mokv diff config.yaml',
@@ -26,14 +28,7 @@ export const command: Declaration = {
     argument('<path>', 'directory or file; -: stdin; with -r: the prefix with the new values'),
     argument('[prefix]', 'with -r: the prefix that would change'),
   ],
-  flags: [
-    flag('--prefix <prefix>', 'put this before every key'),
-    flag('--prune', 'show the keys under --prefix that the file does not have, too'),
-    siblingsFlag,
-    replaceListsFlag,
-    ...fileFlags,
-    ...treeFlags,
-  ],
+  flags,
   connection: 'transfer',
   schema: ({ z, keySchema, valueShape }) => {
     const value = z.object(valueShape).optional();
@@ -54,10 +49,10 @@ export const command: Declaration = {
     });
   },
   action: diff,
-};
+});
 
 async function diff(
-  run: Run<PlanOptions & TreeOptions>,
+  run: Run<typeof flags>,
   first: string,
   second: string | undefined,
 ): Promise<void> {
@@ -70,7 +65,7 @@ async function diff(
 }
 
 function planOf(
-  run: Run<PlanOptions & TreeOptions>,
+  run: Run<typeof flags>,
   first: string,
   second: string | undefined,
 ): Promise<FilePlan> {

@@ -5,8 +5,8 @@ import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
-import { type PastOptions, pastFlags, readAsOf } from '../../arguments/past-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { pastFlags, readAsOf } from '../../arguments/past-options.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { BufferedOutput, printNote, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
@@ -16,7 +16,6 @@ import {
   noneSelected,
   prefixArgument,
   refusePattern,
-  type SelectionOptions,
   selectionFlags,
   selectionOf,
   watchedRange,
@@ -31,12 +30,17 @@ import { endsInName, expiring, warnOfKeys, withoutLeased } from './read-tree.ts'
 import { keepNamesHint } from './variable-names.ts';
 import { yamlOf } from './yaml-tree.ts';
 
-interface ExportOptions extends SelectionOptions, PastOptions {
-  readonly keysFrom?: string;
-  readonly keepNames?: boolean;
-}
+const flags = [
+  ...selectionFlags('the same as the argument'),
+  ...pastFlags,
+  flag(
+    '--keys-from <file>',
+    'for a server of mökv: its data directory, or a file with a key on each line',
+  ).conflicts(['rev', 'at']),
+  flag('--keep-names', 'with -o env: do not change names to upper case; only / becomes _'),
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Print keys with all there is to know about them, one JSON document on each line.',
   examples: [
     'mokv export > all.ndjson',
@@ -51,23 +55,15 @@ export const command: Declaration = {
 Keys of leases (locks, elections) are there with their lease_id, and import leaves them out.
 -o yaml and -o env print only values, named without the prefix, for 'mokv apply --prefix'.`,
   arguments: [prefixArgument],
-  flags: [
-    ...selectionFlags('the same as the argument'),
-    ...pastFlags,
-    flag(
-      '--keys-from <file>',
-      'for a server of mökv: its data directory, or a file with a key on each line',
-    ).conflicts(['rev', 'at']),
-    flag('--keep-names', 'with -o env: do not change names to upper case; only / becomes _'),
-  ],
+  flags,
   formats: ['json', 'ndjson', 'yaml', 'env'],
   connection: 'transfer',
   // One document for each key.
   schema: ({ exportedKeySchema }) => exportedKeySchema,
   action: exportKeys,
-};
+});
 
-async function exportKeys(run: Run<ExportOptions>, argument: string | undefined): Promise<void> {
+async function exportKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const selection = selectionOf(argument, run.options);
   const { keysFrom, output: format } = run.options;
   const past = run.options.rev ?? run.options.at;
@@ -125,7 +121,7 @@ function noFolder(place: Place, prefix: string): MokvError {
 
 /** It is printed whole or not at all, because `apply --prune` would take a part for the whole. */
 async function treeDocument(
-  run: Run<ExportOptions>,
+  run: Run<typeof flags>,
   all: readonly Item[],
   prefix: string,
 ): Promise<string | Uint8Array> {

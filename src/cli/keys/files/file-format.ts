@@ -6,7 +6,7 @@ import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { encodingOf } from '../../../shared/formats/text.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { flag, repeatable } from '../../arguments/flags.ts';
+import { flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 
 /** Enough to get past a license header. */
 const headBytes = 8 * 1024;
@@ -16,14 +16,6 @@ export const documentFormats = ['yaml', 'json', 'toml', 'properties', 'env', 'co
 
 export type ExportFormat = (typeof exportFormats)[number];
 export type FileFormat = ExportFormat | (typeof documentFormats)[number];
-
-export interface FileOptions {
-  readonly prefix?: string;
-  readonly format?: FileFormat;
-  readonly document?: 'all' | readonly number[];
-  readonly var?: readonly string[];
-  readonly interpolate?: boolean;
-}
 
 export const fileFlags = [
   flag('--format <format>', 'input format, instead of detecting it').choices([
@@ -38,8 +30,11 @@ export const fileFlags = [
   flag('--var <name=value>', 'value of $NAME in a .env file; repeatable', repeatable),
   flag('--no-interpolate', 'keep $NAME in a .env file as written'),
 ];
+export type FileOptions = Partial<OptionsOf<typeof fileFlags>> & {
+  readonly prefix?: string | undefined;
+};
 
-function parseDocumentNumbers(text: string): FileOptions['document'] {
+function parseDocumentNumbers(text: string): 'all' | number[] {
   if (text === 'all') return text;
   if (/^[1-9]\d*(,[1-9]\d*)*$/.test(text)) return text.split(',').map(Number);
   throw new InvalidArgumentError('It must be a number from 1, a list such as 1,3, or all.');

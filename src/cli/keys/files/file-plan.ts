@@ -4,6 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
+import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import type { Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
@@ -11,14 +12,14 @@ import { warnIfRestricted } from '../restricted-reads.ts';
 import { readDesired } from './desired-values.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
-import type { FileOptions } from './file-format.ts';
+import { fileFlags } from './file-format.ts';
 import { findFormerLists } from './former-lists.ts';
 import { listsAround } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { readAllItems, readItems } from './read-items.ts';
 import { endsInName, warnOfKeys } from './read-tree.ts';
-import { type SiblingOptions, siblingError } from './sibling-trees.ts';
-import { checkLeftovers, readLists } from './stored-lists.ts';
+import { siblingError, siblingsFlag } from './sibling-trees.ts';
+import { checkLeftovers, readLists, replaceListsFlag } from './stored-lists.ts';
 import { byVariableName, variableName } from './variable-names.ts';
 
 /** Explains the files of `apply` and `diff` in their help. */
@@ -32,10 +33,16 @@ A .env file: DB_PORT=5432 sets db/port if that key exists, and else DB_PORT.
 The plan has + for new keys, ~ for new values, - for keys that go. Up to ${limits.txnListMax} keys and 2 MiB change
 at one revision; more take several, which can stop between them: run it again then.`;
 
-export interface PlanOptions extends SiblingOptions, FileOptions {
-  readonly replaceLists?: boolean;
-  readonly prune?: boolean;
+export function planFlags(pruneMeaning: string) {
+  return [
+    flag('--prefix <prefix>', 'put this before every key'),
+    flag('--prune', pruneMeaning),
+    siblingsFlag,
+    replaceListsFlag,
+    ...fileFlags,
+  ];
 }
+type PlanOptions = OptionsOf<ReturnType<typeof planFlags>>;
 
 export interface FilePlan extends Plan {
   /** Why `apply` rejects the plan. `diff` shows it anyway. */

@@ -6,23 +6,24 @@ import { argument, flag } from '../../arguments/flags.ts';
 import { readJsonRecords } from '../../arguments/json-records.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { hasCode, reworded } from '../../errors.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
 import { keyToPaste } from '../key-to-paste.ts';
-import { type ExportFormat, exportFormats, isConfigFileName } from './file-format.ts';
+import { exportFormats, isConfigFileName } from './file-format.ts';
 import { ExportReader } from './read-export.ts';
 
-interface ImportOptions {
-  readonly prefix?: string;
-  readonly format?: ExportFormat;
-  readonly ifAbsent?: boolean;
-  readonly dryRun?: boolean;
-}
+const flags = [
+  flag('--prefix <prefix>', 'put this before every key'),
+  flag('--format <format>', 'input format, instead of detecting it').choices(exportFormats),
+  flag('--if-absent', 'leave keys that exist as they are'),
+  flag('--dry-run', 'check the file and say what would be written'),
+  noteFlag,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Set the keys of an export; when it breaks off, what was set stays.',
   examples: [
     'mokv import app.ndjson',
@@ -35,13 +36,7 @@ export const command: Declaration = {
   notes: `The JSON may be indented, in an array, or one key on each line. Stderr names what is left out:
 keys of leases, the flags of Consul, and keys that are not UTF-8, for which the exit code is 2.`,
   arguments: [argument('<file>', 'an export of mokv, Consul or etcd; -: stdin')],
-  flags: [
-    flag('--prefix <prefix>', 'put this before every key'),
-    flag('--format <format>', 'input format, instead of detecting it').choices(exportFormats),
-    flag('--if-absent', 'leave keys that exist as they are'),
-    flag('--dry-run', 'check the file and say what would be written'),
-    noteFlag,
-  ],
+  flags,
   connection: 'transfer',
   schema: ({ z, revisionSchema }) =>
     z.object({
@@ -52,9 +47,9 @@ keys of leases, the flags of Consul, and keys that are not UTF-8, for which the 
       dry_run: z.literal(true).optional().describe('nothing was written'),
     }),
   action: importKeys,
-};
+});
 
-async function importKeys(run: Run<ImportOptions>, file: string): Promise<void> {
+async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   const { prefix = '', ifAbsent, dryRun = false } = run.options;
   const progress = createProgress(run, { label: 'importing', unit: 'keys' });
   const reader = new ExportReader(run.options.format);
@@ -85,7 +80,7 @@ async function importKeys(run: Run<ImportOptions>, file: string): Promise<void> 
   reader.refuseBinaryKeys();
 }
 
-function withApplyHint(run: Run<ImportOptions>, error: unknown, file: string): unknown {
+function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): unknown {
   if (!hasCode(error, 'USAGE') || !isConfigFileName(file)) return error;
   const { prefix } = run.options;
   const flags = prefix ? ` --prefix ${keyToPaste(run, prefix, 'PREFIX')}` : '';
@@ -102,7 +97,7 @@ function withPartialWrite(error: unknown, sent: number): unknown {
 }
 
 async function print(
-  run: Run<ImportOptions>,
+  run: Run<typeof flags>,
   { written, skipped, revision }: ImportResult,
   leased: number,
 ): Promise<void> {

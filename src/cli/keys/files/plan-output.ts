@@ -39,7 +39,7 @@ export async function printPlan(
 
 /** Prints what a plan has done, or under --dry-run what it would do. `outcomeSchema` describes the record. */
 export function printOutcome(
-  run: LocalRun<{ readonly dryRun?: boolean }>,
+  run: LocalRun<{ readonly dryRun: boolean | undefined }>,
   plan: Plan,
   { rev, revisions }: { readonly rev: number | undefined; readonly revisions: number },
   details?: object,

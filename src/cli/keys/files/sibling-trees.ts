@@ -1,14 +1,10 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { flag } from '../../arguments/flags.ts';
+import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { samplesText } from '../key-selection.ts';
 import { keyToPaste, type Place } from '../key-to-paste.ts';
 import { endsInName } from './read-tree.ts';
-
-export interface SiblingOptions {
-  readonly includeSiblings?: boolean;
-}
 
 export const siblingsFlag = flag(
   '--include-siblings',
@@ -53,7 +49,7 @@ export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): 
 /** The USAGE error for a plan that affects a sibling tree, unless --include-siblings allows that. */
 export function siblingError(
   place: Place,
-  { includeSiblings }: SiblingOptions,
+  { includeSiblings }: OptionsOf<typeof siblingsFlag>,
   verb: 'delete' | 'revert',
   reach: Reach,
 ): MokvError | undefined {

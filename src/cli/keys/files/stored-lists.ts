@@ -19,7 +19,7 @@ export const replaceListsFlag = flag(
 
 /** Reads the stored keys of the lists. A list that is replaced must be fully readable, or hidden fields would remain. */
 export async function readLists(
-  run: Run<{ readonly replaceLists?: boolean }>,
+  run: Run<typeof replaceListsFlag>,
   client: KvClient,
   lists: ReadonlySet<string>,
   call: CallOptions,

@@ -2,7 +2,7 @@ import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
-import { flag } from '../../arguments/flags.ts';
+import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { checkText, underPrefix } from '../../arguments/key-argument.ts';
 import { type Run, withOptions } from '../../command-context.ts';
 import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
@@ -10,17 +10,12 @@ import { type Plan, planChanges, planPruning } from './plan.ts';
 import { readAllItems } from './read-items.ts';
 import { treePrefix, withoutLeased } from './read-tree.ts';
 
-export interface TreeOptions {
-  readonly recursive?: boolean;
-  readonly fromContext?: string;
-  readonly toContext?: string;
-}
-
 export const treeFlags = [
   flag('-r, --recursive', 'the arguments are two prefixes, with all their keys'),
   flag('--from-context <context>', 'with -r: the cluster of the first prefix'),
   flag('--to-context <context>', 'with -r: the cluster of the second prefix'),
 ];
+export type TreeOptions = OptionsOf<typeof treeFlags>;
 
 /** Throws USAGE for a flag that a command without -r would ignore. `own` has its further ones by their names. */
 export function refuseTreeFlags(

@@ -7,15 +7,22 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../../exit-codes.ts';
 import { isJson, printJson, printNote, write } from '../../output/output.ts';
 import { renderValue, valueLine } from '../../output/value-output.ts';
 import { contactNotes } from '../contact-notes.ts';
-import { graceFlag, type HolderOptions, runWhileHeld } from './held-program.ts';
+import { graceFlag, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 
-export const command: Declaration = {
+const flags = [
+  flag('--observe', 'print who leads, now and at each change'),
+  flag('--count <n>', 'with --observe: end after so many lines', parseWholeNumber),
+  queueTtlFlag,
+  graceFlag,
+];
+
+export const command = defineCommand({
   sentence:
     'Campaign in an election, and lead until Ctrl-C or while a program runs; or observe one.',
   examples: [
@@ -32,12 +39,7 @@ It gets MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN, and mokv exits with its
     argument('[value]', 'what observers see of this candidate (by default the name of this host)'),
     argument('[words...]', 'the program to run while leading, after VALUE and --'),
   ],
-  flags: [
-    flag('--observe', 'print who leads, now and at each change'),
-    flag('--count <n>', 'with --observe: end after so many lines', parseWholeNumber),
-    queueTtlFlag,
-    graceFlag,
-  ],
+  flags,
   // One document for each line: this candidate once it leads, or each leader under --observe.
   schema: ({ z, valueShape }) =>
     z.object({
@@ -50,12 +52,7 @@ It gets MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN, and mokv exits with its
         .describe('null: nobody leads'),
     }),
   action: elect,
-};
-
-interface ElectOptions extends HolderOptions {
-  readonly observe?: boolean;
-  readonly count?: number;
-}
+});
 
 interface Candidate {
   readonly value: string | undefined;
@@ -64,7 +61,7 @@ interface Candidate {
 }
 
 async function elect(
-  run: Run<ElectOptions>,
+  run: Run<typeof flags>,
   name: string,
   value: string | undefined,
   words: readonly string[],
@@ -80,7 +77,7 @@ async function elect(
 }
 
 /** A program follows `--`. A single word there has always been the value, which may begin with a dash. */
-async function candidateOf(run: Run<ElectOptions>, given: Candidate): Promise<Candidate> {
+async function candidateOf(run: Run<typeof flags>, given: Candidate): Promise<Candidate> {
   const { value = '', words } = given;
   const dashes = run.argv.indexOf('--');
   const afterDashes = dashes === -1 ? 0 : run.argv.length - dashes - 1;
@@ -98,7 +95,7 @@ async function candidateOf(run: Run<ElectOptions>, given: Candidate): Promise<Ca
 }
 
 /** Waits until this candidate is elected, and leads until a signal or the exit of its program. */
-async function lead(run: Run<ElectOptions>, name: string, candidate: Candidate): Promise<void> {
+async function lead(run: Run<typeof flags>, name: string, candidate: Candidate): Promise<void> {
   const { campaign } = await import('../../../client/keys/election.ts');
   const { words } = candidate;
   const value = Buffer.from(checkText('the value', candidate.value ?? hostname()));
@@ -132,7 +129,7 @@ async function untilInterrupted({ signal }: Run, lost: AbortSignal): Promise<num
 }
 
 /** Prints who leads, now and at each change. */
-async function observeLeaders(run: Run<ElectOptions>, name: string): Promise<void> {
+async function observeLeaders(run: Run<typeof flags>, name: string): Promise<void> {
   const { observe } = await import('../../../client/keys/election.ts');
   let remaining = run.options.count ?? Number.POSITIVE_INFINITY;
   await withClient(run, async (client, call) => {

@@ -1,14 +1,9 @@
 import { durationOption } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { Launcher } from '../../programs/launcher.ts';
+import type { queueTtlFlag } from './queue.ts';
 
 export const graceFlag = durationOption('--grace', 'time between SIGTERM and SIGKILL', '5s');
-
-/** Durations are in milliseconds. */
-export interface HolderOptions {
-  readonly ttl: number;
-  readonly grace: number;
-}
 
 interface HeldProgram {
   readonly words: readonly string[];
@@ -18,7 +13,7 @@ interface HeldProgram {
 
 /** Runs the program of a lock holder or leader, and returns its exit code once it is safe to release the key. */
 export async function runWhileHeld(
-  run: Run<HolderOptions>,
+  run: Run<[typeof queueTtlFlag, typeof graceFlag]>,
   { words, variables, lost }: HeldProgram,
 ): Promise<number> {
   const { ttl, grace } = run.options;

@@ -5,8 +5,8 @@ import { count, formatTtl } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../../arguments/flags.ts';
-import { type RequestIdOptions, requestIdFlag } from '../../arguments/write-options.ts';
-import type { GroupDeclaration, Run } from '../../command-context.ts';
+import { requestIdFlag } from '../../arguments/write-options.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../../command-context.ts';
 import {
   listFormats,
   printData,
@@ -26,6 +26,8 @@ const leaseArgument = argument('<lease>', 'the id of the lease', (text) => {
   throw new InvalidArgumentError("It must be an id that 'mokv lease list' shows.");
 });
 
+const keepAliveFlags = [flag('--once', 'renew it once, and end')];
+
 export const command: GroupDeclaration = {
   sentence: 'Let keys end together, unless somebody keeps their lease alive.',
   examples: [
@@ -35,7 +37,7 @@ export const command: GroupDeclaration = {
     'mokv lease revoke 12',
   ],
   subcommands: {
-    grant: {
+    grant: defineCommand({
       sentence: 'Create a lease, and print its id.',
       examples: ['mokv lease grant 30s', 'mokv set nodes/web-1 up --lease $(mokv lease grant 1m)'],
       exitCodes: [0, 2, 5, 6, 7],
@@ -45,8 +47,8 @@ export const command: GroupDeclaration = {
       flags: [requestIdFlag],
       schema: termSchema,
       action: grant,
-    },
-    list: {
+    }),
+    list: defineCommand({
       sentence: 'List your leases, or all if you may observe the cluster.',
       examples: ['mokv lease list', 'mokv lease list -o name'],
       exitCodes: [0, 2, 5, 6],
@@ -54,8 +56,8 @@ export const command: GroupDeclaration = {
       formats: listFormats,
       schema: (parts) => parts.listSchemas('leases', leaseSchema(parts)),
       action: list,
-    },
-    show: {
+    }),
+    show: defineCommand({
       sentence: 'Print how long a lease stays, and its keys.',
       examples: ['mokv lease show 12', 'mokv lease show 12 -j | jq -r .keys[]'],
       exitCodes: [0, 2, 3, 5, 6],
@@ -66,17 +68,17 @@ export const command: GroupDeclaration = {
           keys: parts.z.array(parts.keySchema).describe('those that you may read, up to 10,000'),
         }),
       action: show,
-    },
-    'keep-alive': {
+    }),
+    'keep-alive': defineCommand({
       sentence: 'Renew a lease until Ctrl-C; it then ends when its time is over.',
       examples: ['mokv lease keep-alive 12', 'mokv lease keep-alive 12 --once'],
       exitCodes: [0, 2, 3, 5, 6],
       arguments: [leaseArgument],
-      flags: [flag('--once', 'renew it once, and end')],
+      flags: keepAliveFlags,
       schema: termSchema,
       action: keepAlive,
-    },
-    revoke: {
+    }),
+    revoke: defineCommand({
       sentence: 'End a lease now, and delete its keys.',
       examples: ['mokv lease revoke 12'],
       exitCodes: [0, 2, 3, 5, 6, 7],
@@ -89,7 +91,7 @@ export const command: GroupDeclaration = {
           rev: revisionSchema,
         }),
       action: revoke,
-    },
+    }),
   },
 };
 
@@ -115,7 +117,7 @@ function leaseSchema(parts: SchemaParts) {
   });
 }
 
-async function grant(run: Run<RequestIdOptions>, ttlMs: number): Promise<void> {
+async function grant(run: Run<typeof requestIdFlag>, ttlMs: number): Promise<void> {
   const { id } = await withClient(run, (client, call) =>
     client.grantLease(ttlMs, { ...call, requestId: run.options.requestId }),
   );
@@ -153,7 +155,7 @@ async function show(run: Run, leaseId: number): Promise<void> {
   }
 }
 
-function keepAlive(run: Run<{ readonly once?: boolean }>, id: number): Promise<void> {
+function keepAlive(run: Run<typeof keepAliveFlags>, id: number): Promise<void> {
   const { once } = run.options;
   return withClient(run, async (client, call) => {
     const ttlMs = await client.keepLease(id, call);
@@ -165,7 +167,7 @@ function keepAlive(run: Run<{ readonly once?: boolean }>, id: number): Promise<v
   });
 }
 
-async function revoke(run: Run<RequestIdOptions>, id: number): Promise<void> {
+async function revoke(run: Run<typeof requestIdFlag>, id: number): Promise<void> {
   const { deleted, revision } = await withClient(run, (client, call) =>
     client.revokeLease(id, { ...call, requestId: run.options.requestId }),
   );

@@ -8,15 +8,21 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseDurationOrZero } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { noteTakenFlags } from '../../arguments/program-words.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printNote } from '../../output/output.ts';
 import { contactNotes } from '../contact-notes.ts';
 import { keyToPaste, type Place } from '../key-to-paste.ts';
-import { graceFlag, type HolderOptions, runWhileHeld } from './held-program.ts';
+import { graceFlag, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 
-export const command: Declaration = {
+const flags = [
+  queueTtlFlag,
+  flag('--wait <duration>', 'give up after this time; 0: unless it is free', parseDurationOrZero),
+  graceFlag,
+];
+
+export const command = defineCommand({
   sentence: 'Run a program while holding a lock, and end with its exit code.',
   examples: [
     'mokv lock jobs/report -- ./report.sh',
@@ -33,19 +39,10 @@ A program that is killed by a signal counts as 128 + the number of the signal.`,
     argument('<lock>', 'name of the lock: the keys under LOCK/ are its queue'),
     argument('[words...]', 'the program to run, after --'),
   ],
-  flags: [
-    queueTtlFlag,
-    flag('--wait <duration>', 'give up after this time; 0: unless it is free', parseDurationOrZero),
-    graceFlag,
-  ],
+  flags,
   formats: [],
   action: runUnderLock,
-};
-
-interface LockOptions extends HolderOptions {
-  /** Milliseconds. 0: do not wait. Undefined: wait forever. */
-  readonly wait?: number;
-}
+});
 
 const limits = {
   /** With --wait 0: time to take a lock that was free a moment ago. */
@@ -53,7 +50,7 @@ const limits = {
 } as const;
 
 /** Runs the program while holding the lock, and ends with its exit code. */
-async function runUnderLock(run: Run<LockOptions>, name: string, words: string[]): Promise<void> {
+async function runUnderLock(run: Run<typeof flags>, name: string, words: string[]): Promise<void> {
   checkKey(name);
   if (words.length === 0) {
     throw new MokvError('USAGE', 'there is no program to run', {
@@ -76,7 +73,7 @@ async function runUnderLock(run: Run<LockOptions>, name: string, words: string[]
 }
 
 async function acquire(
-  run: Run<LockOptions>,
+  run: Run<typeof flags>,
   client: KvClient,
   call: CallLimits,
   name: string,

@@ -9,7 +9,7 @@ import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { type InputLine, readLines } from '../../arguments/read-input.ts';
 import { incrementOf, noteFlag } from '../../arguments/write-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { malformed } from '../../errors.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
 import { BufferedOutput, isJson, messageLines, printNote, write } from '../../output/output.ts';
@@ -18,7 +18,7 @@ import { isMarker, setMarker } from './marker-keys.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence:
     'Do many operations as fast as the server does them, each on its own; --timeout is for each.',
   examples: [
@@ -42,7 +42,7 @@ A malformed line stops the reading: what stands before it is done.`,
   schema: ({ z, operationResultShape }) =>
     z.object({ line: z.number().describe('of the input, from 1'), ...operationResultShape }),
   action: runBatch,
-};
+});
 
 const limits = {
   /** Concurrent operations; a server accepts no more from one client. */

@@ -5,11 +5,11 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { doneText, parseRequestId } from '../../arguments/write-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { isJson, printNote, printResult } from '../../output/output.ts';
 import { outcomeFields, textOfResult } from './operation-output.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Tell what became of a write, for as long as the cluster remembers it.',
   examples: ['mokv outcome job-42', 'mokv outcome 4f0c2a61-3d2e-4c55-9a0e-51f2b8a7d0c9/1 -j'],
   exitCodes: [0, 2, 3, 4, 5, 6],
@@ -24,7 +24,7 @@ export const command: Declaration = {
       granted_ttl_ms: z.number().optional().describe('of a lease grant, with lease_id'),
     }),
   action: outcome,
-};
+});
 
 async function outcome(run: Run, request: RequestId): Promise<void> {
   const found = await withClient(run, (client, call) => client.outcome(request, call));

@@ -5,19 +5,14 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { rangeText } from '../../arguments/key-argument.ts';
 import { readDocument } from '../../arguments/read-input.ts';
-import {
-  doneText,
-  noteFlag,
-  type RequestIdOptions,
-  requestIdFlag,
-} from '../../arguments/write-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { doneText, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { malformed } from '../../errors.ts';
 import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
 import { txnWithMarkers } from './marker-keys.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Compare keys, then do one of two lists of operations, at one revision or not at all.',
   examples: ['mokv txn move.yaml', 'mokv txn - -j < move.yaml'],
   exitCodes: [0, 2, 4, 5, 6, 7],
@@ -46,9 +41,9 @@ A value of bytes stands under value_b64.`,
       results: z.array(z.object(operationResultShape)).describe('of what was done, in order'),
     }),
   action: txn,
-};
+});
 
-async function txn(run: Run<RequestIdOptions>, file: string | undefined): Promise<void> {
+async function txn(run: Run<typeof requestIdFlag>, file: string | undefined): Promise<void> {
   const transaction = await transactionOf(run, file);
   checkSize(transaction);
   const { requestId } = run.options;

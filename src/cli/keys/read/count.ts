@@ -1,24 +1,23 @@
-import {
-  type ConsistencyOptions,
-  consistencyFlags,
-  withReadClient,
-} from '../../arguments/consistency-option.ts';
+import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { flag } from '../../arguments/flags.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { printData, printNote } from '../../output/output.ts';
 import {
   matchFlags,
   noneSelected,
   prefixArgument,
   refusePattern,
-  type SelectionOptions,
   selectionOf,
 } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 
-interface CountOptions extends ConsistencyOptions, SelectionOptions {}
+const flags = [
+  flag('--prefix <prefix>', 'the same as the argument'),
+  ...matchFlags,
+  ...consistencyFlags,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Print how many keys there are.',
   examples: [
     'mokv count',
@@ -28,16 +27,12 @@ export const command: Declaration = {
   ],
   exitCodes: [0, 2, 5, 6],
   arguments: [prefixArgument],
-  flags: [
-    flag('--prefix <prefix>', 'the same as the argument'),
-    ...matchFlags,
-    ...consistencyFlags,
-  ],
+  flags,
   schema: ({ z, revisionSchema }) => z.object({ count: z.number(), rev: revisionSchema }),
   action: countKeys,
-};
+});
 
-async function countKeys(run: Run<CountOptions>, prefix: string | undefined): Promise<void> {
+async function countKeys(run: Run<typeof flags>, prefix: string | undefined): Promise<void> {
   const selection = selectionOf(prefix, run.options);
   const { count, revision } = await withReadClient(run, async (client, read) => {
     await refusePattern(run, client, read, { command: 'count', argument: prefix });

@@ -3,6 +3,7 @@ import { count } from '../../../shared/text/quantity.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type Line, plain, textOf } from '../../../terminal/styled-text.ts';
+import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { expiryText, type ItemMeta } from '../../output/value-output.ts';
 import {
@@ -13,10 +14,12 @@ import {
 } from '../record-printer.ts';
 import type { ListedEntry } from './list-entries.ts';
 
-export interface EntryOutputOptions extends RecordOptions {
-  readonly values?: boolean;
-  readonly meta?: boolean;
-}
+export const columnFlags = [
+  flag('--keys-only', 'print keys (the default)').conflicts(['values', 'meta']),
+  flag('--values', 'print each key, a tab and its value'),
+  flag('--meta', 'print key, revision, version and expiry between tabs').conflicts('values'),
+];
+type EntryOutputOptions = Partial<OptionsOf<typeof columnFlags>> & RecordOptions;
 
 export type Entries = AsyncIterable<ListedEntry> | Iterable<ListedEntry>;
 

@@ -1,10 +1,6 @@
-import {
-  type ConsistencyOptions,
-  consistencyFlags,
-  withReadClient,
-} from '../../arguments/consistency-option.ts';
+import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument } from '../../arguments/flags.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { isJson, printJson, printNote } from '../../output/output.ts';
 import { folderHint, mayBeFolders } from '../folder-hint.ts';
@@ -12,15 +8,14 @@ import {
   keysNotFound,
   noneSelected,
   type Selection,
-  type SelectionOptions,
   selectionFlags,
   selectionInsteadOf,
 } from '../key-selection.ts';
 import { hasKey, readKeys } from '../read-keys.ts';
 
-interface ExistsOptions extends ConsistencyOptions, SelectionOptions {}
+const flags = [...selectionFlags('any key that starts with this'), ...consistencyFlags];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Tell by the exit code whether keys exist, all at one revision.',
   examples: [
     'mokv exists cfg/a && echo yes',
@@ -30,17 +25,17 @@ export const command: Declaration = {
   ],
   exitCodes: [0, 2, 3, 5, 6],
   arguments: [argument('[keys...]', 'keys that must all exist')],
-  flags: [...selectionFlags('any key that starts with this'), ...consistencyFlags],
+  flags,
   // One document for each key, or one for --prefix and --match.
   schema: ({ z, keySchema }) =>
     z.object({ key: keySchema.optional().describe('if it was named'), exists: z.boolean() }),
-  action: (run: Run<ExistsOptions>, keys: string[]) => {
+  action: (run, keys: string[]) => {
     const selection = selectionInsteadOf(keys, run.options);
     return selection ? anyExists(run, selection) : allExist(run, keys);
   },
-};
+});
 
-async function allExist(run: Run<ExistsOptions>, keys: readonly string[]): Promise<void> {
+async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   const { items, absent, ofFolder } = await withReadClient(run, async (client, read) => {
     const items = await readKeys(client, keys, read);
     const absent = keys.filter((_, index) => items[index] === undefined);
@@ -56,7 +51,7 @@ async function allExist(run: Run<ExistsOptions>, keys: readonly string[]): Promi
   throw new ReportedExit(3);
 }
 
-async function anyExists(run: Run<ExistsOptions>, selection: Selection): Promise<void> {
+async function anyExists(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const exists = await withReadClient(run, (client, read) =>
     hasKey(client, selection.range, { ...read, ...selection.matching }),
   );

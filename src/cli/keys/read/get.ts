@@ -4,15 +4,11 @@ import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
-import {
-  type ConsistencyOptions,
-  consistencyFlags,
-  withReadClient,
-} from '../../arguments/consistency-option.ts';
-import { argument, flag } from '../../arguments/flags.ts';
+import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
+import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
-import { type PastOptions, pastFlags, readAsOf } from '../../arguments/past-options.ts';
-import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { pastFlags, readAsOf } from '../../arguments/past-options.ts';
+import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { isJson, writeLines } from '../../output/output.ts';
 import { expiryText, printValue } from '../../output/value-output.ts';
@@ -21,7 +17,6 @@ import {
   keysNotFound,
   noneSelected,
   type Selection,
-  type SelectionOptions,
   selectionFlags,
   selectionInsteadOf,
   watchedRange,
@@ -29,14 +24,19 @@ import {
 import { readKeys } from '../read-keys.ts';
 import { isForPerson, recordFlags, recordFormats } from '../record-printer.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
-import { type Entries, type EntryOutputOptions, printEntries } from './entry-output.ts';
+import { type Entries, printEntries } from './entry-output.ts';
 import { listEntries } from './list-entries.ts';
 
-interface GetOptions extends ConsistencyOptions, SelectionOptions, EntryOutputOptions, PastOptions {
-  readonly default?: string;
-}
+const flags = [
+  ...selectionFlags('all keys that start with this'),
+  flag('--default <value>', 'print this, and succeed, when the key is absent'),
+  ...pastFlags,
+  flag('--meta', 'print what is known about the key; with -j beside the value'),
+  ...consistencyFlags,
+  ...recordFlags,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Print the value of a key, byte for byte, or several keys with their values.',
   examples: [
     'mokv get cfg/a',
@@ -52,23 +52,16 @@ export const command: Declaration = {
   notes: `Several keys are read at one revision. Each has a line: the key, a tab and the value, or a JSON document.
 When some are absent, the others are printed and the exit code is 3.`,
   arguments: [argument('[keys...]', 'keys to read')],
-  flags: [
-    ...selectionFlags('all keys that start with this'),
-    flag('--default <value>', 'print this, and succeed, when the key is absent'),
-    ...pastFlags,
-    flag('--meta', 'print what is known about the key; with -j beside the value'),
-    ...consistencyFlags,
-    ...recordFlags,
-  ],
+  flags,
   formats: recordFormats,
   schema: ({ keyValueSchema, rawKeyShape }) => keyValueSchema.extend(rawKeyShape),
-  action: (run: Run<GetOptions>, keys: string[]) => {
+  action: (run, keys: string[]) => {
     const selection = selectionInsteadOf(keys, run.options);
     return selection ? getSelected(run, selection) : getNamed(run, keys);
   },
-};
+});
 
-async function getSelected(run: Run<GetOptions>, selection: Selection): Promise<void> {
+async function getSelected(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const { options } = run;
   if (options.default !== undefined) {
     throw new MokvError('USAGE', '--default is for keys that are named');
@@ -90,7 +83,7 @@ async function getSelected(run: Run<GetOptions>, selection: Selection): Promise<
   if (printed === 0) throw noneSelected(run, 'get', selection);
 }
 
-async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<void> {
+async function getNamed(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   const { stdout, options } = run;
   const { items, absent, hint } = await withReadClient(run, async (client, read) => {
     const items = await readAsAsked(client, keys, options, read);
@@ -114,7 +107,7 @@ async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<
 async function readAsAsked(
   client: KvClient,
   keys: readonly string[],
-  { rev, at }: PastOptions,
+  { rev, at }: OptionsOf<typeof pastFlags>,
   read: ReadOptions,
 ): Promise<(ItemRead | undefined)[]> {
   const ofAll = await orFailure(readAsOf(client, {}, rev ?? at, read), ['COMPACTED']);
@@ -127,11 +120,11 @@ async function readAsAsked(
   return items;
 }
 
-function printWithValues(run: Run<GetOptions>, entries: Entries): Promise<number> {
+function printWithValues(run: Run<typeof flags>, entries: Entries): Promise<number> {
   return printEntries(withOptions(run, { ...run.options, values: true }), entries);
 }
 
-function metaLines(run: Run<GetOptions>, meta: ItemRead): string[] {
+function metaLines(run: Run<typeof flags>, meta: ItemRead): string[] {
   return [
     `rev:      ${meta.modRevision}`,
     `created:  rev ${meta.createRevision}`,

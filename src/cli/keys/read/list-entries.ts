@@ -3,6 +3,7 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { mayBeInexact } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
 import { hasCode } from '../../errors.ts';
 import type { ItemMeta } from '../../output/value-output.ts';
@@ -20,18 +21,20 @@ export type ListedEntry =
     }
   | { readonly type: 'group'; readonly prefix: string; readonly keys: number };
 
-/** Which part of a selection is listed, and how. */
-export interface Bounds {
-  readonly limit?: number;
-  readonly after?: string;
-  readonly from?: string;
-  readonly to?: string;
-  readonly delimiter?: string;
-  readonly reverse?: boolean;
-}
+export const afterFlag = flag('--after <key>', 'start after this key (before it with -r)');
+export const reverseFlag = flag('-r, --reverse', 'the last key first');
+export const boundsFlags = [
+  flag('--limit <n>', 'print at most n keys', parseWholeNumber),
+  afterFlag,
+  flag('--from <key>', 'start at this key').conflicts('after'),
+  flag('--to <key>', 'end before this key'),
+  flag('--delimiter <text>', 'print keys with this text after the prefix as one group'),
+  reverseFlag,
+];
+type Bounds = Partial<OptionsOf<typeof boundsFlags>>;
 
 interface ListRequest extends ReadOptions, RestrictionListener, Bounds {
-  readonly meta?: boolean;
+  readonly meta?: boolean | undefined;
   readonly keysOnly: boolean;
 }
 

@@ -1,31 +1,27 @@
-import {
-  type ConsistencyOptions,
-  consistencyFlags,
-  withReadClient,
-} from '../../arguments/consistency-option.ts';
-import { flag, parseWholeNumber } from '../../arguments/flags.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
 import {
   noneSelected,
   prefixArgument,
   refusePattern,
-  type SelectionOptions,
   selectionFlags,
   selectionOf,
 } from '../key-selection.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
-import { type EntryOutputOptions, printEntries } from './entry-output.ts';
-import { type Bounds, listEntries } from './list-entries.ts';
+import { columnFlags, printEntries } from './entry-output.ts';
+import { boundsFlags, listEntries } from './list-entries.ts';
 
-export interface ListOptions
-  extends ConsistencyOptions,
-    SelectionOptions,
-    EntryOutputOptions,
-    Bounds {}
+const flags = [
+  ...selectionFlags('the same as the argument'),
+  ...columnFlags,
+  ...boundsFlags,
+  ...consistencyFlags,
+  ...recordFlags,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'List keys in byte order, all from one point in time.',
   examples: [
     'mokv list',
@@ -41,20 +37,7 @@ export const command: Declaration = {
   notes: `-o json prints one document on each line, not an array, so that a million keys need no memory.
 Read them with jq .key in place of jq '.[].key'; jq -s makes an array of them.`,
   arguments: [prefixArgument],
-  flags: [
-    ...selectionFlags('the same as the argument'),
-    flag('--keys-only', 'print keys (the default)').conflicts(['values', 'meta']),
-    flag('--values', 'print each key, a tab and its value'),
-    flag('--meta', 'print key, revision, version and expiry between tabs').conflicts('values'),
-    flag('--limit <n>', 'print at most n keys', parseWholeNumber),
-    flag('--after <key>', 'start after this key (before it with -r)'),
-    flag('--from <key>', 'start at this key').conflicts('after'),
-    flag('--to <key>', 'end before this key'),
-    flag('--delimiter <text>', 'print keys with this text after the prefix as one group'),
-    flag('-r, --reverse', 'the last key first'),
-    ...consistencyFlags,
-    ...recordFlags,
-  ],
+  flags,
   formats: recordFormats,
   // One document for each key or, under --delimiter, for each group.
   schema: ({ z, keyValueSchema, rawKeyShape }) => {
@@ -66,9 +49,9 @@ Read them with jq .key in place of jq '.[].key'; jq -s makes an array of them.`,
     return z.union([keyValueSchema.extend(rawKeyShape), groupSchema]);
   },
   action: list,
-};
+});
 
-async function list(run: Run<ListOptions>, argument: string | undefined): Promise<void> {
+async function list(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { stdout, options } = run;
   const selection = selectionOf(argument, options);
   const printed = await withReadClient(run, async (client, read) => {

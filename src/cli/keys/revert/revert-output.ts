@@ -25,7 +25,7 @@ export interface PreparedRevert extends RevertPlan {
 
 /** Explains on stderr where the revert returns to, what it leaves out, and why it changes nothing. */
 export async function printExplanation(
-  run: LocalRun<{ readonly to?: Past }>,
+  run: LocalRun<{ readonly to: Past | undefined }>,
   revert: PreparedRevert,
 ): Promise<void> {
   const { reversal, plan, leftOut, remainder, scope } = revert;

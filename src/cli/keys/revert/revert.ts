@@ -2,19 +2,14 @@ import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { requireAnswer } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
-import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
+import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
 import { checkKey, onlyKey } from '../../arguments/key-argument.ts';
-import { type Past, parsePast } from '../../arguments/past-options.ts';
+import { parsePast } from '../../arguments/past-options.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
-import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { hasCode, reworded } from '../../errors.ts';
-import { type ApplyOptions, applyFlags, applyPlan } from '../files/apply-plan.ts';
-import {
-  type SiblingOptions,
-  siblingError,
-  siblingsFlag,
-  treesOfPrefix,
-} from '../files/sibling-trees.ts';
+import { applyFlags, applyPlan } from '../files/apply-plan.ts';
+import { siblingError, siblingsFlag, treesOfPrefix } from '../files/sibling-trees.ts';
 import { folderHint } from '../folder-hint.ts';
 import { samplesText, selectionOf } from '../key-selection.ts';
 import { hasKey, peek } from '../read-keys.ts';
@@ -32,16 +27,19 @@ import {
 import { planReversal } from './revert-plan.ts';
 import { type Cluster, RevisionLog } from './revision-log.ts';
 import { rewind } from './rewind.ts';
-import { type UndoOptions, undo } from './undo.ts';
+import { undo, undoFlags } from './undo.ts';
 
-interface RevertOptions extends ApplyOptions, SiblingOptions, UndoOptions {
-  readonly prefix?: string | true;
-  readonly to?: Past;
-  readonly force?: boolean;
-  readonly ifRev?: number;
-}
+const flags = [
+  flag('--prefix [prefix]', 'all keys that start with this'),
+  flag('--to <when>', "a revision, or a time: 10m, 14:30 or '2026-01-31 14:30'", parsePast),
+  ...undoFlags,
+  flag('--force', 'discard later changes of these keys, or undo half a rename'),
+  siblingsFlag,
+  ifRevFlag,
+  ...applyFlags,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Put keys back as they were, unless somebody changes them meanwhile.',
   examples: [
     'mokv revert cfg/a',
@@ -54,22 +52,13 @@ export const command: Declaration = {
 It changes only the keys that you name, and skips locks and keys with a lease or TTL.
 Stderr reports what it leaves out.`,
   arguments: [argument('[key]', 'key to put back')],
-  flags: [
-    flag('--prefix [prefix]', 'all keys that start with this'),
-    flag('--to <when>', "a revision, or a time: 10m, 14:30 or '2026-01-31 14:30'", parsePast),
-    flag('--undo <n>', 'undo what revision n has changed', parseWholeNumber).conflicts('to'),
-    flag('--whole', 'also undo the other revisions of the same command').conflicts('to'),
-    flag('--force', 'discard later changes of these keys, or undo half a rename'),
-    siblingsFlag,
-    ifRevFlag,
-    ...applyFlags,
-  ],
+  flags,
   connection: 'transfer',
   schema: revertSchema,
   action: revert,
-};
+});
 
-async function revert(run: Run<RevertOptions>, argument: string | undefined): Promise<void> {
+async function revert(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { options } = run;
   const scope = { ...scopeOf(argument, options), folder: run.folder };
   if (!options.dryRun) requireAnswer(run, 'revert');
@@ -95,7 +84,7 @@ async function revert(run: Run<RevertOptions>, argument: string | undefined): Pr
 async function prepare(
   cluster: Cluster,
   scope: Scope,
-  options: RevertOptions,
+  options: OptionsOf<typeof flags>,
 ): Promise<PreparedRevert> {
   const { to, ifRev, force = false } = options;
   if (scope.key === undefined) await checkReadable(cluster, scope);
@@ -169,7 +158,7 @@ async function existingTrees(
   return [];
 }
 
-function scopeOf(key: string | undefined, options: RevertOptions): Scope {
+function scopeOf(key: string | undefined, options: OptionsOf<typeof flags>): Scope {
   const { prefix, to, force, ifRev } = options;
   if (force && to !== undefined) {
     throw new MokvError('USAGE', '--force cannot be used with --to', {

@@ -4,6 +4,7 @@ import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { count } from '../../../shared/text/quantity.ts';
+import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import { hasCode, reworded } from '../../errors.ts';
 import { readItems } from '../files/read-items.ts';
 import { isInHistory, itemsOf } from './past-items.ts';
@@ -16,10 +17,10 @@ const limits = {
   partGapMs: 30_000,
 } as const;
 
-export interface UndoOptions {
-  readonly undo?: number;
-  readonly whole?: boolean;
-}
+export const undoFlags = [
+  flag('--undo <n>', 'undo what revision n has changed', parseWholeNumber).conflicts('to'),
+  flag('--whole', 'also undo the other revisions of the same command').conflicts('to'),
+];
 
 /** A revision of the action that is undone. */
 interface Anchor {
@@ -31,7 +32,7 @@ interface Anchor {
 export async function undo(
   cluster: Cluster,
   scope: Scope,
-  options: UndoOptions,
+  options: OptionsOf<typeof undoFlags>,
 ): Promise<Reversal> {
   const { anchor, warnings } = await findAnchor(cluster, scope, options);
   const isWhole = options.whole ?? (options.undo ?? scope.key) === undefined;
@@ -58,7 +59,7 @@ export async function undo(
 async function findAnchor(
   cluster: Cluster,
   scope: Scope,
-  { undo: revision, whole }: UndoOptions,
+  { undo: revision, whole }: OptionsOf<typeof undoFlags>,
 ): Promise<Anchor> {
   if (revision === undefined) {
     const log = new RevisionLog(cluster, scope.range);

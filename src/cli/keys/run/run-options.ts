@@ -1,47 +1,18 @@
 import { constants } from 'node:os';
 import { dirname } from 'node:path/posix';
-import { InvalidArgumentError, type Option } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import {
   durationOption,
   flag,
+  type OptionsOf,
   parseDuration,
   parseDurationOrZero,
   parseWholeNumber,
   repeatable,
 } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
-
-/** Durations are in milliseconds. */
-export interface RunOptions {
-  readonly prefix?: readonly string[];
-  readonly allowEmpty?: boolean;
-  readonly cache?: string;
-  readonly dir?: string;
-  readonly template?: readonly string[];
-  readonly env?: boolean;
-  readonly keepNames?: boolean;
-  readonly allowVar?: readonly string[];
-  readonly skipVar?: readonly string[];
-  readonly withholdCredentials?: boolean;
-  readonly mode?: number;
-  readonly validate?: string;
-  readonly signal?: NodeJS.Signals;
-  readonly reload?: string;
-  readonly once?: boolean;
-  readonly settle: number;
-  readonly grace: number;
-  readonly register?: string;
-  readonly value?: string;
-  readonly check?: string;
-  readonly checkFailures?: number;
-  readonly ttl: number;
-  readonly rolling?: string;
-  readonly drain?: number;
-  readonly minUptime?: number;
-  readonly startTimeout?: number;
-}
 
 /** Not defaults of the flags, so that a flag without --rolling can be rejected. */
 export function rolloutTimes({
@@ -56,7 +27,7 @@ export function rolloutTimes({
   return { drain, minUptime, startTimeout };
 }
 
-export const runFlags: readonly Option[] = Object.entries({
+export const runFlags = Object.entries({
   'Keys:': [
     flag('--prefix <prefix>', 'the keys; of several prefixes the last one wins', repeatable),
     flag('--allow-empty', 'continue if there are no keys, or a prefix loses all of them'),
@@ -127,14 +98,21 @@ export const runFlags: readonly Option[] = Object.entries({
   ],
 }).flatMap(([heading, flags]) => flags.map((one) => one.helpGroup(heading)));
 
+/** Durations are in milliseconds. */
+export type RunOptions = OptionsOf<typeof runFlags>;
+
 function parseMode(text: string): number {
   if (/^0?[4-7][0-7]{2}$/.test(text)) return Number.parseInt(text, 8);
   throw new InvalidArgumentError('It must be a mode that lets the owner read, such as 640.');
 }
 
-function parseSignal(text: string): string {
+function isSignal(name: string): name is NodeJS.Signals {
+  return name in constants.signals;
+}
+
+function parseSignal(text: string): NodeJS.Signals {
   const name = text.toUpperCase().replace(/^(SIG)?/, 'SIG');
-  if (name in constants.signals) return name;
+  if (isSignal(name)) return name;
   throw new InvalidArgumentError('It must be the name of a signal, such as HUP or USR1.');
 }
 

@@ -1,7 +1,7 @@
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { noteTakenFlags } from '../../arguments/program-words.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { messageLines } from '../../output/output.ts';
 import { Launcher } from '../../programs/launcher.ts';
@@ -11,7 +11,7 @@ import { checkOptions, type RunOptions, runFlags } from './run-options.ts';
 import { Supervisor } from './supervisor.ts';
 import { readTemplates } from './templates/template-files.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Give a program its keys as variables or files, and keep them current.',
   examples: [
     'mokv run --prefix config/api/ -- ./app',
@@ -35,7 +35,7 @@ Anyone with write access to the prefix controls the program.`,
   connection: 'transfer',
   timeout: '5s',
   action: runWithKeys,
-};
+});
 
 async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void> {
   const { options } = run;

@@ -1,39 +1,25 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument, flag } from '../../arguments/flags.ts';
+import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
-import { doneText, ifRevFlag } from '../../arguments/write-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { doneText } from '../../arguments/write-options.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { hasCode, reworded } from '../../errors.ts';
 import { printNote, printResult } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
-import { applyFlags } from '../files/apply-plan.ts';
 import { outcomeSchema } from '../files/plan-output.ts';
-import { replaceListsFlag } from '../files/stored-lists.ts';
-import { refuseTreeFlags, treeFlags } from '../files/two-trees.ts';
+import { refuseTreeFlags } from '../files/two-trees.ts';
 import { folderHint } from '../folder-hint.ts';
 import { keyToPaste } from '../key-to-paste.ts';
 import { type Move, moveKey } from './move-key.ts';
-import { copyTree, type MoveTreeOptions, renameTree } from './move-tree.ts';
-
-interface MoveOptions extends MoveTreeOptions {
-  readonly ifRev?: number;
-}
-
-const moveFlags = [
-  flag('--overwrite', 'replace a key that has the new name'),
-  ifRevFlag,
-  ...treeFlags,
-  replaceListsFlag,
-  ...applyFlags,
-];
+import { copyFlags, copyTree, type MoveOptions, renameFlags, renameTree } from './move-tree.ts';
 
 const treeHelp = `With -r it prints a plan, asks before it replaces or deletes, and fails if somebody changes one of
 those keys meanwhile. The plan says if it takes more than one revision. Keys of leases stay as they
 are. --timeout then limits only the time without progress.`;
 
-export const copyCommand: Declaration = {
+export const copyCommand = defineCommand({
   sentence: 'Give another key the value of a key, in one transaction.',
   examples: [
     'mokv copy cfg/a cfg/a.old',
@@ -44,17 +30,12 @@ export const copyCommand: Declaration = {
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   notes: treeHelp,
   arguments: [argument('<key>', 'key to copy'), argument('<new-key>', 'the new name')],
-  flags: [
-    flag('--keep-ttl', 'the copy ends when the key does, by its time or its lease'),
-    ...moveFlags,
-    flag('--prune', 'with -r: delete the keys that only the second prefix has'),
-  ],
+  flags: copyFlags,
   schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
-  action: (run: Run<MoveOptions>, from: string, to: string) =>
-    move(run, { from, to, keepsSource: true }),
-};
+  action: (run, from: string, to: string) => move(run, { from, to, keepsSource: true }),
+});
 
-export const renameCommand: Declaration = {
+export const renameCommand = defineCommand({
   sentence: 'Give a key another name, in one transaction; it keeps its time to live and its lease.',
   examples: [
     'mokv rename cfg/a cfg/b',
@@ -64,11 +45,10 @@ export const renameCommand: Declaration = {
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   notes: treeHelp,
   arguments: [argument('<key>', 'key to rename'), argument('<new-key>', 'the new name')],
-  flags: moveFlags,
+  flags: renameFlags,
   schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
-  action: (run: Run<MoveOptions>, from: string, to: string) =>
-    move(run, { from, to, keepsSource: false }),
-};
+  action: (run, from: string, to: string) => move(run, { from, to, keepsSource: false }),
+});
 
 function movedSchema({ z, keySchema, revisionSchema }: SchemaParts) {
   return z.object({

@@ -4,10 +4,12 @@ import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
+import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
 import {
   doneText,
-  type RequestIdOptions,
+  ifRevFlag,
+  requestIdFlag,
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
@@ -17,12 +19,13 @@ import { folderHint, mayBeFolders, showsHints } from '../folder-hint.ts';
 import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
 import { withDoneCount } from './change-selected.ts';
 
-export interface DeleteKeysOptions extends RequestIdOptions {
-  readonly ifRev?: number;
-  readonly mustExist?: boolean;
-  readonly ifExists?: boolean;
-  readonly dryRun?: boolean;
-}
+export const deleteKeysFlags = [
+  ifRevFlag,
+  flag('--must-exist', 'fail when there is nothing to delete'),
+  flag('--if-exists', 'say nothing of absent keys, even with a * in them').conflicts('mustExist'),
+  flag('--dry-run', 'only say how many keys it would delete'),
+  requestIdFlag,
+];
 
 interface Deletions {
   readonly deleted: number;
@@ -32,7 +35,7 @@ interface Deletions {
 
 /** Deletes the given keys, one after the other, and says how many of them there were. */
 export async function deleteKeys(
-  run: Run<DeleteKeysOptions>,
+  run: Run<typeof deleteKeysFlags>,
   keys: readonly string[],
 ): Promise<void> {
   const { options } = run;
@@ -66,7 +69,7 @@ export async function deleteKeys(
 }
 
 /** Prints what was done or, under --dry-run, what would be. */
-export function printDeleted(run: Run<DeleteKeysOptions>, deleted: number, done: Result) {
+export function printDeleted(run: Run<typeof deleteKeysFlags>, deleted: number, done: Result) {
   if (!run.options.dryRun) return printResult(run, done);
   const text = `would delete ${count(deleted, 'key')}`;
   return printResult(run, { text, record: { ...done.record, dry_run: true } });
@@ -74,7 +77,7 @@ export function printDeleted(run: Run<DeleteKeysOptions>, deleted: number, done:
 
 /** Throws USAGE before anything is deleted. Flags that say what an absent key means leave no doubt. */
 async function refusePatterns(
-  run: Run<DeleteKeysOptions>,
+  run: Run<typeof deleteKeysFlags>,
   client: KvClient,
   keys: readonly string[],
   call: CallOptions,
@@ -94,7 +97,7 @@ async function refusePatterns(
 }
 
 async function deleteEach(
-  run: Run<DeleteKeysOptions>,
+  run: Run<typeof deleteKeysFlags>,
   client: KvClient,
   keys: readonly string[],
   call: CallOptions,
@@ -126,7 +129,7 @@ async function deleteKey(
   client: KvClient,
   key: string,
   call: CallOptions,
-  { dryRun, ifRev, requestId }: DeleteKeysOptions,
+  { dryRun, ifRev, requestId }: OptionsOf<typeof deleteKeysFlags>,
 ): Promise<Omit<DeleteResult, 'previous'>> {
   if (!dryRun)
     return client.delete(key, { ...call, condition: revisionCondition(ifRev), requestId });

@@ -2,24 +2,18 @@ import type { DeleteRangeResult, KeyRange } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { escapePattern, literalPrefix } from '../../../shared/keys/key-pattern.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import {
-  type ConfirmOptions,
-  confirm,
-  confirmFlags,
-  requireAnswer,
-} from '../../arguments/confirm.ts';
+import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { checkKey, rangeText, underPrefix } from '../../arguments/key-argument.ts';
-import { ifRevFlag, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { noteFlag } from '../../arguments/write-options.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
 import { treeOf } from '../files/two-trees.ts';
 import {
   matchFlags,
   noneSelected,
   type Selection,
-  type SelectionOptions,
   samplesMax,
   samplesText,
   selectionOf,
@@ -27,15 +21,32 @@ import {
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { slashHint } from '../slash-hint.ts';
 import { changeSelected } from './change-selected.ts';
-import { type DeleteKeysOptions, deleteKeys, printDeleted } from './delete-keys.ts';
+import { deleteKeys, deleteKeysFlags, printDeleted } from './delete-keys.ts';
 
-interface DeleteOptions extends DeleteKeysOptions, SelectionOptions, ConfirmOptions {
-  readonly recursive?: boolean;
-  readonly range?: boolean;
-  readonly all?: boolean;
-}
+const flags = [
+  flag('-r, --recursive', 'the arguments are folders: delete all their keys').conflicts([
+    'prefix',
+    'match',
+    'range',
+    'all',
+    'ifRev',
+  ]),
+  flag('--prefix <prefix>', 'all keys that start with this, at one revision').conflicts([
+    'range',
+    'all',
+  ]),
+  ...matchFlags,
+  flag('--range', 'all keys from the first one given, before the second').conflicts([
+    'all',
+    'match',
+  ]),
+  flag('--all', 'all keys of the cluster').conflicts('match'),
+  ...deleteKeysFlags,
+  ...confirmFlags,
+  noteFlag,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Delete keys, and say how many there were; one that is absent is no failure.',
   examples: [
     'mokv delete cfg/a',
@@ -48,32 +59,7 @@ export const command: Declaration = {
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   arguments: [argument('[keys...]', 'keys to delete, one after the other')],
-  flags: [
-    flag('-r, --recursive', 'the arguments are folders: delete all their keys').conflicts([
-      'prefix',
-      'match',
-      'range',
-      'all',
-      'ifRev',
-    ]),
-    flag('--prefix <prefix>', 'all keys that start with this, at one revision').conflicts([
-      'range',
-      'all',
-    ]),
-    ...matchFlags,
-    flag('--range', 'all keys from the first one given, before the second').conflicts([
-      'all',
-      'match',
-    ]),
-    flag('--all', 'all keys of the cluster').conflicts('match'),
-    ifRevFlag,
-    flag('--must-exist', 'fail when there is nothing to delete'),
-    flag('--if-exists', 'say nothing of absent keys, even with a * in them').conflicts('mustExist'),
-    flag('--dry-run', 'only say how many keys it would delete'),
-    requestIdFlag,
-    ...confirmFlags,
-    noteFlag,
-  ],
+  flags,
   schema: ({ z, keySchema, revisionSchema }) =>
     z.object({
       keys: z.array(keySchema).optional().describe('those that were named'),
@@ -82,9 +68,9 @@ export const command: Declaration = {
       dry_run: z.literal(true).optional().describe('nothing was deleted'),
     }),
   action: deleteChosen,
-};
+});
 
-async function deleteChosen(run: Run<DeleteOptions>, keys: readonly string[]): Promise<void> {
+async function deleteChosen(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   for (const key of keys) checkKey(key);
   const { prefix, match, range, all } = run.options;
   const selection = selectionOf(undefined, run.options);
@@ -108,7 +94,7 @@ async function deleteChosen(run: Run<DeleteOptions>, keys: readonly string[]): P
   return deleteSelected(run, selection);
 }
 
-async function deleteNamed(run: Run<DeleteOptions>, keys: readonly string[]): Promise<void> {
+async function deleteNamed(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   if (keys.length === 0)
     throw usageError('there is nothing to delete: no key, --prefix, --match, --range or --all');
   const isForOne = run.options.ifRev !== undefined || run.options.requestId !== undefined;
@@ -117,7 +103,7 @@ async function deleteNamed(run: Run<DeleteOptions>, keys: readonly string[]): Pr
 }
 
 /** Each folder is deleted at one revision, after its own question. */
-async function deleteFolders(run: Run<DeleteOptions>, names: readonly string[]): Promise<void> {
+async function deleteFolders(run: Run<typeof flags>, names: readonly string[]): Promise<void> {
   if (names.length === 0) throw usageError('missing argument: -r needs a folder');
   if (run.options.requestId !== undefined && names.length > 1)
     throw usageError('--request-id is for one folder');
@@ -132,7 +118,7 @@ function usageError(message: string): MokvError {
 }
 
 /** Deletes a selection, and says how many keys it had. */
-async function deleteSelected(run: Run<DeleteOptions>, selection: Selection): Promise<void> {
+async function deleteSelected(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const { dryRun, mustExist, ifExists } = run.options;
   if (!dryRun) requireAnswer(run, 'deleting a range');
   const range = asRange(selection);
@@ -152,7 +138,7 @@ async function deleteSelected(run: Run<DeleteOptions>, selection: Selection): Pr
 
 /** A server refuses to delete very many keys at once if they keep their versions. */
 async function deleteInParts(
-  run: Run<DeleteOptions>,
+  run: Run<typeof flags>,
   selection: Selection,
   error: unknown,
 ): Promise<DeleteRangeResult> {
@@ -172,7 +158,7 @@ function asRange({ range, matching }: Selection): KeyRange | undefined {
 }
 
 async function deleteMatching(
-  run: Run<DeleteOptions>,
+  run: Run<typeof flags>,
   selection: Selection,
 ): Promise<DeleteRangeResult> {
   if (run.options.requestId !== undefined) {
@@ -198,7 +184,7 @@ async function deleteMatching(
 }
 
 /** Deletes a range at one revision. The user confirms the number of keys first. */
-async function deleteRange(run: Run<DeleteOptions>, range: KeyRange): Promise<DeleteRangeResult> {
+async function deleteRange(run: Run<typeof flags>, range: KeyRange): Promise<DeleteRangeResult> {
   const { dryRun, yes, requestId } = run.options;
   // With --yes there is no question, and so no need to count the keys first.
   if (dryRun || !yes) {
@@ -210,7 +196,7 @@ async function deleteRange(run: Run<DeleteOptions>, range: KeyRange): Promise<De
   return withClient(run, (client, call) => client.deleteRange(range, { ...call, requestId }));
 }
 
-function previewRange(run: Run<DeleteOptions>, range: KeyRange) {
+function previewRange(run: Run<typeof flags>, range: KeyRange) {
   return withClient(run, async (client, call) => {
     const { deleted, revision } = await client.deleteRange(range, { ...call, dryRun: true });
     const { entries } = await client.range(range, { ...call, limit: samplesMax, keysOnly: true });

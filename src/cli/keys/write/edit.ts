@@ -12,7 +12,7 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { doneText, noteFlag } from '../../arguments/write-options.ts';
-import type { CommandContext, Declaration, Run } from '../../command-context.ts';
+import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
 import { reworded } from '../../errors.ts';
 import { messageLines, printNote, printResult, printWarning, write } from '../../output/output.ts';
 import { runChild } from '../../programs/run-child.ts';
@@ -20,7 +20,7 @@ import { takingCtrlC } from '../../programs/take-signal.ts';
 import { folderHint } from '../folder-hint.ts';
 import { isAttended } from '../key-selection.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Change a value in an editor; saved only when nobody else changed it meanwhile.',
   examples: ['mokv edit cfg/a', 'EDITOR=nano mokv edit cfg/a'],
   exitCodes: [0, 1, 2, 4, 5, 6, 7],
@@ -32,8 +32,8 @@ export const command: Declaration = {
       rev: revisionSchema,
       created: z.boolean().describe('it did not exist before'),
     }),
-  action: (run: Run, key: string) => editKey(run, checkKey(key)),
-};
+  action: (run, key: string) => editKey(run, checkKey(key)),
+});
 
 /** Opens a copy of the value in an editor, and writes it back if nobody else changed the key. */
 async function editKey(run: Run, key: string): Promise<void> {

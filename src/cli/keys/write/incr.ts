@@ -1,16 +1,11 @@
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
-import {
-  incrementOf,
-  noteFlag,
-  type RequestIdOptions,
-  requestIdFlag,
-} from '../../arguments/write-options.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { incrementOf, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Add to the number in a key, and print the sum.',
   examples: ['mokv incr builds', 'mokv incr stock/7 -3', 'mokv incr builds --request-id job-42'],
   exitCodes: [0, 2, 4, 5, 6, 7],
@@ -29,10 +24,10 @@ value or the sum is no whole number of 64 bits, the exit code is 4.`,
       created: z.boolean().describe('it did not exist before'),
     }),
   action: incr,
-};
+});
 
 async function incr(
-  run: Run<RequestIdOptions>,
+  run: Run<typeof requestIdFlag>,
   key: string,
   number: string | undefined,
 ): Promise<void> {

@@ -5,32 +5,43 @@ import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { requireAnswer } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
+import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
+import { ifRevFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { messageLines, write } from '../../output/output.ts';
-import { type ApplyOptions, applyPlan } from '../files/apply-plan.ts';
+import { applyFlags, applyPlan } from '../files/apply-plan.ts';
 import { inferLists, listsAround } from '../files/list-items.ts';
 import { type Plan, type PlannedChange, planPruning, type Values } from '../files/plan.ts';
 import { countsOf } from '../files/plan-output.ts';
 import { readAllItems } from '../files/read-items.ts';
 import { expiring, warnOfKeys, withoutLeased } from '../files/read-tree.ts';
-import { mixedItemsError } from '../files/stored-lists.ts';
-import { keyIn, readTree, type Tree, type TreeOptions, treeOf } from '../files/two-trees.ts';
+import { mixedItemsError, replaceListsFlag } from '../files/stored-lists.ts';
+import { keyIn, readTree, type Tree, treeFlags, treeOf } from '../files/two-trees.ts';
 import { samplesText } from '../key-selection.ts';
 import { noTimeLeft } from './move-key.ts';
 
-export interface MoveTreeOptions extends TreeOptions, ApplyOptions {
-  readonly overwrite?: boolean;
-  readonly keepTtl?: boolean;
-  readonly prune?: boolean;
-  readonly replaceLists?: boolean;
-}
+export const renameFlags = [
+  flag('--overwrite', 'replace a key that has the new name'),
+  ifRevFlag,
+  ...treeFlags,
+  replaceListsFlag,
+  ...applyFlags,
+];
 
-type Side = Tree<MoveTreeOptions>;
+export const copyFlags = [
+  flag('--keep-ttl', 'the copy ends when the key does, by its time or its lease'),
+  ...renameFlags,
+  flag('--prune', 'with -r: delete the keys that only the second prefix has'),
+];
+
+export type MoveOptions = OptionsOf<typeof renameFlags> & Partial<OptionsOf<typeof copyFlags>>;
+
+type Side = Tree<MoveOptions>;
 
 /** Copies the keys as they were when the plan was made. */
-export async function copyTree(run: Run<MoveTreeOptions>, from: string, to: string): Promise<void> {
+export async function copyTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
   const { overwrite, prune, replaceLists, keepTtl, dryRun } = run.options;
   const { source, target } = await sidesOf(run, from, to);
   const asksFor =
@@ -48,11 +59,7 @@ export async function copyTree(run: Run<MoveTreeOptions>, from: string, to: stri
 }
 
 /** All new keys are written before the first old one goes, so one of the trees is whole wherever it stops. */
-export async function renameTree(
-  run: Run<MoveTreeOptions>,
-  from: string,
-  to: string,
-): Promise<void> {
+export async function renameTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
   const { dryRun, fromContext, toContext } = run.options;
   const { source, target } = await sidesOf(run, from, to);
   if (!dryRun) requireAnswer(run, 'rename -r');
@@ -71,7 +78,7 @@ export async function renameTree(
 }
 
 async function sidesOf(
-  run: Run<MoveTreeOptions>,
+  run: Run<MoveOptions>,
   from: string,
   to: string,
 ): Promise<{ readonly source: Side; readonly target: Side }> {

@@ -5,36 +5,43 @@ import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument, flag, parseTtl, parseWholeNumber } from '../../arguments/flags.ts';
+import {
+  argument,
+  flag,
+  type OptionsOf,
+  parseTtl,
+  parseWholeNumber,
+} from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 import { readValue } from '../../arguments/read-input.ts';
 import {
   doneText,
   ifRevFlag,
   noteFlag,
-  type RequestIdOptions,
   requestIdFlag,
   revisionCondition,
 } from '../../arguments/write-options.ts';
-import type { CommandContext, Declaration, Run } from '../../command-context.ts';
+import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
 import { isJson, printNote, printResult, printWarning } from '../../output/output.ts';
 import { printValue } from '../../output/value-output.ts';
 import { isAttended } from '../key-selection.ts';
 import { type Place, pathHere } from '../key-to-paste.ts';
 import { twinKeyHint } from '../slash-hint.ts';
 
-interface SetOptions extends RequestIdOptions {
-  readonly base64?: boolean;
-  readonly ttl?: number;
-  readonly keepTtl?: boolean;
-  readonly lease?: number;
-  readonly ifAbsent?: boolean;
-  readonly ifRev?: number;
-  readonly ifValue?: string;
-  readonly prev?: boolean;
-}
+const flags = [
+  flag('--base64', 'the value is given as Base64'),
+  flag('--ttl <duration>', 'the key ends after this time, e.g. 30s or 7d', parseTtl),
+  flag('--keep-ttl', 'the key ends when it would have ended').conflicts(['ttl', 'lease']),
+  flag('--lease <lease>', "the key ends with this lease; see 'mokv lease'", parseWholeNumber),
+  flag('--if-absent', 'only when the key does not exist').conflicts(['ifRev', 'ifValue']),
+  ifRevFlag,
+  flag('--if-value <value>', 'only when the key has this value').conflicts('ifRev'),
+  flag('--prev', 'print the value that was there before, byte for byte'),
+  requestIdFlag,
+  noteFlag,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Write a key; done when a majority of the servers has it on disk.',
   examples: [
     'mokv set cfg/a 1',
@@ -52,18 +59,7 @@ export const command: Declaration = {
     argument('<key>', 'key to write'),
     argument('[value]', 'the value; - or none: stdin, @file: a file, @@x: the text @x'),
   ],
-  flags: [
-    flag('--base64', 'the value is given as Base64'),
-    flag('--ttl <duration>', 'the key ends after this time, e.g. 30s or 7d', parseTtl),
-    flag('--keep-ttl', 'the key ends when it would have ended').conflicts(['ttl', 'lease']),
-    flag('--lease <lease>', "the key ends with this lease; see 'mokv lease'", parseWholeNumber),
-    flag('--if-absent', 'only when the key does not exist').conflicts(['ifRev', 'ifValue']),
-    ifRevFlag,
-    flag('--if-value <value>', 'only when the key has this value').conflicts('ifRev'),
-    flag('--prev', 'print the value that was there before, byte for byte'),
-    requestIdFlag,
-    noteFlag,
-  ],
+  flags,
   schema: ({ z, keySchema, metaShape, revisionSchema, valueShape }) =>
     z.object({
       key: keySchema,
@@ -75,9 +71,9 @@ export const command: Declaration = {
         .describe('under --prev, what was there before'),
     }),
   action: set,
-};
+});
 
-async function set(run: Run<SetOptions>, key: string, typed: string | undefined): Promise<void> {
+async function set(run: Run<typeof flags>, key: string, typed: string | undefined): Promise<void> {
   const { options } = run;
   checkKey(key);
   if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValue(run, key);
@@ -119,7 +115,7 @@ async function set(run: Run<SetOptions>, key: string, typed: string | undefined)
 }
 
 async function warnOfTwin(
-  run: Run<SetOptions>,
+  run: Run<typeof flags>,
   key: string,
   { created }: SetResult,
 ): Promise<void> {
@@ -149,14 +145,14 @@ function noValue(place: Place, key: string): MokvError {
   });
 }
 
-function conditionOf({ ifAbsent, ifRev, ifValue }: SetOptions): Condition | undefined {
+function conditionOf({ ifAbsent, ifRev, ifValue }: OptionsOf<typeof flags>): Condition | undefined {
   if (ifAbsent) return { type: 'absent' };
   if (ifValue === undefined) return revisionCondition(ifRev);
   return { type: 'value', value: Buffer.from(checkText('the value', ifValue)) };
 }
 
 async function print(
-  run: Run<SetOptions>,
+  run: Run<typeof flags>,
   key: string,
   { revision, created, previous }: SetResult,
 ): Promise<void> {

@@ -3,18 +3,17 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count, formatTtl } from '../../../shared/text/quantity.ts';
 import { plain } from '../../../terminal/styled-text.ts';
-import { type ConfirmOptions, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
+import { confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../../arguments/flags.ts';
 import {
   doneText,
   ifRevFlag,
   noteFlag,
-  type RequestIdOptions,
   requestIdFlag,
   revisionCondition,
 } from '../../arguments/write-options.ts';
-import type { Declaration, OutputOptions, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { printData, printNote, printResult } from '../../output/output.ts';
 import { folderHint } from '../folder-hint.ts';
@@ -22,20 +21,27 @@ import {
   keysNotFound,
   noneSelected,
   type Selection,
-  type SelectionOptions,
   selectionFlags,
   selectionInsteadOf,
 } from '../key-selection.ts';
 import { RecordPrinter } from '../record-printer.ts';
 import { changeSelected } from './change-selected.ts';
 
-interface TtlOptions extends OutputOptions, SelectionOptions, ConfirmOptions, RequestIdOptions {
-  readonly set?: number;
-  readonly clear?: boolean;
-  readonly ifRev?: number;
-}
+const flags = [
+  ...selectionFlags('all keys that start with this'),
+  flag(
+    '--set <duration>',
+    'let it end after this time, e.g. 30s or 7d, or before with its lease',
+    parseTtl,
+  ),
+  flag('--clear', 'let it stay, and take it from its lease').conflicts('set'),
+  ifRevFlag,
+  requestIdFlag,
+  ...confirmFlags,
+  noteFlag,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Print how long a key stays, in whole seconds or "never", or change that.',
   examples: [
     'mokv ttl session/7',
@@ -46,19 +52,7 @@ export const command: Declaration = {
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   arguments: [argument('[key]', 'key to look at')],
-  flags: [
-    ...selectionFlags('all keys that start with this'),
-    flag(
-      '--set <duration>',
-      'let it end after this time, e.g. 30s or 7d, or before with its lease',
-      parseTtl,
-    ),
-    flag('--clear', 'let it stay, and take it from its lease').conflicts('set'),
-    ifRevFlag,
-    requestIdFlag,
-    ...confirmFlags,
-    noteFlag,
-  ],
+  flags,
   // One document for each key, or one for the change of several.
   schema: ({ z, keySchema, revisionSchema, unixMs }) =>
     z.object({
@@ -75,9 +69,9 @@ export const command: Declaration = {
       lease_id: z.string().optional().describe('the lease that it ends with'),
     }),
   action: ttl,
-};
+});
 
-async function ttl(run: Run<TtlOptions>, key: string | undefined): Promise<void> {
+async function ttl(run: Run<typeof flags>, key: string | undefined): Promise<void> {
   const { options } = run;
   const selection = selectionInsteadOf(key === undefined ? [] : [key], options);
   const ttlMs = options.clear ? 0 : options.set;
@@ -90,7 +84,7 @@ async function ttl(run: Run<TtlOptions>, key: string | undefined): Promise<void>
   return ttlMs === undefined ? showSelected(run, selection) : changeAll(run, selection, ttlMs);
 }
 
-async function change(run: Run<TtlOptions>, key: string, ttlMs: number): Promise<void> {
+async function change(run: Run<typeof flags>, key: string, ttlMs: number): Promise<void> {
   const { ifRev, requestId } = run.options;
   const write = { condition: revisionCondition(ifRev), requestId };
   const { revision, expiresAtMs, remainingMs } = await withClient(run, (client, call) =>
@@ -103,7 +97,7 @@ async function change(run: Run<TtlOptions>, key: string, ttlMs: number): Promise
 }
 
 async function notFound(
-  run: Run<TtlOptions>,
+  run: Run<typeof flags>,
   client: KvClient,
   call: CallOptions,
   key: string,
@@ -118,7 +112,11 @@ async function notFound(
   return keysNotFound(run, 'ttl', [key], hint);
 }
 
-async function changeAll(run: Run<TtlOptions>, selection: Selection, ttlMs: number): Promise<void> {
+async function changeAll(
+  run: Run<typeof flags>,
+  selection: Selection,
+  ttlMs: number,
+): Promise<void> {
   if (selection.range.prefix === undefined && selection.matching.match === undefined) {
     throw new MokvError('USAGE', 'the prefix is empty: every key starts with it', {
       hint: "to change all keys say --match '*'",
@@ -137,7 +135,7 @@ async function changeAll(run: Run<TtlOptions>, selection: Selection, ttlMs: numb
   await printResult(run, { text, record: { changed, rev: revision } });
 }
 
-async function show(run: Run<TtlOptions>, key: string): Promise<void> {
+async function show(run: Run<typeof flags>, key: string): Promise<void> {
   const [item, leases] = await withClient(run, async (client, call) => {
     const found = await client.find(key, call);
     if (found === undefined) throw await notFound(run, client, call, key);
@@ -156,7 +154,7 @@ async function show(run: Run<TtlOptions>, key: string): Promise<void> {
   }
 }
 
-async function showSelected(run: Run<TtlOptions>, selection: Selection): Promise<void> {
+async function showSelected(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const printer = new RecordPrinter(run);
   let leases: LeaseTimes | undefined;
   await withClient(run, async (client, call) => {

@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import type { Option } from 'commander';
 import { createAuthority, type Identity, issueIdentity } from '../../../pki/authority.ts';
 import {
   authorityBase,
@@ -14,12 +13,11 @@ import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { anyServerName, nodeNameOfHost } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { argument, flag } from '../../arguments/flags.ts';
-import type { GroupDeclaration, LocalRun } from '../../command-context.ts';
+import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
+import { defineCommand, type GroupDeclaration, type LocalRun } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import {
-  type CertOptions,
   daysFlag,
   directoryOf,
   dirFlag,
@@ -39,6 +37,25 @@ import { rotateCaCommand } from './rotate-ca.ts';
 
 const forceFlag = flag('--force', 'replace what is there, which stays beside it as .old');
 
+const initFlags = [
+  dirFlag,
+  hostFlag,
+  flag('--node-name <name>', "node that peer.pem is for (by default this machine's name)"),
+  profilesFlag,
+];
+
+const caFlags = [dirFlag, forceFlag, profilesFlag];
+
+const peerFlags = [
+  dirFlag,
+  hostFlag,
+  flag(
+    '--hosts-from <file>',
+    'add the names of this certificate; nodes of mökv expect those of their server.pem',
+  ),
+  ...issueFlags('<node>-peer'),
+];
+
 export const command: GroupDeclaration = {
   sentence: 'Make and inspect the certificates of nodes and users.',
   examples: [
@@ -51,63 +68,49 @@ export const command: GroupDeclaration = {
     'mokv cert revoke alice-client.pem',
   ],
   subcommands: {
-    init: {
+    init: defineCommand({
       sentence: 'Create the CA, certificates, ACL and gossip key of a first node.',
       examples: [
         'mokv cert init',
         'mokv cert init --host node1.example.com,10.0.0.1 --node-name n1',
       ],
       exitCodes: [0, 2],
-      flags: [
-        dirFlag,
-        hostFlag,
-        flag('--node-name <name>', "node that peer.pem is for (by default this machine's name)"),
-        profilesFlag,
-      ],
+      flags: initFlags,
       connection: 'none',
       schema: filesSchema,
       action: initDirectory,
-    },
+    }),
     node: nodeCommand,
     kubernetes: kubernetesCommand,
-    ca: {
+    ca: defineCommand({
       sentence: 'Make a certificate authority: ca.pem and ca-key.pem.',
       examples: ['mokv cert ca --dir ./certs'],
       exitCodes: [0, 2, 4],
-      flags: [dirFlag, forceFlag, profilesFlag],
+      flags: caFlags,
       connection: 'none',
       schema: filesSchema,
       action: makeAuthorityFiles,
-    },
-    server: {
+    }),
+    server: defineCommand({
       sentence: 'Make a certificate that a node shows to clients.',
       examples: ['mokv cert server --host node1.example.com,10.0.0.1 --force'],
       exitCodes: [0, 2, 4],
       flags: [dirFlag, hostFlag, ...issueFlags('server')],
       connection: 'none',
       schema: filesSchema,
-      action: (run: LocalRun<IssueOptions>) =>
-        issueFiles(run, 'server', { type: 'server', hosts: run.options.host ?? [] }),
-    },
-    peer: {
+      action: (run) => issueFiles(run, 'server', { type: 'server', hosts: run.options.host ?? [] }),
+    }),
+    peer: defineCommand({
       sentence: 'Make a certificate that identifies a node to other nodes.',
       examples: ['mokv cert peer n2 --host 10.0.0.2', 'mokv cert peer n1 --name peer --force'],
       exitCodes: [0, 2, 4],
       arguments: [argument('<node>', 'name of the node')],
-      flags: [
-        dirFlag,
-        hostFlag,
-        flag(
-          '--hosts-from <file>',
-          'add the names of this certificate; nodes of mökv expect those of their server.pem',
-        ),
-        ...issueFlags('<node>-peer'),
-      ],
+      flags: peerFlags,
       connection: 'none',
       schema: filesSchema,
       action: issuePeerFiles,
-    },
-    client: {
+    }),
+    client: defineCommand({
       sentence: 'Issue a user certificate; the access rules decide its permissions.',
       examples: ['mokv cert client alice'],
       exitCodes: [0, 2, 4],
@@ -115,9 +118,8 @@ export const command: GroupDeclaration = {
       flags: [dirFlag, ...issueFlags('<user>-client')],
       connection: 'none',
       schema: filesSchema,
-      action: (run: LocalRun<IssueOptions>, user: string) =>
-        issueFiles(run, `${user}-client`, { type: 'client', user }),
-    },
+      action: (run, user: string) => issueFiles(run, `${user}-client`, { type: 'client', user }),
+    }),
     inspect: inspectCommand,
     expiry: expiryCommand,
     renew: renewCommand,
@@ -126,7 +128,7 @@ export const command: GroupDeclaration = {
   },
 };
 
-function issueFlags(base: string): Option[] {
+function issueFlags(base: string) {
   const nameFlag = flag(
     '--name <name>',
     `files are <name>.pem and <name>-key.pem (default: ${base})`,
@@ -134,13 +136,11 @@ function issueFlags(base: string): Option[] {
   return [nameFlag, daysFlag(), forceFlag, profilesFlag];
 }
 
-interface IssueOptions extends CertOptions {
-  readonly nodeName?: string;
-  readonly hostsFrom?: string;
-  readonly name?: string;
-}
+/** A client certificate has no hosts. */
+type IssueOptions = OptionsOf<typeof dirFlag | ReturnType<typeof issueFlags>> &
+  Partial<OptionsOf<typeof hostFlag>>;
 
-async function initDirectory(run: LocalRun<IssueOptions>): Promise<void> {
+async function initDirectory(run: LocalRun<typeof initFlags>): Promise<void> {
   const files = await makeIdentitySet({
     directory: directoryOf(run),
     nodeId: run.options.nodeName ?? nodeNameOfHost(hostname()),
@@ -151,7 +151,7 @@ async function initDirectory(run: LocalRun<IssueOptions>): Promise<void> {
   await printFiles(run, files);
 }
 
-async function makeAuthorityFiles(run: LocalRun<IssueOptions>): Promise<void> {
+async function makeAuthorityFiles(run: LocalRun<typeof caFlags>): Promise<void> {
   const directory = directoryOf(run);
   const profiles = await profilesOf(run.options);
   const created = await createAuthority(profiles.ca, new Date());
@@ -161,7 +161,7 @@ async function makeAuthorityFiles(run: LocalRun<IssueOptions>): Promise<void> {
   await printFiles(run, { made, kept: [] });
 }
 
-async function issuePeerFiles(run: LocalRun<IssueOptions>, nodeId: string): Promise<void> {
+async function issuePeerFiles(run: LocalRun<typeof peerFlags>, nodeId: string): Promise<void> {
   const { host = [], hostsFrom } = run.options;
   const copied = hostsFrom === undefined ? [] : await hostsOf(resolve(hostsFrom));
   // With the name of all servers, clients would take the peer certificate for a server's.
@@ -216,7 +216,7 @@ function checkedBase(name: string): string {
   });
 }
 
-function ifPresent({ force }: IssueOptions): 'replace' | 'refuse' {
+function ifPresent({ force }: OptionsOf<typeof forceFlag>): 'replace' | 'refuse' {
   return force ? 'replace' : 'refuse';
 }
 

@@ -1,20 +1,11 @@
 import { join, resolve } from 'node:path';
-import { InvalidArgumentError, type Option } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { millisecondsOf } from '../../../shared/text/quantity.ts';
-import { flag, parseWholeNumber } from '../../arguments/flags.ts';
+import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import type { LocalRun } from '../../command-context.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
-
-/** The flags that the subcommands of `mokv cert` share. Each has some of them. */
-export interface CertOptions {
-  readonly dir?: string;
-  readonly host?: readonly string[];
-  readonly profiles?: string;
-  readonly days?: number;
-  readonly force?: boolean;
-}
 
 export const dirFlag = flag('--dir <dir>', 'directory of the certificates (default: ~/.mokv)');
 
@@ -29,17 +20,17 @@ export const profilesFlag = flag(
   'take subjects, hosts and expiry from cfssl files of this directory',
 );
 
-export function daysFlag(byDefault = 'default: 365'): Option {
+export function daysFlag(byDefault = 'default: 365') {
   return flag('--days <n>', `how long it is valid (${byDefault})`, parseDays);
 }
 
 export const dayMs = 24 * 60 * 60 * 1000;
 
-export function validityMsOf({ days }: CertOptions): number | undefined {
+export function validityMsOf({ days }: OptionsOf<ReturnType<typeof daysFlag>>): number | undefined {
   return days === undefined ? undefined : days * dayMs;
 }
 
-export async function profilesOf({ profiles }: CertOptions): Promise<Profiles> {
+export async function profilesOf({ profiles }: OptionsOf<typeof profilesFlag>): Promise<Profiles> {
   return profiles === undefined ? builtInProfiles : readProfiles(resolve(profiles));
 }
 
@@ -54,7 +45,7 @@ export function parseDays(text: string): number {
   throw new InvalidArgumentError('It must be at most 36500 days.');
 }
 
-export function directoryOf({ environment, options: { dir } }: LocalRun<CertOptions>): string {
+export function directoryOf({ environment, options: { dir } }: LocalRun<typeof dirFlag>): string {
   if (dir !== undefined) return resolve(dir);
   if (environment.home !== undefined) return join(environment.home, '.mokv');
   throw new MokvError('CONFIG', 'HOME is not set, so there is no ~/.mokv', {

@@ -8,20 +8,22 @@ import { endsSoon } from '../../../shared/net/certificate-validity.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { flag, parseTtl } from '../../arguments/flags.ts';
 import { answersOf, askEveryNode, throwFailure } from '../../cluster/call-nodes.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 
-export const expiryCommand: Declaration = {
+const flags = [
+  flag(
+    '--warn <duration>',
+    'exit code 8 when one ends before that (by default 14d, or a fifth of its life if that is less)',
+    parseTtl,
+  ),
+];
+
+export const expiryCommand = defineCommand({
   sentence: 'List when the certificates end that the nodes of the cluster use.',
   examples: ['mokv cert expiry', 'mokv cert expiry --warn 30d -o table'],
   exitCodes: [0, 2, 5, 6, 8],
-  flags: [
-    flag(
-      '--warn <duration>',
-      'exit code 8 when one ends before that (by default 14d, or a fifth of its life if that is less)',
-      parseTtl,
-    ),
-  ],
+  flags,
   formats: listFormats,
   schema: ({ z, unixMs }) => {
     const expiry = z.object({
@@ -36,18 +38,13 @@ export const expiryCommand: Declaration = {
     };
   },
   action: printExpiry,
-};
-
-interface ExpiryOptions {
-  /** Milliseconds. */
-  readonly warn?: number;
-}
+});
 
 /**
  * Lists the certificates that the nodes use, the first to end first. Throws UNHEALTHY when one ends
  * soon.
  */
-async function printExpiry(run: Run<ExpiryOptions>): Promise<void> {
+async function printExpiry(run: Run<typeof flags>): Promise<void> {
   const outcomes = await askEveryNode(run, ({ cluster }, call) => cluster.nodeInfo(0, call));
   const now = Date.now();
   const certificates = answersOf(outcomes)

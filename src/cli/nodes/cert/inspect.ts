@@ -8,17 +8,19 @@ import { fileErrorOf } from '../../../shared/files/file-error.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { argument } from '../../arguments/flags.ts';
-import type { Declaration, LocalRun } from '../../command-context.ts';
+import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { reworded } from '../../errors.ts';
 import { isJson, printJsonList, write } from '../../output/output.ts';
-import { type CertOptions, directoryOf, dirFlag } from './directory.ts';
+import { directoryOf, dirFlag } from './directory.ts';
 
-export const inspectCommand: Declaration = {
+const flags = [dirFlag];
+
+export const inspectCommand = defineCommand({
   sentence: 'Show what certificates are for and how long they are valid.',
   examples: ['mokv cert inspect', 'mokv cert inspect server.pem -o json'],
   exitCodes: [0, 2],
   arguments: [argument('[files...]', 'files of certificates (by default all of the directory)')],
-  flags: [dirFlag],
+  flags,
   connection: 'none',
   schema: ({ z, listSchemas }) => {
     const certificate = z.object({
@@ -37,10 +39,10 @@ export const inspectCommand: Declaration = {
     return listSchemas('certificates', certificate);
   },
   action: inspectCertificates,
-};
+});
 
 async function inspectCertificates(
-  run: LocalRun<CertOptions>,
+  run: LocalRun<typeof flags>,
   files: readonly string[],
 ): Promise<void> {
   const now = new Date();

@@ -2,10 +2,9 @@ import { basename, dirname, join } from 'node:path';
 import type { MadeFiles } from '../../../pki/identity-set.ts';
 import { makeNodeFolders, nodeFolder } from '../../../pki/node-folders.ts';
 import { argument } from '../../arguments/flags.ts';
-import type { Declaration, LocalRun } from '../../command-context.ts';
+import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
 import {
-  type CertOptions,
   daysFlag,
   directoryOf,
   dirFlag,
@@ -16,18 +15,20 @@ import {
   validityMsOf,
 } from './directory.ts';
 
-export const nodeCommand: Declaration = {
+const flags = [dirFlag, hostFlag, daysFlag(), profilesFlag];
+
+export const nodeCommand = defineCommand({
   sentence: 'Create a certificate directory for each node, and a CA if needed.',
   examples: ['mokv cert node n1 n2 n3', 'mokv cert node n4 --host kv.example.com --days 90'],
   exitCodes: [0, 2],
   arguments: [argument('<nodes...>', 'names of the nodes, as their node-name has them')],
-  flags: [dirFlag, hostFlag, daysFlag(), profilesFlag],
+  flags,
   connection: 'none',
   schema: filesSchema,
   action: makeNodes,
-};
+});
 
-async function makeNodes(run: LocalRun<CertOptions>, nodeIds: readonly string[]): Promise<void> {
+async function makeNodes(run: LocalRun<typeof flags>, nodeIds: readonly string[]): Promise<void> {
   const { options } = run;
   const directory = directoryOf(run);
   const files = await makeNodeFolders({

@@ -2,11 +2,17 @@ import { dirname, resolve } from 'node:path';
 import { type Renewal, renewCertificates } from '../../../pki/renewal.ts';
 import { formatDate } from '../../../shared/text/quantity.ts';
 import { argument, flag } from '../../arguments/flags.ts';
-import type { Declaration, LocalRun } from '../../command-context.ts';
+import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
-import { type CertOptions, daysFlag, directoryOf, dirFlag, validityMsOf } from './directory.ts';
+import { daysFlag, directoryOf, dirFlag, validityMsOf } from './directory.ts';
 
-export const renewCommand: Declaration = {
+const flags = [
+  dirFlag,
+  daysFlag('by default as long as the old one'),
+  flag('--force', 'also those that are not due; the old files stay beside them as .old'),
+];
+
+export const renewCommand = defineCommand({
   sentence: 'Rekey and renew certificates in the last third of their lifetime.',
   examples: [
     'mokv cert renew -q     # every day, by cron',
@@ -16,11 +22,7 @@ export const renewCommand: Declaration = {
   arguments: [
     argument('[files...]', 'certificates (by default all of the directory and of its nodes)'),
   ],
-  flags: [
-    dirFlag,
-    daysFlag('by default as long as the old one'),
-    flag('--force', 'also those that are not due; the old files stay beside them as .old'),
-  ],
+  flags,
   connection: 'none',
   schema: ({ z, unixMs }) => {
     const certificate = z.object({
@@ -31,9 +33,9 @@ export const renewCommand: Declaration = {
     return z.object({ certificates: z.array(certificate) });
   },
   action: renew,
-};
+});
 
-async function renew(run: LocalRun<CertOptions>, files: readonly string[]): Promise<void> {
+async function renew(run: LocalRun<typeof flags>, files: readonly string[]): Promise<void> {
   const directory = directoryOf(run);
   const renewals = await renewCertificates({
     directory,

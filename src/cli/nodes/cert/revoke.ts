@@ -13,11 +13,13 @@ import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { argument, flag } from '../../arguments/flags.ts';
-import type { Declaration, LocalRun } from '../../command-context.ts';
+import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
-import { type CertOptions, dayMs, directoryOf, dirFlag, parseDays } from './directory.ts';
+import { dayMs, directoryOf, dirFlag, parseDays } from './directory.ts';
 
-export const revokeCommand: Declaration = {
+const flags = [dirFlag, flag('--days <n>', 'until the next list is due', parseDays).default(365)];
+
+export const revokeCommand = defineCommand({
   sentence: 'Revoke certificates: list them in crl.pem, for tls-crl-file.',
   examples: [
     'mokv cert revoke ~/.mokv/alice-client.pem',
@@ -26,7 +28,7 @@ export const revokeCommand: Declaration = {
   ],
   exitCodes: [0, 2],
   arguments: [argument('[files...]', 'files of certificates, or serial numbers')],
-  flags: [dirFlag, flag('--days <n>', 'until the next list is due', parseDays).default(365)],
+  flags,
   connection: 'none',
   schema: ({ z }) =>
     z.object({
@@ -37,15 +39,11 @@ export const revokeCommand: Declaration = {
       serials: z.array(z.string()).describe('all that are on it'),
     }),
   action: revokeCertificates,
-};
-
-interface RevokeOptions extends CertOptions {
-  readonly days: number;
-}
+});
 
 /** Writes a new revocation list of the CA, and of both while it is changed: the old entries and these certificates. */
 async function revokeCertificates(
-  run: LocalRun<RevokeOptions>,
+  run: LocalRun<typeof flags>,
   words: readonly string[],
 ): Promise<void> {
   const directory = directoryOf(run);

@@ -12,17 +12,22 @@ import {
 import { MokvError } from '../../../shared/errors.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
-import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
-import { type CertOptions, directoryOf, dirFlag } from './directory.ts';
+import { directoryOf, dirFlag } from './directory.ts';
 import { awaitProgress, type Goal, type NodeProgress } from './rotation-progress.ts';
 
 const steps = ['trust', 'issue', 'drop'] as const;
 
 type Step = (typeof steps)[number];
 
-export const rotateCaCommand: Declaration = {
+const flags = [
+  dirFlag,
+  flag('--force', 'do not ask the nodes whether they have taken the step before'),
+];
+
+export const rotateCaCommand = defineCommand({
   sentence: 'Rotate to a new CA in three steps, or show the progress.',
   examples: [
     'mokv cert rotate-ca trust   # then copy nodes/NAME/*.pem to each node',
@@ -34,7 +39,7 @@ export const rotateCaCommand: Declaration = {
   arguments: [
     argument('[step]', 'trust both CAs, issue from the new one, drop the old one').choices(steps),
   ],
-  flags: [dirFlag, flag('--force', 'do not ask the nodes whether they have taken the step before')],
+  flags,
   timeout: '10s',
   schema: ({ z }) => {
     const node = z.object({
@@ -50,11 +55,11 @@ export const rotateCaCommand: Declaration = {
       nodes: z.array(node).describe('as they were before this step; none if they were not asked'),
     });
   },
-  action: (run: Run<CertOptions>, step: Step | undefined) =>
+  action: (run, step: Step | undefined) =>
     step === undefined ? showProgress(run) : takeStep(run, step),
-};
+});
 
-async function takeStep(run: Run<CertOptions>, step: Step): Promise<void> {
+async function takeStep(run: Run<typeof flags>, step: Step): Promise<void> {
   const directory = directoryOf(run);
   const rotation = await readRotation(directory);
   refuseOutOfOrder(step, rotation);
@@ -127,7 +132,7 @@ function refuseOutOfOrder(step: Step, rotation: Rotation | undefined): void {
   });
 }
 
-async function showProgress(run: Run<CertOptions>): Promise<void> {
+async function showProgress(run: Run<typeof flags>): Promise<void> {
   const directory = directoryOf(run);
   const rotation = await readRotation(directory);
   const nodes = await askNodes(run, rotation);
@@ -164,7 +169,7 @@ function refuseLaggards(nodes: readonly NodeProgress[], directory: string, orEls
 }
 
 async function askNodes(
-  run: Run<CertOptions>,
+  run: Run<typeof flags>,
   rotation: Rotation | undefined,
 ): Promise<NodeProgress[]> {
   const directory = directoryOf(run);
@@ -186,7 +191,7 @@ async function goalOf(directory: string, rotation: Rotation | undefined): Promis
 }
 
 /** Files that no flag, variable or context names are those of the CA's directory, which follow each step. */
-async function defaultIdentity(run: Run<CertOptions>, directory: string) {
+async function defaultIdentity(run: Run<typeof flags>, directory: string) {
   const { environment, options } = run;
   const { security } = await resolveConnection(
     { ...environment, home: environment.home ?? directory },

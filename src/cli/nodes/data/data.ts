@@ -11,13 +11,9 @@ import {
 } from '../../../shared/keys/byte-string.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import { version } from '../../../shared/version.ts';
-import { argument, flag } from '../../arguments/flags.ts';
-import {
-  type SaveFileOptions,
-  savedSnapshotSchema,
-  saveParts,
-} from '../../cluster/save-snapshot.ts';
-import type { GroupDeclaration, LocalRun } from '../../command-context.ts';
+import { argument } from '../../arguments/flags.ts';
+import { replaceFileFlag, savedSnapshotSchema, saveParts } from '../../cluster/save-snapshot.ts';
+import { defineCommand, type GroupDeclaration, type LocalRun } from '../../command-context.ts';
 import { exportedLine } from '../../keys/files/export.ts';
 import { LeftOutKeys } from '../../keys/left-out-keys.ts';
 import { BufferedOutput, fieldLines, printResult } from '../../output/output.ts';
@@ -35,6 +31,8 @@ import {
 import { recoverCommand } from './recover.ts';
 import { restoreCommand } from './restore.ts';
 
+const saveFlags = [replaceFileFlag, ...placeFlags()];
+
 export const command: GroupDeclaration = {
   sentence:
     'Read the data directory of a stopped node, recover a cluster from it, or restore a backup.',
@@ -44,7 +42,7 @@ export const command: GroupDeclaration = {
     'mokv data recover --data-dir /var/lib/mokv',
   ],
   subcommands: {
-    info: {
+    info: defineCommand({
       sentence: 'Show whose data it is, how far its log reaches, and what the store has then.',
       examples: ['mokv data info', 'mokv data info --data-dir /var/lib/mokv -j'],
       exitCodes: [0, 1, 2],
@@ -54,8 +52,8 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: infoSchema,
       action: showData,
-    },
-    export: {
+    }),
+    export: defineCommand({
       sentence: "Print keys as 'mokv export' does.",
       examples: ['mokv data export > all.ndjson', 'mokv data export app/ | mokv -c new import -'],
       exitCodes: [0, 1, 2],
@@ -65,17 +63,17 @@ export const command: GroupDeclaration = {
       connection: 'none',
       schema: ({ exportedKeySchema }) => exportedKeySchema,
       action: exportData,
-    },
-    save: {
+    }),
+    save: defineCommand({
       sentence: "Save all keys as 'mokv snapshot save' does, for 'mokv snapshot restore'.",
       examples: ['mokv data save backup.snap', 'mokv data save - | gzip > backup.snap.gz'],
       exitCodes: [0, 1, 2, 4],
       arguments: [argument('<file>', 'the file to write; - writes it to stdout')],
-      flags: [flag('--force', 'replace a file that is there'), ...placeFlags()],
+      flags: saveFlags,
       connection: 'none',
       schema: savedSnapshotSchema,
       action: saveData,
-    },
+    }),
     restore: restoreCommand,
     recover: recoverCommand,
   },
@@ -99,7 +97,7 @@ async function exportData(run: LocalRun<DataOptions>, prefix: string): Promise<v
   leftOut.end();
 }
 
-async function saveData(run: LocalRun<DataOptions & SaveFileOptions>, file: string): Promise<void> {
+async function saveData(run: LocalRun<typeof saveFlags>, file: string): Promise<void> {
   await saveParts(run, file, async (take) => {
     const { store, nodeId, last } = await dataOf(run);
     const source = { nodeId, version, term: last.term, timeMs: Date.now() };

@@ -1,5 +1,4 @@
 import { hostname } from 'node:os';
-import type { Option } from 'commander';
 import { loadConfig } from '../../../node/config/load-config.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import { keepHeapSteady } from '../../../node/memory/steady-heap.ts';
@@ -9,19 +8,12 @@ import {
   readOfflineData,
 } from '../../../node/offline/offline-data.ts';
 import type { ClusterIdentity } from '../../../shared/cluster/cluster-identity.ts';
-import { flag } from '../../arguments/flags.ts';
+import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { flagChange } from '../../bundle/flag-change.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { configVariables, workingDirectory } from '../../environment.ts';
 import { createProgress } from '../../output/progress.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
-
-/** The configuration keys of `mokv serve` that locate the data and name their node. */
-export interface DataOptions {
-  readonly dataDir?: string;
-  readonly nodeName?: string;
-  readonly configFile?: string;
-}
 
 export async function dataOf(run: LocalRun<DataOptions>): Promise<OfflineData> {
   const place = await placeOf(run);
@@ -72,13 +64,15 @@ export async function placeOf(
   };
 }
 
-export function placeFlags(nameHelp = 'refuse the data of any other node'): Option[] {
+export function placeFlags(nameHelp = 'refuse the data of any other node') {
   return [
     flag('--data-dir <dir>', 'directory of the Raft log and the snapshots (default: ~/.mokv/data)'),
     flag('--node-name <value>', nameHelp),
     flag('--config-file <file>', 'YAML file with these keys'),
   ].map((one) => one.helpGroup("Place (also MOKV_* and keys in the file, as for 'mokv serve'):"));
 }
+
+export type DataOptions = OptionsOf<ReturnType<typeof placeFlags>>;
 
 export function clusterRecord(cluster: ClusterIdentity | undefined): object | null {
   return cluster === undefined ? null : { id: cluster.id, version: cluster.version };

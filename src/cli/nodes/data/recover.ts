@@ -7,18 +7,12 @@ import {
 } from '../../../node/offline/recover-data.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import {
-  type ConfirmOptions,
-  confirm,
-  confirmFlags,
-  requireAnswer,
-} from '../../arguments/confirm.ts';
-import type { Declaration, LocalRun } from '../../command-context.ts';
+import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';
+import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult, writeLines } from '../../output/output.ts';
 import {
   clusterRecord,
   clusterSchema,
-  type DataOptions,
   dataOf,
   placeFlags,
   placeOf,
@@ -27,7 +21,9 @@ import {
   positionText,
 } from './directory.ts';
 
-export const recoverCommand: Declaration = {
+const flags = [...confirmFlags, ...placeFlags()];
+
+export const recoverCommand = defineCommand({
   sentence:
     'Make a new cluster of this node alone, when a majority of the voters is lost for good.',
   examples: ['mokv data recover', 'mokv data recover --data-dir /var/lib/mokv -y'],
@@ -35,7 +31,7 @@ export const recoverCommand: Declaration = {
   notes: `Everything on the disk is taken, acknowledged or not. Values, leases and remembered requests stay; revisions
 go on far above the old ones. Start no other survivor with its old data as long as a majority could come together
 without this node: there would be two clusters. What the directory held is kept in a subdirectory.`,
-  flags: [...confirmFlags, ...placeFlags()],
+  flags,
   connection: 'none',
   schema: (parts) => {
     const { z, revisionSchema } = parts;
@@ -51,9 +47,9 @@ without this node: there would be two clusters. What the directory held is kept 
     });
   },
   action: recoverData,
-};
+});
 
-async function recoverData(run: LocalRun<DataOptions & ConfirmOptions>): Promise<void> {
+async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
   requireAnswer(run, 'making a new cluster of this node');
   const { config } = await placeOf(run);
   const data = await dataOf(run).then(recoverable);

@@ -10,21 +10,18 @@ import {
   examined,
   printRestored,
   summaryOf,
-  type UsersOptions,
   usersSchema,
   withFile,
 } from '../../cluster/snapshot.ts';
-import type { Declaration, LocalRun } from '../../command-context.ts';
-import {
-  clusterRecord,
-  clusterSchema,
-  type DataOptions,
-  limitGarbage,
-  placeFlags,
-  placeOf,
-} from './directory.ts';
+import { defineCommand, type LocalRun } from '../../command-context.ts';
+import { clusterRecord, clusterSchema, limitGarbage, placeFlags, placeOf } from './directory.ts';
 
-export const restoreCommand: Declaration = {
+const flags = [
+  flag('--with-users', 'also restore users, roles, passwords and tokens'),
+  ...placeFlags('name of the node that will run on it (by default the host name)'),
+];
+
+export const restoreCommand = defineCommand({
   sentence: 'Make a new cluster of this node alone from a backup, in an empty data directory.',
   examples: [
     'mokv data restore backup.snap --config-file /etc/mokv/mokv.yaml',
@@ -34,10 +31,7 @@ export const restoreCommand: Declaration = {
   notes: `Restore on one node only, and start it first. When it is ready, start the others with empty data directories:
 they join it. Revisions go on far above those of the backup.`,
   arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
-  flags: [
-    flag('--with-users', 'also restore users, roles, passwords and tokens'),
-    ...placeFlags('name of the node that will run on it (by default the host name)'),
-  ],
+  flags,
   connection: 'none',
   schema: (parts) => {
     const { z, revisionSchema } = parts;
@@ -52,9 +46,9 @@ they join it. Revisions go on far above those of the backup.`,
     });
   },
   action: restore,
-};
+});
 
-async function restore(run: LocalRun<DataOptions & UsersOptions>, file: string): Promise<void> {
+async function restore(run: LocalRun<typeof flags>, file: string): Promise<void> {
   const { config } = await placeOf(run);
   const { nodeName, dataDir } = config;
   await refuseUsedDirectory(config);

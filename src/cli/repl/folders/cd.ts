@@ -4,7 +4,7 @@ import { shellWord } from '../../../shared/text/shell-word.ts';
 import { asFolder } from '../../../terminal/key-path.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, writeLines } from '../../output/output.ts';
 import { checkFolderIsKnown } from './check-path.ts';
@@ -16,11 +16,9 @@ import {
   targetOf,
 } from './find-folder.ts';
 
-interface CdOptions {
-  readonly force?: boolean;
-}
+const cdFlags = [flag('-f, --force', 'enter the folder even if it has no keys yet')];
 
-export const cdCommand: Declaration = {
+export const cdCommand = defineCommand({
   sentence: 'Change the current folder. Keys, prefixes and patterns are relative to it.',
   examples: ['cd config/api', 'cd ..', 'cd -', 'cd'],
   exitCodes: [0, 2, 3, 5],
@@ -28,13 +26,13 @@ export const cdCommand: Declaration = {
 In any command, . is the current folder, ../a is in its parent, and ~/a is the
 full key a. A key that starts with / is always a full key.`,
   arguments: [folderArgument],
-  flags: [flag('-f, --force', 'enter the folder even if it has no keys yet')],
+  flags: cdFlags,
   formats: [],
-  action: async (run: Run<CdOptions>, path: string | undefined) =>
+  action: async (run, path: string | undefined) =>
     run.folder?.change(await destinationOf(run, path ?? '~')),
-};
+});
 
-export const pwdCommand: Declaration = {
+export const pwdCommand = defineCommand({
   sentence: 'Print the current folder, or ~ at the root.',
   examples: ['pwd'],
   exitCodes: [0, 2],
@@ -44,9 +42,9 @@ export const pwdCommand: Declaration = {
     checkFolderIsKnown(run);
     await writeLines(run.stdout, [run.folder?.prefix || '~']);
   },
-};
+});
 
-async function destinationOf(run: Run<CdOptions>, path: string): Promise<string> {
+async function destinationOf(run: Run<typeof cdFlags>, path: string): Promise<string> {
   if (path === '-') return previousFolder(run);
   const target = targetOf(run, path, asFolder);
   if (run.options.force) return target.prefix;
@@ -58,13 +56,13 @@ async function destinationOf(run: Run<CdOptions>, path: string): Promise<string>
   });
 }
 
-function previousFolder(run: Run<CdOptions>): string {
+function previousFolder(run: Run<typeof cdFlags>): string {
   checkFolderIsKnown(run);
   if (run.folder?.previous !== undefined) return run.folder.previous;
   throw new MokvError('USAGE', 'there is no previous folder', { hint: "use 'cd FOLDER' first" });
 }
 
-function checkedFolder(run: Run<CdOptions>, target: Target): Promise<string> {
+function checkedFolder(run: Run<typeof cdFlags>, target: Target): Promise<string> {
   return withClient(run, async (client, call) => {
     const found = await orFailure(findFolder(run, client, call, target), [
       'PERMISSION_DENIED',

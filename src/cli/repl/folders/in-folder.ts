@@ -56,11 +56,11 @@ function withPaths(
     ]);
     return { ...command, subcommands: Object.fromEntries(subcommands) };
   }
-  const action = async (run: LocalRun<Options>, ...typed: unknown[]): Promise<void> => {
+  const action = async (run: LocalRun, ...typed: unknown[]): Promise<void> => {
     const paths = new Paths(run);
-    rejectFullKeyInput(name, run);
-    const placeholders = placeholdersOf(command, run.options);
-    const input = { name, values: typed, options: run.options };
+    const input = { name, values: typed, options: { ...run.options } };
+    rejectFullKeyInput(run, input);
+    const placeholders = placeholdersOf(command, input.options);
     const { values, options } = resolveInput(paths, placeholders, command.flags ?? [], input);
     if (name === 'delete') rejectRoot(run, input);
     const isShown = !run.options.quiet && !wantsJson(run.argv, run.environment);
@@ -71,8 +71,8 @@ function withPaths(
 }
 
 /** These commands read keys from their input. To prefix those would be as surprising as to leave the folder. */
-function rejectFullKeyInput(name: string, run: LocalRun<Options>): void {
-  const isImport = name === 'import' && run.options.prefix === undefined;
+function rejectFullKeyInput(run: LocalRun, { name, options }: Input): void {
+  const isImport = name === 'import' && options.prefix === undefined;
   if (!(isImport || name === 'txn' || name === 'batch')) return;
   checkFolderIsKnown(run);
   const folder = run.folder?.prefix;

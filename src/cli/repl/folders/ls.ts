@@ -8,17 +8,22 @@ import { quoteWord } from '../../../terminal/shell-words.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
 import { widthOf } from '../../../terminal/terminal-text.ts';
 import { endOfFlags } from '../../arguments/argv.ts';
-import { withReadClient } from '../../arguments/consistency-option.ts';
+import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
-import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { type Declaration, defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { treePrefix } from '../../keys/files/read-tree.ts';
 import { noneSelected, type Selection } from '../../keys/key-selection.ts';
 import { keyToPaste } from '../../keys/key-to-paste.ts';
-import { printEntries } from '../../keys/read/entry-output.ts';
-import { type ListOptions, command as list } from '../../keys/read/list.ts';
-import { type ListedEntry, listEntries } from '../../keys/read/list-entries.ts';
-import { isForPerson } from '../../keys/record-printer.ts';
+import { columnFlags, printEntries } from '../../keys/read/entry-output.ts';
+import { command as list } from '../../keys/read/list.ts';
+import {
+  afterFlag,
+  type ListedEntry,
+  listEntries,
+  reverseFlag,
+} from '../../keys/read/list-entries.ts';
+import { isForPerson, recordFlags } from '../../keys/record-printer.ts';
 import { noteIfRestricted } from '../../keys/restricted-reads.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
@@ -26,15 +31,22 @@ import { findFolder, folderNotFound, targetOf } from './find-folder.ts';
 
 const limits = { entriesOnScreen: 1000, gapColumns: 2 } as const;
 
-/** The flags of `list` that make sense for one level. */
-const sharedFlags =
-  /^--(values|meta|after|reverse|consistency|max-lag|raw|base64|hex|null|keys-only)$/;
+const flags = [
+  flag('-a, --all', 'has no effect, because no name is hidden'),
+  flag('-l, --long', 'show values, and how many keys each folder has'),
+  flag(
+    '--limit <n>',
+    `print at most n entries (on a terminal: ${limits.entriesOnScreen})`,
+    parseWholeNumber,
+  ),
+  ...columnFlags,
+  afterFlag,
+  reverseFlag,
+  ...consistencyFlags,
+  ...recordFlags,
+];
 
-interface LsOptions extends ListOptions {
-  readonly long?: boolean;
-}
-
-export const command: Declaration = {
+export const command = defineCommand({
   ...list,
   sentence: 'List the keys and folders directly in a folder.',
   examples: ['ls', 'ls -l config/api', 'ls *.json'],
@@ -42,18 +54,9 @@ export const command: Declaration = {
   notes: `A pipe gets full keys. 'list' prints all levels. In a script, and with a flag
 that only list has, ls is an alias of list.`,
   arguments: [argument('[entry]', 'a folder or a pattern')],
-  flags: [
-    flag('-a, --all', 'has no effect, because no name is hidden'),
-    flag('-l, --long', 'show values, and how many keys each folder has'),
-    flag(
-      '--limit <n>',
-      `print at most n entries (on a terminal: ${limits.entriesOnScreen})`,
-      parseWholeNumber,
-    ),
-    ...(list.flags ?? []).filter(({ long }) => sharedFlags.test(long ?? '')),
-  ],
+  flags,
   action: ls,
-};
+});
 
 /** Whether a line has a flag that only `list` accepts. */
 export function needsList(words: readonly string[]): boolean {
@@ -63,7 +66,7 @@ export function needsList(words: readonly string[]): boolean {
   return given.some((name) => namesOf(list).includes(name) && !namesOf(command).includes(name));
 }
 
-async function ls(typed: Run<LsOptions>, path: string | undefined): Promise<void> {
+async function ls(typed: Run<typeof flags>, path: string | undefined): Promise<void> {
   const { long, values = long && !typed.options.meta } = typed.options;
   const run = withOptions(typed, { ...typed.options, values: values ?? false });
   const { limit = run.stdout.isTTY ? limits.entriesOnScreen : undefined } = run.options;
@@ -96,7 +99,7 @@ async function ls(typed: Run<LsOptions>, path: string | undefined): Promise<void
 
 /** Selects what `delete -r` would cover, or else the names that match a pattern. */
 async function selectionAt(
-  run: Run<LsOptions>,
+  run: Run<typeof flags>,
   client: KvClient,
   read: ReadOptions,
   path: string,
@@ -116,7 +119,7 @@ async function selectionAt(
 }
 
 async function reportEmpty(
-  run: Run<LsOptions>,
+  run: Run<typeof flags>,
   selection: Selection,
   path: string | undefined,
   printed: number,
@@ -129,7 +132,7 @@ async function reportEmpty(
 
 /** Only a person gets names without their folder: a program after a pipe does not know the folder. */
 async function print(
-  run: Run<LsOptions>,
+  run: Run<typeof flags>,
   entries: readonly ListedEntry[],
   folder: string,
 ): Promise<void> {

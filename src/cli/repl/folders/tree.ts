@@ -2,14 +2,10 @@ import type { RangeOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
-import {
-  type ConsistencyOptions,
-  consistencyFlags,
-  withReadClient,
-} from '../../arguments/consistency-option.ts';
-import { flag, parseWholeNumber } from '../../arguments/flags.ts';
+import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
+import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
-import type { Declaration, Run } from '../../command-context.ts';
+import { defineCommand, type Run } from '../../command-context.ts';
 import { treePrefix } from '../../keys/files/read-tree.ts';
 import { noteIfRestricted } from '../../keys/restricted-reads.ts';
 import { printNote } from '../../output/output.ts';
@@ -23,24 +19,21 @@ const limits = {
   concurrentReads: 8,
 } as const;
 
-interface TreeOptions extends ConsistencyOptions {
-  readonly depth?: number;
-  readonly limit: number;
-}
+const flags = [
+  flag('-L, --depth <n>', 'show at most n levels', parseWholeNumber),
+  flag('--limit <n>', 'show at most n entries', parseWholeNumber).default(limits.entries),
+  ...consistencyFlags,
+];
 
-export const command: Declaration = {
+export const command = defineCommand({
   sentence: 'Show a folder as a tree. Folders that do not fit show their number of keys.',
   examples: ['tree', 'tree config -L 2'],
   exitCodes: [0, 2, 3, 5, 6],
   arguments: [folderArgument],
-  flags: [
-    flag('-L, --depth <n>', 'show at most n levels', parseWholeNumber),
-    flag('--limit <n>', 'show at most n entries', parseWholeNumber).default(limits.entries),
-    ...consistencyFlags,
-  ],
+  flags,
   formats: [],
   action: tree,
-};
+});
 
 interface TreeNode {
   /** The full key or prefix. */
@@ -52,7 +45,7 @@ interface TreeNode {
   hasMore?: boolean;
 }
 
-async function tree(run: Run<TreeOptions>, path: string | undefined = '.'): Promise<void> {
+async function tree(run: Run<typeof flags>, path: string | undefined = '.'): Promise<void> {
   const target = targetOf(run, path, treePrefix);
   await withReadClient(run, async (client, read) => {
     const name = await findFolder(run, client, read, target);
@@ -69,7 +62,7 @@ async function tree(run: Run<TreeOptions>, path: string | undefined = '.'): Prom
 async function expand(
   client: KvClient,
   root: TreeNode,
-  { depth = Number.POSITIVE_INFINITY, limit }: TreeOptions,
+  { depth = Number.POSITIVE_INFINITY, limit }: OptionsOf<typeof flags>,
   read: RangeOptions,
 ): Promise<boolean> {
   const queue = [{ node: root, level: 1 }];
