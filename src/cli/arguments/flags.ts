@@ -111,6 +111,13 @@ export function parseWholeNumber(text: string): number {
   throw new InvalidArgumentError('It must be a whole number, 1 or more.');
 }
 
+export function numberUpTo(max: number): Parser<number> {
+  return (text) => {
+    if (/^[1-9]\d{0,8}$/.test(text) && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It must be a whole number from 1 to ${max}.`);
+  };
+}
+
 /** A flag whose value is in milliseconds, and whose help shows the default as it is typed. */
 export function durationOption<Name extends string>(
   name: Name,

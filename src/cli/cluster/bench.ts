@@ -8,7 +8,7 @@ import { formatBytes } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { durationOption, flag, type OptionsOf } from '../arguments/flags.ts';
+import { durationOption, flag, numberUpTo, type OptionsOf } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
 import { formatTable } from '../output/format-table.ts';
@@ -79,13 +79,6 @@ export const command = defineCommand({
   },
   action: bench,
 });
-
-function numberUpTo(max: number): (text: string) => number {
-  return (text) => {
-    if (/^[1-9]\d{0,8}$/.test(text) && Number(text) <= max) return Number(text);
-    throw new InvalidArgumentError(`It must be a whole number from 1 to ${max}.`);
-  };
-}
 
 /** Parses "80%" or "80". */
 function parsePercent(text: string): number {

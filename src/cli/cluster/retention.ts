@@ -1,4 +1,3 @@
-import { InvalidArgumentError } from 'commander';
 import type { RetentionRule } from '../../client/keys/retention-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
@@ -6,7 +5,7 @@ import { count, formatBytes, formatTtl } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { argument, flag, parseTtl } from '../arguments/flags.ts';
+import { argument, flag, numberUpTo, parseTtl } from '../arguments/flags.ts';
 import { checkKey, onlyKey, underPrefix } from '../arguments/key-argument.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
 import {
@@ -24,7 +23,7 @@ const setFlags = [
   flag(
     '--versions <n>',
     'how many values, with the present one',
-    parseVersions,
+    numberUpTo(limits.versionsMax),
   ).makeOptionMandatory(),
   flag('--deleted-for <duration>', 'how long a deleted key keeps them; at first 30d', parseTtl),
 ];
@@ -92,11 +91,6 @@ an earlier value, it is cut there for all keys. Their kept versions stay.`,
     }),
   },
 };
-
-function parseVersions(text: string): number {
-  if (/^[1-9]\d*$/.test(text) && Number(text) <= limits.versionsMax) return Number(text);
-  throw new InvalidArgumentError(`It must be a whole number from 1 to ${limits.versionsMax}.`);
-}
 
 function ruleSchema({ z, unixMs }: SchemaParts) {
   return z.object({

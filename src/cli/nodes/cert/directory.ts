@@ -38,9 +38,7 @@ export async function profilesOf({ profiles }: OptionsOf<typeof profilesFlag>): 
 /** A number of days, or a duration of whole days such as `21d`. */
 export function parseDays(text: string): number {
   const durationMs = millisecondsOf(text);
-  const days = parseWholeNumber(
-    durationMs % 86_400_000 === 0 ? `${durationMs / 86_400_000}` : text,
-  );
+  const days = parseWholeNumber(durationMs % dayMs === 0 ? `${durationMs / dayMs}` : text);
   if (days <= 36_500) return days;
   throw new InvalidArgumentError('It must be at most 36500 days.');
 }
