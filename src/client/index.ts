@@ -1,5 +1,6 @@
 // biome-ignore-all lint/performance/noBarrelFile: what `import ... from 'mokv'` gives is decided here, in one place.
 /** The client library of mokv. */
+export type { MemberState } from '../shared/cluster/member-state.ts';
 export { type ErrorCode, MokvError } from '../shared/errors.ts';
 export { escapePattern } from '../shared/keys/key-pattern.ts';
 export type { HostPort } from '../shared/net/host-port.ts';
@@ -7,7 +8,6 @@ export type { PastTime } from '../shared/time/past-time.ts';
 export type { AccessClient, SubjectChange } from './administration/access-client.ts';
 export type { ClusterClient, MembersView } from './administration/cluster-client.ts';
 export type { GossipClient } from './administration/gossip-client.ts';
-export type { MemberRecord, ReportedMember } from './administration/member-records.ts';
 export type { CallRecord } from './client-call.ts';
 export {
   type ConnectOptions,
@@ -18,6 +18,7 @@ export {
   type TlsOptions,
   type TokenOptions,
 } from './connect.ts';
+export type { MemberRecord, ReportedMember } from './health/members.ts';
 export { campaign, type ElectedLeader, type Leadership, observe } from './keys/election.ts';
 export type { FollowedMap, FollowOptions } from './keys/followed-map.ts';
 export type { KvView, UpdateOptions, ViewOptions } from './keys/kv-view.ts';

@@ -96,3 +96,8 @@ export function withoutStack(code: ErrorCode, message: string, details?: ErrorDe
   Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
   return error;
 }
+
+/** For `catch`: turns an expected failure into undefined, and rethrows bugs. */
+export function ignoreMokvError(error: unknown): undefined {
+  if (!(error instanceof MokvError)) throw error;
+}

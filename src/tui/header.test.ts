@@ -64,7 +64,7 @@ it('oneLine says the least that there is to know', () => {
 });
 
 it('quorumText names a quorum that is lost', () => {
-  expect(quorumText({ voters: 3, healthy: 1, needed: 2, canLose: -1 })).toBe(
+  expect(quorumText({ voters: 3, healthy: 1, needed: 2, canLose: -1, isKnown: true })).toBe(
     'quorum LOST 1/3, needs 2',
   );
 });

@@ -62,20 +62,21 @@ export function oneLine(state: DashboardState, width: number): string {
   if (cluster === undefined || state.connection.type === 'stale')
     return clip(printable(connectionText(state, 'brief'), charset), width, charset);
   const { leaderId, term, quorum, nodes } = cluster;
-  const lag = Math.max(0, ...nodes.map((node) => node.lag ?? 0));
+  const lags = nodes.flatMap(({ lag }) => lag ?? []);
   const writes = loadSummary(state, undefined, limits.loadSeconds)?.keysWritten.perSecond;
   const parts = [
     leaderId === undefined ? 'no leader' : `leader ${leaderId}`,
     `t${term}`,
-    `${quorum.healthy}/${quorum.voters}`,
-    `lag ${formatCount(lag)}`,
+    `${quorum.isKnown ? quorum.healthy : '?'}/${quorum.voters}`,
+    `lag ${lags.length === 0 ? '-' : formatCount(Math.max(...lags))}`,
     ...(writes === undefined ? [] : [`${formatCount(writes)}w/s`]),
   ];
   return clip(printable(parts.join(' '), charset), width, charset);
 }
 
 /** For example "quorum 3/3, can lose 1" or "quorum LOST 1/3, needs 2". */
-export function quorumText({ voters, healthy, needed, canLose }: Quorum): string {
+export function quorumText({ voters, healthy, needed, canLose, isKnown }: Quorum): string {
+  if (!isKnown) return 'quorum unknown';
   if (canLose < 0) return `quorum LOST ${healthy}/${voters}, needs ${needed}`;
   return `quorum ${healthy}/${voters}, can lose ${canLose}`;
 }

@@ -1,13 +1,12 @@
-import { mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { crc32 } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { api } from '../../src/api/gen/messages.js';
 import { clusterService, kvService } from '../../src/api/services.ts';
-import { encodeTrailer, headerLength, trailerBytes } from '../../src/node/storage/snapshot-file.ts';
 import { flipBit } from '../support/data-directory.ts';
 import { until } from '../support/poll.ts';
+import { damageValue, newestIn } from '../support/processes/broken-node.ts';
 import type { NodeProcess } from '../support/processes/mokv-process.ts';
 import {
   createGossipCluster,
@@ -49,23 +48,6 @@ function untilDiffering(node: NodeProcess, subjects: string): Promise<true> {
     const differing = alarms?.filter(({ kind }) => kind === 'contents-differ');
     return differing?.map(({ subject }) => subject).join() === subjects || undefined;
   });
-}
-
-async function newestIn(directory: string, ending: string): Promise<string> {
-  const names = (await readdir(directory)).filter((name) => name.endsWith(ending));
-  return join(
-    directory,
-    names.sort(new Intl.Collator('en', { numeric: true }).compare).at(-1) ?? '',
-  );
-}
-
-/** Leaves the snapshot that a node would write after a bit has flipped in its memory: its checksum is right. */
-async function damageValue(path: string): Promise<void> {
-  const file = await readFile(path);
-  file.write('the rigit value', file.indexOf('the right value'));
-  const payload = file.subarray(headerLength(file), -trailerBytes);
-  const trailer = encodeTrailer({ payloadBytes: payload.length, payloadChecksum: crc32(payload) });
-  await writeFile(path, Buffer.concat([file.subarray(0, -trailerBytes), trailer]));
 }
 
 it('a node replaces a segment and a snapshot in which a bit has flipped, and starts again', async () => {

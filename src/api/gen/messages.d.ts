@@ -4256,6 +4256,9 @@ export namespace mokv {
 
             /** StatusRequest ofLeader */
             ofLeader?: (boolean|null);
+
+            /** StatusRequest ofMember */
+            ofMember?: (string|null);
         }
 
         /** Represents a StatusRequest. */
@@ -4269,6 +4272,9 @@ export namespace mokv {
 
             /** StatusRequest ofLeader. */
             public ofLeader: boolean;
+
+            /** StatusRequest ofMember. */
+            public ofMember?: (string|null);
 
             /**
              * Creates a new StatusRequest instance using the specified properties.
@@ -4433,6 +4439,15 @@ export namespace mokv {
 
             /** StatusResponse clients */
             clients?: (mokv.v1.IClientUsage|null);
+
+            /** StatusResponse notReadyReason */
+            notReadyReason?: (string|null);
+
+            /** StatusResponse gossipKeys */
+            gossipKeys?: (mokv.v1.IGossipKeys|null);
+
+            /** StatusResponse clusterVersionMax */
+            clusterVersionMax?: (number|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4579,6 +4594,15 @@ export namespace mokv {
             /** StatusResponse clients. */
             public clients?: (mokv.v1.IClientUsage|null);
 
+            /** StatusResponse notReadyReason. */
+            public notReadyReason?: (string|null);
+
+            /** StatusResponse gossipKeys. */
+            public gossipKeys?: (mokv.v1.IGossipKeys|null);
+
+            /** StatusResponse clusterVersionMax. */
+            public clusterVersionMax?: (number|null);
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -4603,6 +4627,51 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a GossipKeys. */
+        interface IGossipKeys {
+
+            /** GossipKeys fingerprints */
+            fingerprints?: (string[]|null);
+        }
+
+        /** Represents a GossipKeys. */
+        class GossipKeys implements IGossipKeys {
+
+            /**
+             * Constructs a new GossipKeys.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IGossipKeys);
+
+            /** GossipKeys fingerprints. */
+            public fingerprints: string[];
+
+            /**
+             * Creates a new GossipKeys instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GossipKeys instance
+             */
+            public static create(properties?: mokv.v1.IGossipKeys): mokv.v1.GossipKeys;
+
+            /**
+             * Encodes the specified GossipKeys message. Does not implicitly {@link mokv.v1.GossipKeys.verify|verify} messages.
+             * @param message GossipKeys message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IGossipKeys, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GossipKeys message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns GossipKeys
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GossipKeys;
         }
 
         /** Properties of a MemoryUsage. */
@@ -5303,6 +5372,9 @@ export namespace mokv {
 
             /** RaftServer clientAddr */
             clientAddr?: (string|null);
+
+            /** RaftServer state */
+            state?: (string|null);
         }
 
         /** Represents a RaftServer. */
@@ -5325,6 +5397,9 @@ export namespace mokv {
 
             /** RaftServer clientAddr. */
             public clientAddr: string;
+
+            /** RaftServer state. */
+            public state?: (string|null);
 
             /**
              * Creates a new RaftServer instance using the specified properties.

@@ -11298,6 +11298,7 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface IStatusRequest
              * @property {boolean|null} [ofLeader] StatusRequest ofLeader
+             * @property {string|null} [ofMember] StatusRequest ofMember
              */
 
             /**
@@ -11322,6 +11323,23 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             StatusRequest.prototype.ofLeader = false;
+
+            /**
+             * StatusRequest ofMember.
+             * @member {string|null|undefined} ofMember
+             * @memberof mokv.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.ofMember = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusRequest.prototype, "_ofMember", {
+                get: $util.oneOfGetter($oneOfFields = ["ofMember"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             /**
              * Creates a new StatusRequest instance using the specified properties.
@@ -11353,6 +11371,8 @@ export const mokv = $root.mokv = (() => {
                     throw Error("max depth exceeded");
                 if (message.ofLeader != null && Object.hasOwnProperty.call(message, "ofLeader"))
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.ofLeader);
+                if (message.ofMember != null && Object.hasOwnProperty.call(message, "ofMember"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.ofMember);
                 return writer;
             };
 
@@ -11392,6 +11412,10 @@ export const mokv = $root.mokv = (() => {
                     switch (tag >>> 3) {
                     case 1: {
                             message.ofLeader = reader.bool();
+                            break;
+                        }
+                    case 2: {
+                            message.ofMember = reader.string();
                             break;
                         }
                     default:
@@ -11461,6 +11485,9 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [storeClockMs] StatusResponse storeClockMs
              * @property {mokv.v1.IMemoryUsage|null} [memory] StatusResponse memory
              * @property {mokv.v1.IClientUsage|null} [clients] StatusResponse clients
+             * @property {string|null} [notReadyReason] StatusResponse notReadyReason
+             * @property {mokv.v1.IGossipKeys|null} [gossipKeys] StatusResponse gossipKeys
+             * @property {number|null} [clusterVersionMax] StatusResponse clusterVersionMax
              */
 
             /**
@@ -11843,6 +11870,30 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.clients = null;
 
+            /**
+             * StatusResponse notReadyReason.
+             * @member {string|null|undefined} notReadyReason
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.notReadyReason = null;
+
+            /**
+             * StatusResponse gossipKeys.
+             * @member {mokv.v1.IGossipKeys|null|undefined} gossipKeys
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.gossipKeys = null;
+
+            /**
+             * StatusResponse clusterVersionMax.
+             * @member {number|null|undefined} clusterVersionMax
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.clusterVersionMax = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -11873,6 +11924,18 @@ export const mokv = $root.mokv = (() => {
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(StatusResponse.prototype, "_storeClockMs", {
                 get: $util.oneOfGetter($oneOfFields = ["storeClockMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_notReadyReason", {
+                get: $util.oneOfGetter($oneOfFields = ["notReadyReason"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_clusterVersionMax", {
+                get: $util.oneOfGetter($oneOfFields = ["clusterVersionMax"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -11999,6 +12062,12 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.MemoryUsage.encode(message.memory, writer.uint32(/* id 49, wireType 2 =*/394).fork(), q + 1).ldelim();
                 if (message.clients != null && Object.hasOwnProperty.call(message, "clients"))
                     $root.mokv.v1.ClientUsage.encode(message.clients, writer.uint32(/* id 50, wireType 2 =*/402).fork(), q + 1).ldelim();
+                if (message.notReadyReason != null && Object.hasOwnProperty.call(message, "notReadyReason"))
+                    writer.uint32(/* id 51, wireType 2 =*/410).string(message.notReadyReason);
+                if (message.gossipKeys != null && Object.hasOwnProperty.call(message, "gossipKeys"))
+                    $root.mokv.v1.GossipKeys.encode(message.gossipKeys, writer.uint32(/* id 52, wireType 2 =*/418).fork(), q + 1).ldelim();
+                if (message.clusterVersionMax != null && Object.hasOwnProperty.call(message, "clusterVersionMax"))
+                    writer.uint32(/* id 53, wireType 0 =*/424).uint32(message.clusterVersionMax);
                 return writer;
             };
 
@@ -12226,6 +12295,18 @@ export const mokv = $root.mokv = (() => {
                             message.clients = $root.mokv.v1.ClientUsage.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 51: {
+                            message.notReadyReason = reader.string();
+                            break;
+                        }
+                    case 52: {
+                            message.gossipKeys = $root.mokv.v1.GossipKeys.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 53: {
+                            message.clusterVersionMax = reader.uint32();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -12240,6 +12321,129 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.GossipKeys = (function() {
+
+            /**
+             * Properties of a GossipKeys.
+             * @memberof mokv.v1
+             * @interface IGossipKeys
+             * @property {Array.<string>|null} [fingerprints] GossipKeys fingerprints
+             */
+
+            /**
+             * Constructs a new GossipKeys.
+             * @memberof mokv.v1
+             * @classdesc Represents a GossipKeys.
+             * @implements IGossipKeys
+             * @constructor
+             * @param {mokv.v1.IGossipKeys=} [properties] Properties to set
+             */
+            function GossipKeys(properties) {
+                this.fingerprints = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * GossipKeys fingerprints.
+             * @member {Array.<string>} fingerprints
+             * @memberof mokv.v1.GossipKeys
+             * @instance
+             */
+            GossipKeys.prototype.fingerprints = $util.emptyArray;
+
+            /**
+             * Creates a new GossipKeys instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.GossipKeys
+             * @static
+             * @param {mokv.v1.IGossipKeys=} [properties] Properties to set
+             * @returns {mokv.v1.GossipKeys} GossipKeys instance
+             */
+            GossipKeys.create = function create(properties) {
+                return new GossipKeys(properties);
+            };
+
+            /**
+             * Encodes the specified GossipKeys message. Does not implicitly {@link mokv.v1.GossipKeys.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.GossipKeys
+             * @static
+             * @param {mokv.v1.IGossipKeys} message GossipKeys message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            GossipKeys.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.fingerprints != null && message.fingerprints.length)
+                    for (let i = 0; i < message.fingerprints.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.fingerprints[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a GossipKeys message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.GossipKeys
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.GossipKeys} GossipKeys
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            GossipKeys.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.GossipKeys();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.fingerprints && message.fingerprints.length))
+                                message.fingerprints = [];
+                            message.fingerprints.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return GossipKeys;
         })();
 
         v1.MemoryUsage = (function() {
@@ -14064,6 +14268,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [addr] RaftServer addr
              * @property {boolean|null} [voter] RaftServer voter
              * @property {string|null} [clientAddr] RaftServer clientAddr
+             * @property {string|null} [state] RaftServer state
              */
 
             /**
@@ -14114,6 +14319,23 @@ export const mokv = $root.mokv = (() => {
             RaftServer.prototype.clientAddr = "";
 
             /**
+             * RaftServer state.
+             * @member {string|null|undefined} state
+             * @memberof mokv.v1.RaftServer
+             * @instance
+             */
+            RaftServer.prototype.state = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(RaftServer.prototype, "_state", {
+                get: $util.oneOfGetter($oneOfFields = ["state"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new RaftServer instance using the specified properties.
              * @function create
              * @memberof mokv.v1.RaftServer
@@ -14149,6 +14371,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.voter);
                 if (message.clientAddr != null && Object.hasOwnProperty.call(message, "clientAddr"))
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.clientAddr);
+                if (message.state != null && Object.hasOwnProperty.call(message, "state"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.state);
                 return writer;
             };
 
@@ -14200,6 +14424,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.clientAddr = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.state = reader.string();
                             break;
                         }
                     default:

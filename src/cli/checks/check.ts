@@ -1,4 +1,5 @@
-import { gatherView } from '../../client/administration/cluster-view.ts';
+import { gatherView } from '../../client/administration/gather-view.ts';
+import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
@@ -6,7 +7,7 @@ import { flag, parseTtl, parseWholeNumber } from '../arguments/flags.ts';
 import { type CommandContext, defineCommand, type Run } from '../command-context.ts';
 import { unreachableCodes } from '../errors.ts';
 import { ReportedExit } from '../exit-codes.ts';
-import { isJson, write, writeLines } from '../output/output.ts';
+import { isJson, printNote, write, writeLines } from '../output/output.ts';
 import {
   type Check,
   type CheckState,
@@ -47,7 +48,7 @@ export const command = defineCommand({
   exitCodes: [0, 2, 5, 6, 8],
   flags,
   formats: ['plain', 'json'],
-  schema: ({ z }) => {
+  schema: ({ z, findingsSchema }) => {
     const state = z.enum(checkStates);
     const check = z.object({
       name: z.enum(checkNames),
@@ -59,7 +60,11 @@ export const command = defineCommand({
           'leader: 0 or 1; quorum: voters in contact; contact: ms; certificate: days; access: sets of rules; audit: nodes without; alarms: how many; backup: age in seconds, -1 for none',
         ),
     });
-    return z.object({ state: state.describe('the worst'), checks: z.array(check) });
+    return z.object({
+      state: state.describe('the worst'),
+      checks: z.array(check),
+      findings: findingsSchema,
+    });
   },
   action: checkCluster,
 });
@@ -70,11 +75,17 @@ async function checkCluster(run: Run<typeof flags>): Promise<void> {
     if (format === 'nagios' && error instanceof MokvError) throw await failedPlugin(run, error);
     throw error;
   });
-  const checks = clusterChecks(view, run.options);
-  if (!run.options.quiet || format !== 'text') {
+  const assessment = assess({ ...view, certWarnMs: run.options.certWarn });
+  const checks = clusterChecks(assessment, run.options);
+  const state = worstOf(checks);
+  if (format === 'json') {
+    const findings = assessment.findings.map(findingRecord);
+    await write(run.stdout, `${JSON.stringify({ state, checks, findings })}\n`);
+  } else if (!run.options.quiet || format !== 'text') {
     await write(run.stdout, renderChecks(checks, format));
   }
-  const state = worstOf(checks);
+  const unlisted = causesOf(assessment).filter(({ check }) => check === undefined);
+  if (format === 'text') for (const { what } of unlisted) await printNote(run, what);
   if (format === 'nagios') throw new ReportedExit(rankOf(state));
   if (state === 'ok') return;
   const wrong = checks.filter((check) => check.state !== 'ok');
@@ -94,7 +105,7 @@ async function failedPlugin({ stdout }: CommandContext, error: MokvError): Promi
   return new ReportedExit(exitCode);
 }
 
-type CheckFormat = (typeof checkFormats)[number];
+type CheckFormat = Exclude<(typeof checkFormats)[number], 'json'>;
 
 export function renderChecks(checks: readonly Check[], format: CheckFormat): string {
   switch (format) {
@@ -104,8 +115,6 @@ export function renderChecks(checks: readonly Check[], format: CheckFormat): str
       return nagiosLine(checks);
     case 'prometheus':
       return prometheusText(checks);
-    case 'json':
-      return `${JSON.stringify({ state: worstOf(checks), checks })}\n`;
   }
 }
 

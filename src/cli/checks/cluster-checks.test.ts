@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
+import { assess } from '../../client/health/assess.ts';
 import { renderChecks } from './check.ts';
 import { clusterChecks, type Thresholds, worstOf } from './cluster-checks.ts';
 
@@ -24,7 +25,7 @@ describe('clusterChecks', () => {
   it('does not take a leader that only this client cannot reach for a lost quorum', () => {
     const follower = { role: 'follower', leaderId: 'n2', peers: [], leaderContactMs: 20 };
     expect(checksOf(follower).slice(0, 2)).toMatchObject([
-      { state: 'warning', text: 'n2 leads, but does not answer here' },
+      { state: 'warning', text: 'the leader n2 does not answer here, so the quorum is not known' },
       { state: 'warning', text: 'the quorum is not known' },
     ]);
     expect(worstOf(checksOf({ ...follower, leaderContactMs: 900 }))).toBe('critical');
@@ -72,8 +73,13 @@ describe('clusterChecks', () => {
     ]);
   });
 
-  it.each<[string, mokv.v1.IStatusResponse, Partial<Thresholds>, string]>([
-    ['no leader', { role: 'follower', leaderId: '', peers: [] }, {}, 'critical there is no leader'],
+  it.each<[string, mokv.v1.IStatusResponse, Partial<Thresholds & { certWarn: number }>, string]>([
+    [
+      'no leader',
+      { role: 'follower', leaderId: '', peers: [] },
+      {},
+      'critical there is no leader: nothing can be written',
+    ],
     [
       'a voter that is silent',
       { peers: peers(100, 20, 100, 9400) },
@@ -88,18 +94,18 @@ describe('clusterChecks', () => {
     ],
     ['too few voters', {}, { voters: 5 }, 'critical 3 voters, 5 wanted'],
     ['lag', { peers: peers(80, 20, 100, 20) }, {}, 'warning n2 is 20 entries behind'],
-    ['silence', {}, { maxContact: 10 }, 'warning n2 is silent for 20ms'],
+    ['silence', {}, { maxContact: 10 }, 'warning n2 is silent for 20ms; n3 is silent for 20ms'],
     [
       'a certificate that ends soon',
       {},
       { certWarn: 31 * dayMs },
-      'warning the first certificate, of n1, ends in 30d',
+      'warning the server certificate of n1 ends in 30d',
     ],
     [
       'a certificate that has ended',
       { certificateExpiryMs: now - 1 },
       {},
-      'critical the certificate of n1 has ended',
+      'critical the server certificate of n1 has ended',
     ],
     [
       'a CA that ends soon, and not of an earlier certificate that lives for days',
@@ -110,23 +116,23 @@ describe('clusterChecks', () => {
         ],
       },
       {},
-      'warning the first CA, of n1, ends in 9d',
+      'warning the CA of n1 ends in 9d',
     ],
     [
       'new files that are refused',
       { tlsFiles: [{ use: 'peer', refusal: 'the key is of another certificate' }] },
       {},
-      'warning the first certificate, of n1, ends in 30d; new certificate files are refused on n1',
+      'warning the files of the peer certificate of n1 are refused, and older ones in force',
     ],
-    ['a node that is not ready', { ready: false }, {}, 'warning not ready: n1'],
+    ['a node that is not ready', { ready: false }, {}, 'warning not ready: n1 (replaying)'],
     ['an alarm', { alarms: [{ severity: 'warning', message: 'slow' }] }, {}, 'warning n1: slow'],
     [
       'a critical alarm among others',
       { alarms: [{ message: 'slow' }, { severity: 'critical', message: 'damaged' }] },
       {},
-      'critical n1: slow; n1: damaged',
+      'critical n1: damaged; n1: slow',
     ],
-    ['a full disk', { auditFailure: 'ENOSPC' }, {}, 'warning no audit log is written by n1'],
+    ['a full disk', { auditFailure: 'ENOSPC' }, {}, 'warning n1 does not write its audit log'],
   ])('tells of %s', (_, status, given, expected) => {
     const wrong = checksOf(status, given)
       .filter(({ state }) => state !== 'ok')
@@ -135,10 +141,18 @@ describe('clusterChecks', () => {
   });
 
   it.each([
-    ['other', { n1: 'a', n2: 'b', n3: 'a' }, 'warning other access rules on n2'],
-    ['different', { n1: 'a', n2: 'b' }, 'warning different access rules on n1, n2'],
+    [
+      'other',
+      { n1: 'a', n2: 'b', n3: 'a' },
+      'warning other access rules decide on n2 than on n1, n3',
+    ],
+    ['different', { n1: 'a', n2: 'b' }, 'warning different access rules decide on n1, n2'],
     ['no other', { n1: 'a', n3: 'a' }, 'ok the same access rules'],
-    ['refused', { n1: 'a', n2: 'a!' }, 'warning changed access rules are refused on n2'],
+    [
+      'refused',
+      { n1: 'a', n2: 'a!' },
+      'warning the access control files of n2 are refused, and older rules in force',
+    ],
   ])('finds nodes with %s access rules', (_, digests, expected) => {
     const nodes = new Map(
       Object.entries(digests).map(([id, digest]) => {
@@ -147,7 +161,7 @@ describe('clusterChecks', () => {
       }),
     );
     const status = mokv.v1.StatusResponse.create(healthy);
-    const checks = clusterChecks({ status, pool: undefined, nodes, now }, thresholds);
+    const checks = clusterChecks(assess({ status, pool: undefined, nodes, now }), thresholds);
     const check = checks.find(({ name }) => name === 'access');
     expect(`${check?.state} ${check?.text}`).toBe(expected);
   });
@@ -160,9 +174,9 @@ describe('clusterChecks', () => {
 
 describe('renderChecks', () => {
   it('is one line of a Nagios plugin, the worst first', () => {
-    const checks = checksOf({ ready: false, peers: peers(100, 3000, 100, 9400) });
+    const checks = checksOf({ ready: false, drained: true, peers: peers(100, 3000, 100, 9400) });
     expect(renderChecks(checks, 'nagios')).toBe(
-      'MOKV CRITICAL - 1 of 3 voters in contact, 2 needed; n3 is silent for 9.4s; not ready: n1' +
+      'MOKV CRITICAL - 1 of 3 voters in contact, 2 needed; n2 is silent for 3.0s; n3 is silent for 9.4s; not ready: n1 (drained)' +
         ' | leader=1 quorum=1 voters=3 lag=0 contact=9400 certificate=30 ready=0 access=0 audit=0 alarms=0\n',
     );
   });
@@ -187,8 +201,14 @@ function peers(match2: number, contact2: number, match3: number, contact3: numbe
   ];
 }
 
-function checksOf(differences: mokv.v1.IStatusResponse, given: Partial<Thresholds> = {}) {
+function checksOf(
+  differences: mokv.v1.IStatusResponse,
+  given: Partial<Thresholds & { certWarn: number }> = {},
+) {
   const status = mokv.v1.StatusResponse.create({ ...healthy, ...differences });
   const nodes = new Map([[status.nodeId, status]]);
-  return clusterChecks({ status, pool: undefined, nodes, now }, { ...thresholds, ...given });
+  return clusterChecks(
+    assess({ status, pool: undefined, nodes, now, certWarnMs: given.certWarn }),
+    { ...thresholds, ...given },
+  );
 }

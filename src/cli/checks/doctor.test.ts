@@ -43,6 +43,7 @@ describe('doctor', () => {
       nodeId: 'n1',
       role: 'leader',
       leaderId: 'n1',
+      ready: true,
       version: '1.2.0',
       certificateExpiryMs: Date.now() + 100 * 86_400_000,
       appliedIndex: 1,

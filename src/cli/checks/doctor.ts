@@ -1,107 +1,78 @@
-import { renewalOf } from '../../client/administration/certificates-in-force.ts';
-import type { ClusterClient } from '../../client/administration/cluster-client.ts';
-import {
-  contentsFindings,
-  findings,
-  isHealthy,
-} from '../../client/administration/cluster-findings.ts';
-import {
-  type ClusterView,
-  gatherHashes,
-  gatherView,
-} from '../../client/administration/cluster-view.ts';
-import { type Finding, severities } from '../../client/administration/finding.ts';
-import { reachFindings } from '../../client/administration/member-findings.ts';
+import { gatherView } from '../../client/administration/gather-view.ts';
 import { publicAuthorities } from '../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { isOfWrongTime, isVerificationError } from '../../shared/net/certificate-validity.ts';
+import { assess, findingRecord } from '../../client/health/assess.ts';
+import type { ClusterView } from '../../client/health/cluster-view.ts';
+import type { Finding, Observations } from '../../client/health/finding.ts';
+import { toleranceText } from '../../client/health/quorum.ts';
+import type { KvClient } from '../../client/kv-client.ts';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { failuresOf, outcomeOf } from '../cluster/call-nodes.ts';
-import { membersSummary } from '../cluster/member/member-table.ts';
+import { answersOf, callEach } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
-import { tokenFindings } from './token-findings.ts';
 
-const limits = { handshakeMs: 1000 } as const;
+const limits = { answerMs: 1000 } as const;
 
 export const command = defineCommand({
   sentence: 'Look for what is wrong with the cluster, worst first, and say how to fix it.',
   examples: ['mokv doctor', 'mokv doctor -j', 'mokv doctor -q || page-somebody'],
   exitCodes: [0, 2, 5, 6, 8],
-  schema: ({ z }) => {
-    const finding = z.object({
-      severity: z.enum(['critical', 'warning', 'notice']),
-      what: z.string(),
-      evidence: z.string(),
-      remedy: z.string(),
-    });
-    return z.object({
-      healthy: z.boolean(),
-      findings: z.array(finding).describe('worst first'),
-    });
-  },
+  schema: ({ z, findingsSchema }) => z.object({ healthy: z.boolean(), findings: findingsSchema }),
   action: examine,
 });
 
 async function examine(run: Run): Promise<void> {
   const { security } = await resolveConnection(run.environment, run.options);
-  // A client that trusts only the public CA of a proxy refuses the certificate of every node.
   const isBehindProxy = security.type === 'token' && security.cacert.value === publicAuthorities;
-  const { view, hashes, refused, tokens } = await withClient(run, async (client, call) => {
-    const view = await gatherView(client, call);
-    const [hashes, refused, tokens] = await Promise.all([
-      gatherHashes(client, view, call),
-      isBehindProxy ? [] : handshakeFindings(client.cluster, view, call.signal),
-      tokenFindings(client, view, call.signal),
-    ]);
-    return { view, hashes, refused, tokens };
-  });
-  const found = [
-    ...contentsFindings(view, hashes),
-    ...refused,
-    ...findings(view),
-    ...reachFindings(view),
-    ...tokens,
-  ].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
-  const healthy = isHealthy(found);
-  const head = healthy ? [`healthy: ${membersSummary(view)}`] : [];
+  const observed = await withClient(run, async (client, call) =>
+    inspect(client, await gatherView(client, call), call.signal),
+  );
+  const assessment = assess({ ...observed, trustsClusterCa: !isBehindProxy });
+  const { findings, problems } = assessment;
+  const healthy = problems.length === 0;
+  const head = healthy ? [`healthy: ${toleranceText(assessment)}`] : [];
   await printResult(run, {
-    lines: [...head, ...found.flatMap(findingLines)],
-    record: { healthy, findings: found },
+    lines: [...head, ...findings.flatMap(findingLines)],
+    record: { healthy, findings: findings.map(findingRecord) },
   });
   if (healthy) return;
-  const [worst] = found;
-  throw new MokvError('UNHEALTHY', `${count(found.length, 'finding')}: ${worst?.what}`);
+  throw new MokvError('UNHEALTHY', `${count(findings.length, 'finding')}: ${problems[0]?.what}`);
 }
 
-/** A member whose certificate has expired cannot report that, and looks like one that is down. Its handshake tells. */
-async function handshakeFindings(
-  cluster: ClusterClient,
-  { status, nodes }: ClusterView,
+/** Adds what takes more calls than Status. Members that do not answer in time are left out. */
+async function inspect(
+  { cluster, access }: KvClient,
+  view: ClusterView,
   signal: AbortSignal | undefined,
-): Promise<Finding[]> {
-  const call = { deadline: Date.now() + limits.handshakeMs, signal };
-  const silent = status.servers.filter(({ id }) => !nodes.has(id ?? ''));
-  const calls = silent.map(({ id, addr }) =>
-    outcomeOf(id ?? '', cluster.statusAt(addr ?? '', call)),
+): Promise<Observations> {
+  const { status, nodes } = view;
+  const call = () => ({ deadline: Date.now() + scaled(limits.answerMs, status), signal });
+  const targets = status.servers.flatMap(({ id, addr }) =>
+    id && addr && nodes.has(id) ? { id, at: parseEndpoint(addr) } : [],
   );
-  return failuresOf(await Promise.all(calls)).flatMap(({ id, failure }) => {
-    const code = errnoCodeOf(failure.cause) ?? '';
-    if (!isVerificationError(code)) return [];
-    return {
-      severity: 'critical',
-      what: `${id} runs, but its certificate is refused`,
-      evidence: failure.message,
-      remedy: isOfWrongTime(code)
-        ? renewalOf({ use: 'server' }, id)
-        : `give ${id} the files of this cluster's CA, or this client the newest ca.pem`,
-    };
-  });
+  const withData = targets.filter(({ id }) => !nodes.get(id)?.blank);
+  const [hashes, identities] = await Promise.all([
+    callEach(withData, ({ at }) => cluster.hash({ index: status.appliedIndex }, { ...call(), at })),
+    callEach(targets, ({ at }) => access.whoAmI({ ...call(), at })).then(answersOf),
+  ]);
+  // A denied call would be logged and audited whenever an observer runs this command.
+  const mayList = identities.some(
+    ({ answer }) =>
+      answer.takesTokens && answer.rules.some((rule) => /, admin(, allow)?$/.test(rule)),
+  );
+  const listed = mayList ? await access.listSubjects(call()).catch(ignoreMokvError) : undefined;
+  return {
+    ...view,
+    hashes: new Map(answersOf(hashes).map(({ id, answer }) => [id, answer.appliedHash])),
+    tokenAuth: new Map(identities.map(({ id, answer }) => [id, answer.takesTokens])),
+    tokens: listed?.subjects.flatMap(({ tokens }) => tokens ?? []) ?? [],
+  };
 }
 
-function findingLines({ severity, what, evidence, remedy }: Finding): string[] {
-  return [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${remedy}`];
+function findingLines({ severity, what, evidence, fix }: Finding): string[] {
+  return [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${fix}`];
 }

@@ -38,7 +38,14 @@ it('tells that each endpoint is ready', async () => {
 it.each([
   [{ ready: false, drained: true }, 'it is drained'],
   [{ ready: false, leaderId: '' }, 'it knows no leader'],
-  [{ ready: false }, 'it is behind its leader'],
+  [{ ready: false, behind: true, lagMs: 9000 }, 'it is behind its leader'],
+  [{ ready: false }, 'it is replaying its log'],
+  [
+    { ready: false, alarms: [{ kind: 'contents-differ', subject: 'n1' }] },
+    'it has diverged: its contents differ from those of the majority',
+  ],
+  [{ ready: false, notReadyReason: 'stopping' }, 'it is stopping'],
+  [{ ready: false, notReadyReason: 'of-a-later-release' }, 'it is in an unknown state'],
 ])('ends with exit code 8 for %j', async (status, problem) => {
   server.status = { ...server.status, ...status };
   expect(await mokv('health')).toEqual({
@@ -53,6 +60,7 @@ it('--all asks every node, also one that is not there', async () => {
   const [port] = (await freePorts(1)) as [number];
   server.status = {
     ...server.status,
+    peers: [{ id: 'n2' }],
     servers: [
       { id: 'n1', addr: server.endpoint, voter: true },
       { id: 'n2', addr: `127.0.0.1:${port}`, voter: true },
@@ -62,6 +70,9 @@ it('--all asks every node, also one that is not there', async () => {
   expect({ exit, ...JSON.parse(stdout) }).toEqual({
     exit: 8,
     healthy: false,
+    findings: expect.arrayContaining([
+      expect.objectContaining({ code: 'unreachable', subjects: ['n2'] }),
+    ]),
     nodes: [
       {
         id: 'n1',
@@ -71,6 +82,7 @@ it('--all asks every node, also one that is not there', async () => {
         drained: false,
         role: 'leader',
         problem: null,
+        reason: null,
       },
       {
         id: 'n2',
@@ -80,6 +92,7 @@ it('--all asks every node, also one that is not there', async () => {
         drained: null,
         role: null,
         problem: expect.stringContaining('connection refused'),
+        reason: 'unreachable',
       },
     ],
   });

@@ -2,7 +2,10 @@ import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { output } from 'zod';
 import type { mokv } from '../../api/gen/messages.js';
+import { gatherView } from '../../client/administration/gather-view.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
+import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
+import { describeState, ownState } from '../../client/health/states.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, parseHostPort } from '../../shared/net/host-port.ts';
@@ -13,10 +16,12 @@ import { flag, type OptionsOf } from '../arguments/flags.ts';
 import { everyNode, type NodeTarget } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
-import { listFormats, printListing } from '../output/output.ts';
+import { listFormats, printListing, printNote } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
 const limits = { nodeMs: 2000 } as const;
+
+const unknown = { drained: null, role: null } as const;
 
 const flags = [
   flag('--all', 'every node of the cluster, not only the endpoints'),
@@ -40,7 +45,11 @@ export const command = defineCommand({
   schema: (parts) => {
     const { z } = parts;
     const node = healthSchema(parts);
-    return { json: z.object({ healthy: z.boolean(), nodes: z.array(node) }), ndjson: node };
+    const findings = parts.findingsSchema.optional().describe('only with --all');
+    return {
+      json: z.object({ healthy: z.boolean(), nodes: z.array(node), findings }),
+      ndjson: node,
+    };
   },
   action: printHealth,
 });
@@ -54,6 +63,10 @@ function healthSchema({ z }: SchemaParts) {
     drained: z.boolean().nullable().describe('null: it does not answer'),
     role: z.string().nullable(),
     problem: z.string().nullable().describe('why it is not ready; null when it is'),
+    reason: z
+      .string()
+      .nullable()
+      .describe('the same as a code, such as "replaying"; null with --http'),
   });
 }
 
@@ -65,10 +78,16 @@ type NodeHealth = output<ReturnType<typeof healthSchema>>;
  */
 async function printHealth(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
-  const healths =
+  const [healths, assessment] =
     options.http === undefined
-      ? await withClient(run, (client, call) => healthOfEach(client, options, call))
-      : [await healthOverHttp(options.http, Math.min(options.timeout, limits.nodeMs))];
+      ? await withClient(run, (client, call) =>
+          Promise.all([
+            healthOfEach(client, options, call),
+            options.all ? gatherView(client, call).then(assess) : undefined,
+          ]),
+        )
+      : [[await healthOverHttp(options.http, Math.min(options.timeout, limits.nodeMs))]];
+  const findings = assessment?.findings.map(findingRecord);
   const isWell = ({ live, ready }: NodeHealth): boolean => (options.live ? live : ready);
   const unwell = healths.filter((health) => !isWell(health));
   if (!options.quiet) {
@@ -84,9 +103,10 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
       ],
       name: ({ id }) => id,
       record: (health) => health,
-      document: (nodes) => ({ healthy: unwell.length === 0, nodes }),
+      document: (nodes) => ({ healthy: unwell.length === 0, nodes, findings }),
     });
   }
+  if (assessment) for (const { what } of causesOf(assessment)) await printNote(run, what);
   if (unwell.length === 0) return;
   const what = options.live ? 'not live' : 'not ready';
   const names = unwell.map(({ id }) => id).join(', ');
@@ -118,7 +138,7 @@ async function healthOverHttp(addr: string, timeoutMs: number): Promise<NodeHeal
   };
   const problem = await problemAt('/readyz');
   const live = problem === null || (await problemAt('/livez')) === null;
-  return { id: addr, addr, live, ready: problem === null, drained: null, role: null, problem };
+  return { id: addr, addr, live, ready: problem === null, ...unknown, problem, reason: null };
 }
 
 async function healthOfEach(
@@ -141,16 +161,12 @@ function healthOf({ id, at }: NodeTarget, status: mokv.v1.StatusResponse | MokvE
   if (status instanceof MokvError) {
     const { code, message: problem } = status;
     if (code === 'PERMISSION_DENIED' || code === 'UNAUTHENTICATED') throw status;
-    return { id, addr, live: false, ready: false, drained: null, role: null, problem };
+    return { id, addr, live: false, ready: false, ...unknown, problem, reason: 'unreachable' };
   }
   const { nodeId, ready, drained, role } = status;
-  return { id: nodeId, addr, live: true, ready, drained, role, problem: problemOf(status) };
-}
-
-function problemOf({ ready, drained, leaderId }: mokv.v1.StatusResponse): string | null {
-  if (ready) return null;
-  if (drained) return 'it is drained';
-  return leaderId === '' ? 'it knows no leader' : 'it is behind its leader';
+  const reason = ready ? null : ownState(status);
+  const problem = reason && describeState('it', reason);
+  return { id: nodeId, addr, live: true, ready, drained, role, problem, reason };
 }
 
 function stateOf({ live, ready }: NodeHealth): string {

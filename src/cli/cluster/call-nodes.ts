@@ -1,6 +1,6 @@
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
-import { memberNotFound } from '../../client/administration/member-records.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
+import { memberNotFound } from '../../client/health/members.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';

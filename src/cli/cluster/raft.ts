@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { countVoters, quorumRecord, quorumText } from '../../client/administration/quorum.ts';
+import { countVoters, quorumRecord, quorumText } from '../../client/health/quorum.ts';
 import { formatBytes, formatContact } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
+import { assess } from '../../client/health/assess.ts';
 import { statusRecord, statusScreen } from './status.ts';
 
 const now = Date.UTC(2026, 0, 1);
@@ -71,7 +72,7 @@ describe('statusScreen', () => {
       state:       ready
       leader:      none
       term:        7
-      quorum:      0 voters, needs 1, can lose 0 when all are in contact
+      quorum:      0 voters, needs 1, can lose 0
       log:         last 48215, commit 48213, applied 48213, no snapshot, 0 B
       store:       20114 keys, 0 B of 1.0 GiB, revision 4000
       load:        1200 ops/s, memory 100.0 MiB
@@ -120,7 +121,7 @@ describe('statusScreen', () => {
 
   it.each<[string, (id: string) => number | undefined, string]>([
     ['n3', (id) => (id === 'n3' ? 2000 : 10), '2 of 3 voters in contact, needs 2, can lose 0 more'],
-    ['n2 and n3', () => undefined, '1 of 3 voters in contact, needs 2, can lose 0 more'],
+    ['n2 and n3', () => undefined, '1 of 3 voters in contact, needs 2, quorum lost'],
     ['the non-voter', (id) => (id === 'n4' ? 9000 : 10), '3 voters, needs 2, can lose 1'],
   ])('says what is left when the leader does not hear from %s', (_who, contactMs, text) => {
     const screen = screenOf({}, leaderOf(healthy.servers ?? [], contactMs));
@@ -131,18 +132,16 @@ describe('statusScreen', () => {
     const leader = leaderOf(healthy.servers ?? [], () => 10);
     leader.peers = leader.peers.map((peer) => ({ ...peer, withholdsVote: peer.id === 'n3' }));
     expect(screenOf({}, leader)).toContain('2 of 3 voters can vote, needs 2, can lose 0 more');
-    expect(statusRecord({ status: leader, leader })).toMatchObject({
+    expect(statusRecord(leader, assessed(leader))).toMatchObject({
       quorum: { in_contact: 3, can_lose_now: 0 },
     });
   });
 
   it('does not claim that all are in contact when no leader says so', () => {
-    const leaderless = statusScreen(
-      { status: mokv.v1.StatusResponse.create(healthy), leader: undefined },
-      now,
-    );
+    const status = mokv.v1.StatusResponse.create({ ...healthy, leaderContactMs: 10 });
+    const leaderless = statusScreen(status, assessed(status));
     expect(leaderless.split('\n')[4]).toBe(
-      'quorum:      3 voters, needs 2, can lose 1 when all are in contact',
+      'quorum:      3 voters, needs 2, can lose 1 when all are in contact, which is unknown',
     );
   });
 
@@ -166,8 +165,8 @@ it('shows the alarms of the node', () => {
     ...healthy,
     alarms: [{ ...alarm, sinceMs: now }],
   });
-  expect(statusScreen({ status, leader: undefined }, now)).toContain('\nalarm:       ! torn\n');
-  expect(statusRecord({ status, leader: undefined })).toMatchObject({
+  expect(statusScreen(status, assessed(status))).toContain('\nalarm:       ! torn\n');
+  expect(statusRecord(status, assessed(status))).toMatchObject({
     alarms: [{ ...alarm, subject: null, since_ms: now }],
   });
 });
@@ -181,7 +180,7 @@ it('shows the age of the newest backup, and who has failed to save one', () => {
     failingNodes: ['n3'],
   };
   const status = mokv.v1.StatusResponse.create({ ...healthy, backup });
-  const lines = statusScreen({ status, leader: undefined }, now).split('\n');
+  const lines = statusScreen(status, assessed(status)).split('\n');
   expect(lines.filter((line) => line.startsWith('backup'))).toEqual([
     'backup:      ! last backup 2h0m ago by n2, though one is due every 1h0m',
     'backup:      ! backup-command ended with exit code 1',
@@ -192,7 +191,7 @@ it('shows the age of the newest backup, and who has failed to save one', () => {
 it('gives programs the same numbers', () => {
   const leader = leaderOf(healthy.servers ?? [], (id) => (id === 'n3' ? 5000 : 10));
   const status = mokv.v1.StatusResponse.create(healthy);
-  expect(statusRecord({ status, leader })).toMatchInlineSnapshot(`
+  expect(statusRecord(status, { ...assessed(leader), findings: [] })).toMatchInlineSnapshot(`
     {
       "alarms": [],
       "backup": null,
@@ -211,6 +210,7 @@ it('gives programs the same numbers', () => {
         "version": 1,
       },
       "election_timeout_ms": 1000,
+      "findings": [],
       "leader": {
         "addr": "10.0.0.1:8400",
         "id": "n1",
@@ -230,6 +230,7 @@ it('gives programs the same numbers', () => {
         "id": "n2",
         "lag_ms": null,
         "leader_contact_ms": null,
+        "not_ready_reason": null,
         "operations_per_second": 1200,
         "ready": true,
         "role": "follower",
@@ -249,21 +250,25 @@ it('gives programs the same numbers', () => {
         {
           "addr": "10.0.0.1:8400",
           "id": "n1",
+          "state": "healthy",
           "voter": true,
         },
         {
           "addr": "10.0.0.2:8400",
           "id": "n2",
+          "state": "healthy",
           "voter": true,
         },
         {
           "addr": "10.0.0.3:8400",
           "id": "n3",
+          "state": "unreachable",
           "voter": true,
         },
         {
           "addr": "10.0.0.4:8400",
           "id": "n4",
+          "state": "healthy",
           "voter": false,
         },
       ],
@@ -281,7 +286,11 @@ it('gives programs the same numbers', () => {
 
 function screenOf(changes: mokv.v1.IStatusResponse, leader = wellLeader(changes)): string {
   const status = mokv.v1.StatusResponse.create({ ...healthy, ...changes });
-  return statusScreen({ status, leader }, now);
+  return statusScreen(status, assessed(leader ?? status));
+}
+
+function assessed(status: mokv.v1.StatusResponse) {
+  return assess({ status, pool: undefined, nodes: new Map([[status.nodeId, status]]), now });
 }
 
 /** Hears from everybody. */
@@ -332,7 +341,7 @@ describe('the use of memory', () => {
 
   it('is null for an older node', () => {
     const status = mokv.v1.StatusResponse.create(healthy);
-    expect(statusRecord({ status, leader: undefined })).toMatchObject({
+    expect(statusRecord(status, assessed(status))).toMatchObject({
       memory: null,
       clients: null,
     });

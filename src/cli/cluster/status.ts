@@ -1,19 +1,17 @@
 import type { mokv } from '../../api/gen/messages.js';
+import { gatherView } from '../../client/administration/gather-view.ts';
+import { type Assessment, assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import {
   certificatesInForce,
   formatLeft,
   refusedFiles,
-} from '../../client/administration/certificates-in-force.ts';
-import type { ClusterClient } from '../../client/administration/cluster-client.ts';
-import {
-  attendanceOf,
-  countVoters,
-  quorumRecord,
-  quorumText,
-} from '../../client/administration/quorum.ts';
-import type { CallLimits } from '../../client/connection/call-limits.ts';
-import { electionTimeouts, scaled } from '../../shared/cluster/election-timeout.ts';
-import { MokvError } from '../../shared/errors.ts';
+} from '../../client/health/certificates-in-force.ts';
+import { backupAge } from '../../client/health/findings/backups.ts';
+import { roleOf } from '../../client/health/members.ts';
+import { quorumRecord, toleranceText } from '../../client/health/quorum.ts';
+import { describeState, ownState } from '../../client/health/states.ts';
+import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
+import type { MemberState } from '../../shared/cluster/member-state.ts';
 import { endsSoon } from '../../shared/net/certificate-validity.ts';
 import {
   count,
@@ -28,16 +26,7 @@ import { withClient } from '../arguments/connection-options.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { fieldLines, printResult } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
-import { backupAge } from './backup-check.ts';
 import { usageFields, usageRecord, usageSchemas } from './status-usage.ts';
-
-const limits = {
-  /**
-   * How long to wait for the leader, which alone knows who is in contact. A slow leader must not
-   * delay the rest.
-   */
-  leaderMs: 500,
-} as const;
 
 export const command = defineCommand({
   sentence: 'Show the cluster as the server that answers sees it, on one screen.',
@@ -48,39 +37,19 @@ export const command = defineCommand({
 });
 
 async function printStatus(run: Run): Promise<void> {
-  const view = await withClient(run, ({ cluster }, call) => viewOf(cluster, call));
+  const view = await withClient(run, gatherView);
+  const assessment = assess(view);
   await printResult(run, {
-    text: statusScreen(view, Date.now()),
-    record: statusRecord(view),
+    text: statusScreen(view.first, assessment),
+    record: statusRecord(view.first, assessment),
   });
-}
-
-async function viewOf(cluster: ClusterClient, call: CallLimits): Promise<StatusView> {
-  const status = await cluster.status(call);
-  if (status.role === 'leader') return { status, leader: status };
-  if (status.leaderAddr === '') return { status, leader: undefined };
-  const deadline = Math.min(call.deadline, Date.now() + scaled(limits.leaderMs, status));
-  try {
-    return { status, leader: await cluster.leaderStatus({ ...call, deadline }) };
-  } catch (error) {
-    if (!(error instanceof MokvError) || call.signal?.aborted) throw error;
-    return { status, leader: undefined };
-  }
 }
 
 const dayMs = 86_400_000;
 
-/**
- * The status of the node that answers and, if it can be reached, that of the leader, which alone
- * knows who is in contact.
- */
-interface StatusView {
-  readonly status: mokv.v1.StatusResponse;
-  readonly leader: mokv.v1.StatusResponse | undefined;
-}
-
-/** The state of a cluster on one screen. `now` is in Unix milliseconds. */
-export function statusScreen({ status, leader }: StatusView, now: number): string {
+/** The status of one node, and the health of its cluster. */
+export function statusScreen(status: mokv.v1.StatusResponse, assessment: Assessment): string {
+  const { now } = assessment;
   const { leaderId, leaderAddr } = status;
   const refusals = refusedFiles(status).map(
     ({ use, reason }) => `! new ${use} files are refused: ${reason}`,
@@ -91,7 +60,7 @@ export function statusScreen({ status, leader }: StatusView, now: number): strin
     alarm: status.alarms.map(({ message }) => `! ${message}`),
     leader: leaderId === '' ? 'none' : `${leaderId} at ${leaderAddr}`,
     term: termText(status),
-    quorum: contactText(status, leader),
+    quorum: toleranceText(assessment),
     log: logText(status),
     store: storeText(status),
     load: `${status.operationsPerSecond} ops/s, memory ${formatBytes(status.rssBytes)}`,
@@ -99,12 +68,13 @@ export function statusScreen({ status, leader }: StatusView, now: number): strin
     certificate: [certificateText(status, now), ...refusals],
     backup: backupTexts(status, now),
     cluster: status.clusterId || 'without an id yet',
-    server: status.servers.map((server) => serverText(server, leaderId)),
+    server: status.servers.map((server) => serverText(server, assessment)),
+    problem: causesOf(assessment).map(({ what }) => `! ${what}`),
   });
   return lines.map(escapeLine).join('\n');
 }
 
-export function statusRecord({ status, leader }: StatusView): object {
+export function statusRecord(status: mokv.v1.StatusResponse, assessment: Assessment): object {
   return {
     node: {
       id: status.nodeId,
@@ -113,6 +83,7 @@ export function statusRecord({ status, leader }: StatusView): object {
       commit: status.commit || null,
       uptime_ms: status.uptimeMs,
       ready: status.ready,
+      not_ready_reason: status.ready ? null : ownState(status),
       behind: status.behind ?? null,
       lag_ms: status.lagMs ?? null,
       drained: status.drained,
@@ -124,7 +95,7 @@ export function statusRecord({ status, leader }: StatusView): object {
     cluster: { id: status.clusterId || null, version: status.clusterVersion || 1 },
     term: status.term,
     election_timeout_ms: status.electionTimeoutMs || electionTimeouts.defaultMs,
-    quorum: contactRecord(status, leader),
+    quorum: contactRecord(assessment),
     log: {
       commit_index: status.commitIndex,
       applied_index: status.appliedIndex,
@@ -157,7 +128,13 @@ export function statusRecord({ status, leader }: StatusView): object {
       remedy,
       since_ms: sinceMs,
     })),
-    servers: status.servers.map(({ id, addr, voter }) => ({ id, addr, voter })),
+    servers: status.servers.map(({ id, addr, voter }) => ({
+      id,
+      addr,
+      voter,
+      state: stateOf(assessment, id),
+    })),
+    findings: assessment.findings.map(findingRecord),
   };
 }
 
@@ -165,29 +142,24 @@ function termText({ term, electionTimeoutMs: ms }: mokv.v1.StatusResponse): stri
   return ms > electionTimeouts.defaultMs ? `${term}, election timeout ${ms / 1000}s` : `${term}`;
 }
 
-function contactText({ servers }: mokv.v1.StatusResponse, leader: StatusView['leader']): string {
-  if (leader === undefined) return `${quorumText(countVoters(servers))} when all are in contact`;
-  return quorumText(countVoters(leader.servers), attendanceOf(leader));
-}
-
-function contactRecord({ servers }: mokv.v1.StatusResponse, leader: StatusView['leader']): object {
-  const quorum = quorumRecord(countVoters(leader?.servers ?? servers));
-  if (leader === undefined) return { ...quorum, in_contact: null, can_lose_now: null };
-  const { inContact, current } = attendanceOf(leader);
+function contactRecord({ status, quorum }: Assessment): object {
+  const isKnown = status.role === 'leader';
   return {
-    ...quorum,
-    in_contact: inContact,
-    can_lose_now: Math.max(current - quorum.needed, 0),
+    ...quorumRecord(quorum.voters),
+    in_contact: isKnown ? quorum.inContact : null,
+    can_lose_now: isKnown ? Math.max(quorum.failureTolerance, 0) : null,
   };
 }
 
 function stateText(status: mokv.v1.StatusResponse): string {
-  const { ready, drained, leaderId, leaderContactMs, behind, lagMs } = status;
-  if (drained) return '! drained';
-  if (ready) return 'ready';
-  if (behind && leaderId !== '' && lagMs != null) {
+  const { leaderContactMs, lagMs } = status;
+  const state = ownState(status);
+  if (state === 'healthy') return 'ready';
+  if (state === 'drained') return '! drained';
+  if (state === 'behind' && lagMs != null) {
     return `! not ready, ${formatContact(lagMs)} behind the leader`;
   }
+  if (state !== 'no-leader') return `! not ready, ${describeState('it', state)}`;
   const contact = leaderContactMs == null ? 'never' : `${formatContact(leaderContactMs)} ago`;
   return `! not ready, last heard from a leader: ${contact}`;
 }
@@ -243,9 +215,14 @@ function backupRecord(backup: mokv.v1.IBackupStatus): object {
   };
 }
 
-function serverText({ id, addr, voter }: mokv.v1.IRaftServer, leaderId: string): string {
-  const role = id === leaderId && id !== '' ? 'leader' : voter ? 'voter' : 'non-voter';
-  return `${id} at ${addr}, ${role}`;
+function serverText(server: mokv.v1.IRaftServer, assessment: Assessment): string {
+  const state = stateOf(assessment, server.id);
+  const remark = state === 'healthy' ? '' : ` (${state})`;
+  return `${server.id} at ${server.addr}, ${roleOf(assessment.status, server)}${remark}`;
+}
+
+function stateOf({ members }: Assessment, id: string | null | undefined): MemberState {
+  return members.find((member) => member.id === id)?.state ?? 'unknown';
 }
 
 function statusSchema(parts: SchemaParts) {
@@ -311,7 +288,8 @@ function statusSchema(parts: SchemaParts) {
       .nullable()
       .describe('null: this node has no backup-dir'),
     alarms: z.array(alarmSchema).describe('of this node, oldest first'),
-    servers: z.array(addressedSchema.extend({ voter: z.boolean() })),
+    servers: z.array(addressedSchema.extend({ voter: z.boolean(), state: parts.stateSchema })),
+    findings: parts.findingsSchema,
   });
 }
 
@@ -323,6 +301,7 @@ function nodeSchema({ z, commitSchema }: SchemaParts) {
     commit: commitSchema,
     uptime_ms: z.number(),
     ready: z.boolean().describe('knows a leader, and is neither behind nor drained'),
+    not_ready_reason: z.string().nullable().describe('such as "replaying"; null when it is ready'),
     behind: z.boolean().nullable().describe('knows no leader, or lags by more than a few seconds'),
     lag_ms: z.number().nullable().describe('has applied all that was committed so long ago'),
     drained: z.boolean(),

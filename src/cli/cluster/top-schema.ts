@@ -1,7 +1,7 @@
 import type { SchemaParts } from '../output/schema-parts.ts';
 
 /** The schema of `snapshotRecord` in tui/text/page.ts. */
-export function dashboardSchema({ z, unixMs }: SchemaParts) {
+export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: SchemaParts) {
   const rates = {
     per_second: z.number().describe('over the last 5 seconds'),
     p50_us: z.number(),
@@ -30,6 +30,7 @@ export function dashboardSchema({ z, unixMs }: SchemaParts) {
     version: z.string().nullable(),
     ready: z.boolean().nullable(),
     drained: z.boolean().nullable(),
+    state: stateSchema,
     problem: z.string().nullable(),
   });
 
@@ -59,11 +60,13 @@ export function dashboardSchema({ z, unixMs }: SchemaParts) {
           healthy: z.int(),
           needed: z.int(),
           can_lose: z.int().describe('negative: the quorum is lost'),
+          known: z.boolean().describe('false: healthy and can_lose are lower bounds'),
         }),
         alarms: z.array(z.string()).describe('worst first'),
       })
       .nullable(),
     nodes: z.array(node),
+    findings: findingsSchema,
     load: z
       .object({
         end_second: z.number().describe('Unix seconds'),

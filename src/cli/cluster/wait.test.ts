@@ -65,7 +65,7 @@ it('does not wait for a certificate that is mistyped or broken', async () => {
 it('--nodes ends when so many voters are in contact and alive in gossip', async () => {
   const servers = ['n1', 'n2', 'n3'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
   const peers = ['n2', 'n3'].map((id) => ({ id, state: 'pipeline', lastContactMs: 5 }));
-  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', servers, peers };
+  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', ready: true, servers, peers };
   const pool = (...statuses: string[]) => ({
     members: statuses.map((status, index) => ({ name: `n${index + 1}`, status })),
   });
@@ -74,7 +74,7 @@ it('--nodes ends when so many voters are in contact and alive in gossip', async 
     exit: 8,
     stdout: '',
     stderr:
-      'mokv: gave up after 0.3s of waiting for --nodes 3: 2 of 3 voters are alive: n1, n2\n' +
+      'mokv: gave up after 0.3s of waiting for --nodes 3: 2 of 3 voters are alive: n1, n2; n3 fails in gossip and answers raft\n' +
       "hint: 'mokv member list' shows the others\n",
   });
   const waiting = mokv('wait --nodes 3');
@@ -92,7 +92,7 @@ it.each([
   const servers = ['n1', 'n2'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
   const peer = { id: 'n2', state: 'pipeline', lastContactMs: 5 };
   const peers = [{ ...peer, ...flaw }];
-  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', servers, peers };
+  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', ready: true, servers, peers };
   server.pool = { members: servers.map(({ id }) => ({ name: id, status: 'alive' })) };
   expect(await mokv('wait --nodes 2 --timeout 300ms')).toMatchObject({ exit: 8 });
   server.status = { ...server.status, peers: [peer] };
@@ -102,7 +102,7 @@ it.each([
 it('--nodes counts a voter with a slow disk at once, as long as it is current', async () => {
   const servers = ['n1', 'n2'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
   const peers = [{ id: 'n2', state: 'pipeline', lastContactMs: 5, lagMs: 2500, behind: false }];
-  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', servers, peers };
+  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', ready: true, servers, peers };
   server.pool = { members: servers.map(({ id }) => ({ name: id, status: 'alive' })) };
   expect(await mokv('wait --nodes 2 --timeout 1s')).toMatchObject({ exit: 0 });
 });
@@ -137,7 +137,7 @@ it('ends with exit code 8 and the reason when the time is over', async () => {
   const { exit, stderr } = await mokv('wait --ready --timeout 300ms');
   expect({ exit, line: stderr.split('\n')[0] }).toEqual({
     exit: 8,
-    line: `mokv: gave up after 0.3s of waiting for --ready: ${server.endpoint} is not ready`,
+    line: `mokv: gave up after 0.3s of waiting for --ready: ${server.endpoint} is not ready; n1 knows no leader`,
   });
 });
 

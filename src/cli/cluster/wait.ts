@@ -1,24 +1,28 @@
 import { accessSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { memberRecords } from '../../client/administration/member-records.ts';
-import { canVote } from '../../client/administration/quorum.ts';
+import { gatherView } from '../../client/administration/gather-view.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { ResolvedSecurity } from '../../client/contexts/resolve-security.ts';
+import { assess, causesOf } from '../../client/health/assess.ts';
+import { idsOf } from '../../client/health/finding.ts';
+import { isVoter } from '../../client/health/members.ts';
+import { describeState, ownState } from '../../client/health/states.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import { type ErrorCode, MokvError } from '../../shared/errors.ts';
+import { backoffMs } from '../../shared/async/backoff.ts';
+import { countsAs } from '../../shared/cluster/member-state.ts';
+import { type ErrorCode, ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
-import { orFailure, reworded, unreachableCodes } from '../errors.ts';
+import { hasCode, orFailure, reworded, unreachableCodes } from '../errors.ts';
 import { printResult } from '../output/output.ts';
 
 const limits = {
   pollMs: 200,
   /** The time for an attempt doubles whenever one runs out of it, as all do with distant nodes. */
-  attemptMsMin: 2000,
-  attemptMsMax: 8000,
+  attempt: { initialMs: 2000, maxMs: 8000 },
 } as const;
 
 const conditions = ['leader', 'ready', 'nodes', 'applied', 'exists'] as const;
@@ -26,7 +30,11 @@ const conditions = ['leader', 'ready', 'nodes', 'applied', 'exists'] as const;
 const flags = [
   flag('--leader', 'a leader answers'),
   flag('--ready', 'each endpoint knows a leader and has caught up with it'),
-  flag('--nodes <n>', 'n voters can vote, are current, and are alive in gossip', parseWholeNumber),
+  flag(
+    '--nodes <n>',
+    'n voters have applied their log, can vote, and are alive in gossip',
+    parseWholeNumber,
+  ),
   flag('--applied <revision>', 'each endpoint has applied this revision', parseWholeNumber),
   flag('--exists <key>', 'the key exists'),
 ].map((one) => one.conflicts(conditions.filter((name) => name !== one.name())));
@@ -68,7 +76,13 @@ async function wait(run: Run<typeof flags>): Promise<void> {
     checkDefaultFiles((await resolveConnection(run.environment, options)).security),
   );
   await withClient(run, (client) =>
-    repeat(waiting, unreachableCodes, (call) => checkCondition(client, options, call)),
+    repeat(waiting, unreachableCodes, (call) => checkCondition(client, options, call)).catch(
+      async (error: unknown) => {
+        throw options.ready && hasCode(error, 'UNHEALTHY')
+          ? await withReasons(client, error)
+          : error;
+      },
+    ),
   );
   const waitedMs = Date.now() - startedAt;
   await printResult(run, { text: 'OK', record: { waited_ms: waitedMs } });
@@ -97,6 +111,17 @@ function isMissing(path: string): boolean {
   } catch (error) {
     return errnoCodeOf(error) === 'ENOENT';
   }
+}
+
+/** The health service gives no reason. Status does, but needs a permission, so it is called only once. */
+async function withReasons({ cluster }: KvClient, error: MokvError): Promise<MokvError> {
+  const answers = cluster.endpoints.map((at) =>
+    cluster.status({ at, timeoutMs: limits.pollMs }).catch(ignoreMokvError),
+  );
+  const reasons = (await Promise.all(answers)).flatMap((node) =>
+    node?.ready === false ? describeState(node.nodeId, ownState(node)) : [],
+  );
+  return reworded(error, { message: [error.message, ...reasons].join('; ') });
 }
 
 /** Rejects until the condition is met. */
@@ -129,28 +154,21 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
   if (answer instanceof MokvError) throw reworded(answer, { code: 'UNAVAILABLE' });
 }
 
-/**
- * Rejects with UNAVAILABLE unless so many voters are in contact with the leader, can vote, and are
- * current and alive in gossip. A voter that started empty cannot vote until the leader has added it anew.
- */
-async function checkNodes(
-  { cluster, gossip }: KvClient,
-  nodes: number,
-  call: CallLimits,
-): Promise<void> {
-  const status = await cluster.leaderStatus(call);
-  const pool = await gossip.members(call);
-  const view = { status, pool, nodes: new Map(), now: Date.now() };
-  // As for ok-to-stop: a voter that restarts is current for some seconds more, but has no pipeline until it is back.
-  const lost = status.peers.filter(({ state }) => state !== 'pipeline').map(({ id }) => id);
-  const alive = memberRecords(view).filter(
-    (one) => canVote(view, one) && !one.behind && !lost.includes(one.id) && one.gossip === 'alive',
+/** Rejects unless this many voters are healthy and alive in gossip. A drained voter counts. */
+async function checkNodes(client: KvClient, wanted: number, call: CallLimits): Promise<void> {
+  const assessment = assess(await gatherView(client, call));
+  const { status, members, problems } = assessment;
+  const hasLeader = status.role === 'leader';
+  const alive = members.filter(
+    (one) => isVoter(one) && countsAs('healthy', one.state) && one.gossip === 'alive',
   );
-  if (alive.length >= nodes) return;
-  const names = alive.map(({ id }) => id).join(', ');
-  throw new MokvError('UNAVAILABLE', `${alive.length} of ${nodes} voters are alive: ${names}`, {
-    hint: "'mokv member list' shows the others",
-  });
+  if (hasLeader && alive.length >= wanted) return;
+  const summary = `${alive.length} of ${wanted} voters are alive: ${idsOf(alive).join(', ')}`;
+  const causes = [...problems.filter(({ check }) => check === 'leader'), ...causesOf(assessment)];
+  const message = [summary, ...new Set(causes.map(({ what }) => what))].join('; ');
+  // The next attempt gets more time if this one ran out of it.
+  const code = Date.now() >= call.deadline ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE';
+  throw new MokvError(code, message, { hint: "'mokv member list' shows the others" });
 }
 
 interface Waiting extends CallLimits {
@@ -164,14 +182,15 @@ async function repeat(
   passing: readonly ErrorCode[],
   probe: (call: CallLimits) => Promise<unknown>,
 ): Promise<void> {
-  let attemptMs: number = limits.attemptMsMin;
+  let timeouts = 0;
   let cause: MokvError | undefined;
   for (;;) {
+    const attemptMs = backoffMs(limits.attempt, timeouts);
     const attempt = { deadline: Math.min(deadline, Date.now() + attemptMs), signal };
     const failure = await orFailure(probe(attempt), passing);
     if (!(failure instanceof MokvError)) return;
     const isLate = failure.code === 'DEADLINE_EXCEEDED';
-    if (isLate) attemptMs = Math.min(2 * attemptMs, limits.attemptMsMax);
+    if (isLate) timeouts += 1;
     // An attempt that the end of the wait has cut short says less than the one before.
     if (cause === undefined || !isLate || attempt.deadline < deadline) cause = failure;
     if (Date.now() + limits.pollMs >= deadline) {

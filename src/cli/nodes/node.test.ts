@@ -39,6 +39,23 @@ afterAll(() => rm(home, { recursive: true }));
 describe('node ok-to-stop', () => {
   const verdict = { ok: true, reason: 'two are left', voters: 3, healthy: 2, quorum: 2 };
 
+  beforeEach(() => {
+    const ids = ['n1', 'n2', 'n3'];
+    const servers = ids.map((id) => ({ id, addr: second.endpoint, voter: true, state: 'healthy' }));
+    server.status = { ...server.status, ready: true, servers };
+    server.pool = { encrypted: true, members: ids.map((name) => ({ name, status: 'alive' })) };
+  });
+
+  it('does not count on a voter that is replaying, which the leader cannot see', async () => {
+    server.answers.okToStop = () => verdict;
+    second.status = { nodeId: 'n3', notReadyReason: 'replaying' };
+    expect(await mokv('node ok-to-stop n2')).toMatchObject({
+      exit: 8,
+      stderr: expect.stringMatching(/n3, a voter, is replaying.*without n2 1 of 3/s),
+    });
+    expect(await mokv('node ok-to-stop n3')).toMatchObject({ exit: 0 });
+  });
+
   it('gives the arithmetic of the leader', async () => {
     server.answers.okToStop = () => verdict;
     expect(await mokv('node ok-to-stop n2')).toEqual({
@@ -46,7 +63,11 @@ describe('node ok-to-stop', () => {
       stdout: 'OK: two are left\n',
       stderr: '',
     });
-    expect(JSON.parse((await mokv('node ok-to-stop n2 n1 -j')).stdout)).toEqual(verdict);
+    expect(JSON.parse((await mokv('node ok-to-stop n2 -j')).stdout)).toEqual({
+      ...verdict,
+      findings: [],
+    });
+    await mokv('node ok-to-stop n2 n1');
     expect(server.changes.at(-1)).toEqual(['okToStop', { nodeIds: ['n2', 'n1'] }]);
   });
 

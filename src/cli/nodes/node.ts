@@ -1,9 +1,14 @@
+import { gatherView } from '../../client/administration/gather-view.ts';
+import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
+import { isVoter } from '../../client/health/members.ts';
+import { okToStop } from '../../shared/cluster/member-state.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
 import { actOnNodes, allFlag } from '../cluster/call-nodes.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
-import { isJson, printResult } from '../output/output.ts';
+import { orFailure } from '../errors.ts';
+import { isJson, printNote, printResult } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import { infoCommand } from './node-info.ts';
 
@@ -33,15 +38,16 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 3, 5, 6, 8],
       arguments: [argument('<node...>', 'names of the nodes that are to stop')],
-      schema: ({ z }) =>
+      schema: ({ z, findingsSchema }) =>
         z.object({
           ok: z.boolean(),
           reason: z.string().describe('the arithmetic in one line'),
           voters: z.int(),
           healthy: z.int().describe('voters that would be up and caught up'),
           quorum: z.int().describe('voters that are needed'),
+          findings: findingsSchema,
         }),
-      action: okToStop,
+      action: checkStop,
     }),
     drain: defineCommand({
       sentence: 'Have a node hand leadership over, lead no more and say that it is not ready.',
@@ -89,10 +95,22 @@ export const command: GroupDeclaration = {
 };
 
 /** Throws UNHEALTHY, with the numbers, when the cluster would stop. */
-async function okToStop(run: Run, ids: readonly string[]): Promise<void> {
-  const verdict = await withClient(run, ({ cluster }, call) => cluster.okToStop(ids, call));
-  const { ok, reason, voters, healthy, quorum } = verdict;
-  const record = { ok, reason, voters, healthy, quorum };
+async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
+  const [assessment, atLeader] = await withClient(run, (client, call) =>
+    Promise.all([
+      gatherView(client, call).then(assess),
+      orFailure(client.cluster.okToStop(ids, call)),
+    ]),
+  );
+  for (const { what } of causesOf(assessment)) await printNote(run, what);
+  if (atLeader instanceof MokvError) throw atLeader;
+  // The leader's verdict outlasts an election, but lacks what only a member knows, such as that it is replaying.
+  const assessed = okToStop(assessment.members.filter(isVoter), ids);
+  const isWorse =
+    assessment.status.role === 'leader' && atLeader.ok && assessed.healthy < atLeader.healthy;
+  const { ok, reason, voters, healthy, quorum } = isWorse ? assessed : atLeader;
+  const findings = assessment.findings.map(findingRecord);
+  const record = { ok, reason, voters, healthy, quorum, findings };
   if (ok || isJson(run.options.output)) await printResult(run, { text: `OK: ${reason}`, record });
   if (ok) return;
   throw new MokvError('UNHEALTHY', `do not stop ${ids.join(', ')}: ${reason}`, {

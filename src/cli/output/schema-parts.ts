@@ -37,6 +37,21 @@ const alarmSchema = z.object({
   since_ms: unixMs,
 });
 
+const findingsSchema = z
+  .array(
+    z.object({
+      severity: z.enum(['critical', 'warning', 'notice']),
+      what: z.string(),
+      evidence: z.string(),
+      remedy: z.string(),
+      code: z.string().describe('stable, unlike the texts; later releases may add codes'),
+      subjects: z.array(z.string()).describe('the nodes at fault; empty for the whole cluster'),
+    }),
+  )
+  .describe('worst first');
+
+const stateSchema = z.string().describe('such as "healthy", "replaying" or "unreachable"');
+
 const keySchema = z.string();
 
 /** A value: `value` if it is UTF-8, else `value_b64`. */
@@ -132,6 +147,8 @@ export const schemaParts = {
   unixMs,
   commitSchema,
   alarmSchema,
+  findingsSchema,
+  stateSchema,
   keySchema,
   valueShape,
   revisionSchema,

@@ -5,16 +5,17 @@ import { absentMember, notYet } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { withOneDeadline } from '../connection/call-limits.ts';
-import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
-import { callKinds } from '../routing/call-kinds.ts';
-import { type ClusterView, gatherView } from './cluster-view.ts';
-import type { GossipClient } from './gossip-client.ts';
+import type { ClusterView } from '../health/cluster-view.ts';
 import {
   type MemberRecord,
   memberNotFound,
   memberRecords,
   type ReportedMember,
-} from './member-records.ts';
+} from '../health/members.ts';
+import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
+import { callKinds } from '../routing/call-kinds.ts';
+import { gatherView } from './gather-view.ts';
+import type { GossipClient } from './gossip-client.ts';
 import type { NodeCalls } from './node-calls.ts';
 
 type Status = mokv.v1.StatusResponse;
@@ -101,6 +102,12 @@ export class ClusterClient {
     throw noLeader(ofLeader);
   }
 
+  /** Reads a member's status through the leader. Undefined if the leader cannot get it, or a node is too old. */
+  async relayedStatus(id: string, call: CallOptions): Promise<Status | undefined> {
+    const status = await this.#status({ ofMember: id }, call);
+    return status.nodeId === id ? status : undefined;
+  }
+
   /** Reads the status of the node at the only endpoint. Rejects with USAGE if there are several. */
   async statusOfOnly(call: CallOptions): Promise<Status> {
     return this.#statusAt(this.#calls.only, call);
@@ -181,7 +188,7 @@ export class ClusterClient {
   }
 
   /**
-   * Lists every node in the configuration or in the pool. For a node that does not answer in 500 ms, the list has what
+   * Lists every node in the configuration or in the pool. For a node that does not answer, the list has what
    * the others know.
    */
   async members(options: CallOptions = {}): Promise<MembersView<ReportedMember>> {

@@ -11,7 +11,6 @@ import {
   type ForwardedCall,
   failureOf,
   isConclusive,
-  isLeader,
   isLeaderLost,
   isRefusal,
   type LeaderCalls,
@@ -90,7 +89,7 @@ export class Forwarding implements LeaderCalls {
 
   async execute(call: ForwardedCall): Promise<Ending> {
     using _place = this.#places.take(call.caller.user ?? '');
-    return await this.#executeWithResends(call);
+    return await (call.member ? this.#send(call.member, call) : this.#executeWithResends(call));
   }
 
   /** Whether calls of this node's clients wait for a leader's response. */
@@ -161,7 +160,7 @@ export class Forwarding implements LeaderCalls {
 
   async #send(leader: Leader, call: ForwardedCall): Promise<Ending> {
     const { node } = this.#options;
-    if (isLeader(node))
+    if (leader.id === node.id)
       return this.#own?.execute(call, node.clusterId) ?? failureOf(notLeader(undefined));
     const ending = await this.#connections.call(leader, call);
     return ending === 'refused' ? { type: 'refused', error: notLeader(leader) } : ending;

@@ -3,6 +3,7 @@ import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
+import { sha256Of } from '../../shared/sha256.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { advertisedEndpoint, endpointOf, endpointsOf } from './addresses.ts';
@@ -185,8 +186,9 @@ export class GossipNode {
     return this.#transport.stats();
   }
 
-  get isEncrypted(): boolean {
-    return this.#stored !== undefined;
+  /** The primary key's first. Empty if gossip is not encrypted. */
+  get keyFingerprints(): string[] {
+    return this.#stored?.keyring.keys.map((key) => sha256Of(key).slice(0, 16)) ?? [];
   }
 
   /** Round-trip time between two members in milliseconds; undefined when it cannot be known. */

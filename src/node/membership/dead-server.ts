@@ -1,7 +1,8 @@
+import { okToStop } from '../../shared/cluster/member-state.ts';
 import type { Member } from '../gossip/core/output.ts';
-import { isVoter, type ServerId, votersOf } from '../raft/membership/configuration.ts';
+import { isVoter, type ServerId } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import { okToStop } from '../raft/voter-health.ts';
+import { voterStates } from '../raft/voter-health.ts';
 
 const limits = {
   /**
@@ -44,8 +45,8 @@ export function findDeadServer(
     if (member?.status !== 'failed' || peer === undefined) continue;
     const silentMs = Math.min(silence.failedMs(id), peer.lastContactMs ?? silence.leadingMs);
     if (silentMs < afterMs) continue;
-    const voters = votersOf(configuration).length - Number(isVoter(configuration, id));
-    const { ok, reason } = okToStop(status, [id]);
+    const voters = voterStates(status, id).length;
+    const { ok, reason } = okToStop(voterStates(status), [id]);
     if (!ok || (isVoter(configuration, id) && voters < limits.votersMin)) continue;
     return { id, reason: `${reason}; ${voters} voters stay` };
   }

@@ -77,7 +77,7 @@ describe('GossipAccess', () => {
   it('has no keys in a pool that is not encrypted', async () => {
     const access = new GossipAccess('n1', () => undefined);
     await open(access);
-    expect(access.isEncrypted()).toBe(false);
+    expect(access.keyFingerprints().length > 0).toBe(false);
     await expect(access.keys('list', new Uint8Array())).rejects.toMatchObject({
       code: 'CONDITION_FAILED',
     });

@@ -62,8 +62,8 @@ export class GossipAccess implements GossipOperations {
     for (const listener of this.#listeners) listener.changed(change);
   }
 
-  isEncrypted(): boolean {
-    return this.#pool.isEncrypted;
+  keyFingerprints(): string[] {
+    return this.#pool.keyFingerprints;
   }
 
   members(): readonly PoolMember[] {
@@ -121,7 +121,7 @@ export class GossipAccess implements GossipOperations {
 
   async keys(operation: PoolKeyOperation, key: Uint8Array): Promise<readonly PoolKeyAnswer[]> {
     const pool = this.#pool;
-    if (!pool.isEncrypted) {
+    if (pool.keyFingerprints.length === 0) {
       throw new MokvError('CONDITION_FAILED', 'gossip is not encrypted: there are no keys', {
         hint: 'start every node with the same gossip-key-file',
       });

@@ -2,7 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { absentMember, notLeader } from '../../shared/cluster/leader-errors.ts';
-import { majorityOf } from '../../shared/cluster/majority.ts';
+import {
+  okToStop,
+  type Quorum,
+  quorumOf,
+  type StopVerdict,
+} from '../../shared/cluster/member-state.ts';
 import { checkNodeName } from '../../shared/cluster/names.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
@@ -16,7 +21,7 @@ import {
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { Proposed } from '../raft/output.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
-import { isReachable, okToStop, type StopVerdict } from '../raft/voter-health.ts';
+import { voterStates } from '../raft/voter-health.ts';
 import { errorOfRefusal } from '../replica/proposals.ts';
 import type { Replica } from '../replica/replica.ts';
 import { poll } from '../runtime/poll.ts';
@@ -140,7 +145,7 @@ export class MemberChanges implements ClusterMembership {
 
   okToStop(ids: readonly ServerId[]): StopVerdict {
     for (const id of ids) this.#server(id);
-    return okToStop(this.#leading(), ids);
+    return okToStop(voterStates(this.#leading()), ids);
   }
 
   /** Waits until the server answers at its address with the certificate of its name. */
@@ -236,17 +241,11 @@ export class MemberChanges implements ClusterMembership {
   /** Refuses a change if the other voters would be no quorum. One that started empty or has moved does not count. */
   async #refuseQuorumLoss({ id, suffrage }: Server): Promise<void> {
     if (suffrage !== 'voter') return;
-    const remaining = votersOf(this.#leading().configuration).filter((voter) => voter.id !== id);
-    const quorum = majorityOf(remaining.length);
-    const voting = (): number => {
-      const { peers, leader } = this.#leading();
-      const answering = peers.filter((peer) => isReachable(peer) && peer.acceptsHeartbeats);
-      const ids = [leader?.id, ...answering.map((peer) => peer.id)];
-      return remaining.filter((voter) => ids.includes(voter.id)).length;
-    };
-    if (await poll(this.#scaled(limits.firstAnswersMs), () => voting() >= quorum || undefined))
-      return;
-    const arithmetic = `of the ${remaining.length} voters left, ${voting()} can vote and a quorum needs ${quorum}`;
+    const remaining = (): Quorum => quorumOf(voterStates(this.#leading(), id));
+    const hasQuorum = (): true | undefined => remaining().failureTolerance >= 0 || undefined;
+    if (await poll(this.#scaled(limits.firstAnswersMs), hasQuorum)) return;
+    const { voters, voting, needed } = remaining();
+    const arithmetic = `of the ${voters} voters left, ${voting} can vote and a quorum needs ${needed}`;
     throw new MokvError('CONDITION_FAILED', `without ${id} the cluster would stop: ${arithmetic}`, {
       hint: 'bring a voter back or add one first',
     });

@@ -47,7 +47,11 @@ describe('a node that is about to stop', () => {
     set('after');
     harness.settle();
     expect({ answers, closed }).toEqual({ answers: ['before', 'after'], closed: 0 });
-    expect(readiness.state()).toEqual({ type: 'notReady', reason: 'the node is stopping' });
+    expect(readiness.state()).toEqual({
+      type: 'notReady',
+      code: 'stopping',
+      reason: 'the node is stopping',
+    });
   });
 
   it('that leads and finds no successor closes its connections, and leaves nobody waiting', async () => {

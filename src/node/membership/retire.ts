@@ -1,12 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { scaled } from '../../shared/cluster/election-timeout.ts';
-import { majorityOf } from '../../shared/cluster/majority.ts';
+import { quorumOf } from '../../shared/cluster/member-state.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { Readiness } from '../observability/readiness.ts';
 import { diskMs } from '../raft/current.ts';
-import { isVoter, votersOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import { isReachable } from '../raft/voter-health.ts';
+import { voterStates } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { poll } from '../runtime/poll.ts';
@@ -73,7 +72,7 @@ async function awaitSuccessor(
   let hadQuorum = false;
   // Only a leader knows its peers, so the last answer stands until another leader is known.
   const hasQuorum = (status: RaftStatus): boolean => {
-    if (status.role === 'leader') hadQuorum = reachesQuorum(status);
+    if (status.role === 'leader') hadQuorum = quorumOf(voterStates(status)).failureTolerance >= 0;
     return hadQuorum || (status.role !== 'leader' && status.leader !== undefined);
   };
   const isOver = (): boolean => {
@@ -93,12 +92,4 @@ async function awaitSuccessor(
 /** A successor leads a later term. If this node has stepped down in its old term, the transfer has failed. */
 function isDecided({ role, leader, term }: RaftStatus, oldTerm: number): boolean {
   return role !== 'leader' && (term === oldTerm || leader !== undefined);
-}
-
-/** This leader counts too, because it still votes while it stops. */
-function reachesQuorum({ configuration, peers }: RaftStatus): boolean {
-  const voting = peers.filter(
-    (peer) => isVoter(configuration, peer.id) && isReachable(peer) && peer.acceptsHeartbeats,
-  );
-  return voting.length + 1 >= majorityOf(votersOf(configuration).length);
 }

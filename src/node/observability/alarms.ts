@@ -28,6 +28,12 @@ const severities = {
 
 export type AlarmKind = keyof typeof severities;
 
+/** An alarm is not shown next to the more severe one that has the same cause. */
+const supersededBy: Partial<Record<AlarmKind, AlarmKind>> = {
+  'store-nearly-full': 'store-full',
+  'disk-slow': 'disk-hangs',
+};
+
 export interface Alarm {
   readonly kind: AlarmKind;
   /** Tells alarms of one kind apart: the name of a peer, or of a file. */
@@ -114,15 +120,17 @@ export class Alarms {
 /** Keeps the alarms raised that `diagnose` returns. @returns a function that ends this. */
 export function pollAlarms(alarms: Alarms, diagnose: () => readonly Alarm[]): () => void {
   const seenAt = new Map<string, number>();
+  const isSuperseded = ({ kind }: Alarm): boolean =>
+    alarms.raised.some((other) => other.kind === supersededBy[kind]);
   const timer = new Interval(() => {
     const now = performance.now();
     for (const alarm of diagnose()) {
-      alarms.raise(alarm);
+      if (!isSuperseded(alarm)) alarms.raise(alarm);
       seenAt.set(keyOf(alarm), now);
     }
     for (const alarm of alarms.raised) {
       const isOver = now - (seenAt.get(keyOf(alarm)) ?? now) >= limits.calmMs;
-      if (!isOver) continue;
+      if (!isOver && !isSuperseded(alarm)) continue;
       seenAt.delete(keyOf(alarm));
       alarms.clear(alarm.kind, alarm.subject);
     }

@@ -80,7 +80,7 @@ describe('the metrics server', () => {
 
   it('is ready only when the node is, and says why not', async () => {
     expect(await get('/readyz')).toMatchObject({ code: 200, body: 'ok\n' });
-    readiness = { type: 'notReady', reason: 'no leader is known in term 9' };
+    readiness = { type: 'notReady', code: 'no-leader', reason: 'no leader is known in term 9' };
     expect(await get('/readyz')).toMatchObject({
       code: 503,
       body: 'no leader is known in term 9\n',

@@ -23,3 +23,19 @@ it('logs a cause that comes and goes once, and leaves other alarms alone', () =>
   expect(alarms.raised.map(({ kind }) => kind)).toEqual(['damaged-file']);
   expect(log.lines.slice(1).map(({ message }) => message)).toEqual(['alarm raised', 'alarm ended']);
 });
+
+it('never shows store-nearly-full next to store-full', () => {
+  const alarms = new Alarms(new CapturedLog(), new Journal(Date.now));
+  let kind: 'store-nearly-full' | 'store-full';
+  const stop = pollAlarms(alarms, () => [{ kind, message: kind, remedy: '' }]);
+  const shownAfter = (next: typeof kind, ms: number) => {
+    kind = next;
+    vi.advanceTimersByTime(ms);
+    return alarms.raised.map((alarm) => alarm.kind);
+  };
+  expect(shownAfter('store-nearly-full', 1000)).toEqual(['store-nearly-full']);
+  expect(shownAfter('store-full', 1000)).toEqual(['store-full']);
+  expect(shownAfter('store-nearly-full', 1000)).toEqual(['store-full']);
+  expect(shownAfter('store-nearly-full', 6000)).toEqual(['store-nearly-full']);
+  stop();
+});

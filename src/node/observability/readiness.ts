@@ -1,3 +1,4 @@
+import type { NotReadyReason } from '../../shared/cluster/member-state.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -17,7 +18,7 @@ interface ServingNode {
 
 export type ReadinessState =
   | { readonly type: 'ready' }
-  | { readonly type: 'notReady'; readonly reason: string };
+  | { readonly type: 'notReady'; readonly code: NotReadyReason; readonly reason: string };
 
 /**
  * Tells whether this node can serve. It must be current (raft/current.ts), and a read barrier must have passed since
@@ -42,20 +43,21 @@ export class Readiness {
 
   state(): ReadinessState {
     const { raft, appliedIndex } = this.#node.status();
-    if (this.#retired) return { type: 'notReady', reason: 'the node is stopping' };
+    if (this.#retired) return notReady('stopping', 'the node is stopping');
     if (this.#node.isOutvoted) {
-      return { type: 'notReady', reason: 'its contents differ from those of the majority' };
+      return notReady('diverged', 'its contents differ from those of the majority');
     }
-    if (!this.#node.hasStore) return { type: 'notReady', reason: 'loading a snapshot' };
-    if (this.#drained) return { type: 'notReady', reason: 'drained by an operator' };
+    if (!this.#node.hasStore) return notReady('loading-snapshot', 'loading a snapshot');
     if (raft.leader === undefined) {
-      return { type: 'notReady', reason: `no leader is known in term ${raft.term}` };
+      return notReady('no-leader', `no leader is known in term ${raft.term}`);
     }
     if (!this.#caughtUp) {
       const reason = `catching up: applied ${appliedIndex} of at least ${raft.commitIndex}`;
-      return { type: 'notReady', reason };
+      return notReady('replaying', reason);
     }
-    if (!raft.isCurrent) return { type: 'notReady', reason: `behind: ${lagText(raft)}` };
+    if (!raft.isCurrent) return notReady('behind', `behind: ${lagText(raft)}`);
+    // Last, so that a drain never hides a reason not to count on this voter.
+    if (this.#drained) return notReady('drained', 'drained by an operator');
     return { type: 'ready' };
   }
 
@@ -117,6 +119,10 @@ export class Readiness {
       },
     );
   }
+}
+
+function notReady(code: NotReadyReason, reason: string): ReadinessState {
+  return { type: 'notReady', code, reason };
 }
 
 interface CatchUp {

@@ -1,6 +1,7 @@
+import { peerState, quorumOf } from '../../shared/cluster/member-state.ts';
 import type { RoleName } from '../raft/output.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
-import { isReachable, okToStop } from '../raft/voter-health.ts';
+import { voterStates } from '../raft/voter-health.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
 
 const limits = {
@@ -102,14 +103,13 @@ function peerMetrics(raft: () => RaftStatus): MetricFamily[] {
       read: () => {
         const status = raft();
         if (status.role !== 'leader') return undefined;
-        const { healthy, quorum } = okToStop(status, []);
-        return Math.max(0, healthy - quorum);
+        return Math.max(0, quorumOf(voterStates(status)).failureTolerance);
       },
     },
     {
       name: 'mokv_raft_peer_reachable',
       help: 'On the leader: 1 if this member has answered in the last two seconds.',
-      read: () => ofPeers((peer) => Number(isReachable(peer))),
+      read: () => ofPeers((peer) => Number(peerState(peer) !== 'unreachable')),
     },
     {
       name: 'mokv_raft_peer_current',

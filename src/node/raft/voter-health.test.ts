@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { nodeInOrder, peerInOrder } from '../../../test/support/raft/leader-status.ts';
+import { okToStop } from '../../shared/cluster/member-state.ts';
 import type { PeerStatus, RaftStatus } from './status.ts';
-import { okToStop } from './voter-health.ts';
+import { voterStates } from './voter-health.ts';
 
 /** A leader n1 with these other voters. */
 function statusWith(peers: readonly Partial<PeerStatus>[]): RaftStatus {
@@ -83,7 +84,7 @@ describe('whether nodes may stop', () => {
   ] as const)('is judged by who is left: %s', (_, peers, stopping, verdict) => {
     const voters = peers.length + 1;
     const quorum = Math.floor(voters / 2) + 1;
-    expect(okToStop(statusWith(peers), stopping)).toEqual({
+    expect(okToStop(voterStates(statusWith(peers)), stopping)).toEqual({
       ...verdict,
       voters,
       quorum,

@@ -7,8 +7,8 @@ import type { Store } from '../kv/store.ts';
 import { treesOf } from '../kv/store-state.ts';
 import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
 import type { Alarms } from '../observability/alarms.ts';
-import { isVoter, votersOf } from '../raft/membership/configuration.ts';
-import { isReachable } from '../raft/voter-health.ts';
+import { votersOf } from '../raft/membership/configuration.ts';
+import { voterStates } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -212,11 +212,10 @@ export class ContentsComparison {
    * or two such nodes could hand over to each other for ever.
    */
   #handOver(): void {
-    const { replica } = this.#options;
-    const { peers, configuration } = replica.status();
-    const fit = peers.filter(
-      (peer) => isVoter(configuration, peer.id) && isReachable(peer) && peer.isCurrent,
-    );
+    const { replica, self } = this.#options;
+    const status = replica.status();
+    if (status.role !== 'leader') return;
+    const fit = voterStates(status, self).filter(({ state }) => state === 'healthy');
     const successor = fit[Math.floor(Math.random() * fit.length)];
     if (successor !== undefined) replica.transferLeadership(successor.id);
   }

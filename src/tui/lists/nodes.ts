@@ -1,6 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
-import type { MemberRecord } from '../../client/administration/member-records.ts';
+import type { ClusterView } from '../../client/health/cluster-view.ts';
+import type { ReportedMember } from '../../client/health/members.ts';
+import type { MemberState } from '../../shared/cluster/member-state.ts';
+import type { MokvError } from '../../shared/errors.ts';
 import {
   formatAge,
   formatContact,
@@ -48,6 +50,7 @@ export interface NodeRow {
   readonly seenAtMs: number | undefined;
   /** What Raft and gossip disagree on, or why the node counts as lost. */
   readonly problem: string | undefined;
+  readonly state: MemberState;
   readonly condition: Condition;
 }
 
@@ -73,16 +76,16 @@ export interface NodeAnswers {
   /** `rttMs` is undefined for the first answer of a connection, whose time includes making the connection. */
   readonly attempt:
     | { readonly type: 'answered'; readonly rttMs: number | undefined }
-    | { readonly type: 'failed' }
+    | { readonly type: 'failed'; readonly error?: MokvError | undefined }
     | { readonly type: 'none' };
 }
 
 export function nodeRowOf(
-  member: MemberRecord,
+  member: ReportedMember,
   view: ClusterView,
   answers: NodeAnswers | undefined,
 ): Omit<NodeRow, 'condition'> {
-  const { id, raft, gossip } = member;
+  const { id, raft, gossip, state } = member;
   const status = view.nodes.get(id);
   const known = status ?? answers?.last?.value;
   return {
@@ -92,7 +95,9 @@ export function nodeRowOf(
     ghost: ghostOf(member, view),
     gossip: gossip ?? undefined,
     role: roleOf(status?.role),
-    appliedIndex: member.applied_index ?? member.match_index ?? undefined,
+    // A healthy member applies what it has stored. Of any other, the leader knows only the latter.
+    appliedIndex:
+      member.applied_index ?? (state === 'healthy' ? member.match_index : null) ?? undefined,
     lag: lagOf(member, view, status),
     contactMs: member.contact_ms ?? undefined,
     rtt: rttOf(answers),
@@ -105,11 +110,13 @@ export function nodeRowOf(
     ready: status?.ready,
     drained: status?.drained,
     seenAtMs: answers?.last?.atMs,
-    problem: problemOf(member, answers),
+    problem:
+      member.problem ?? (answers?.attempt.type === 'failed' ? 'does not answer here' : undefined),
+    state,
   };
 }
 
-function ghostOf(member: MemberRecord, { pool }: ClusterView): NodeRow['ghost'] {
+function ghostOf(member: ReportedMember, { pool }: ClusterView): NodeRow['ghost'] {
   if (member.raft === null) return 'gossip-only';
   return pool !== undefined && member.gossip === null ? 'raft-only' : undefined;
 }
@@ -123,7 +130,7 @@ function roleOf(role: string | undefined): NodeRow['role'] {
  * does not have.
  */
 function lagOf(
-  { raft, lag }: MemberRecord,
+  { raft, lag }: ReportedMember,
   { status }: ClusterView,
   own: Status | undefined,
 ): number | undefined {
@@ -146,15 +153,6 @@ function rttOf(answers: NodeAnswers | undefined): NodeRow['rtt'] {
     case undefined:
       return { type: 'unknown' };
   }
-}
-
-/** Also reports a node that answers the leader but not this client. */
-function problemOf(
-  { problem }: MemberRecord,
-  answers: NodeAnswers | undefined,
-): string | undefined {
-  if (problem !== null) return problem;
-  return answers?.attempt.type === 'failed' ? 'does not answer here' : undefined;
 }
 
 /** The columns of `top --once`. The node `connectedId` gets a second star. */
@@ -238,16 +236,12 @@ function factColumns(nowMs: number): readonly Column<NodeRow>[] {
     numberColumn('MEM', 2, ({ rssBytes }) => rssBytes, formatSize),
     numberColumn('KEYS', 3, ({ keys }) => keys, formatCount),
     numberColumn('UP', 4, ({ uptimeMs }) => uptimeMs, formatAge),
-    {
-      ...numberColumn(
-        'CERT',
-        5,
-        ({ certificateExpiryMs: expiry }) => (expiry === undefined ? undefined : expiry - nowMs),
-        formatDays,
-      ),
-      tone: ({ certificateExpiryMs: expiry }) =>
-        expiry !== undefined && expiry - nowMs < limits.certificateMs ? 'warning' : 'normal',
-    },
+    numberColumn(
+      'CERT',
+      5,
+      ({ certificateExpiryMs: expiry }) => (expiry === undefined ? undefined : expiry - nowMs),
+      formatDays,
+    ),
     textColumn('VER', 1, ({ version }) => version ?? '-'),
     { name: 'ADDR', align: 'left', hideOrder: 1, wideOnly: true, text: ({ addr }) => addr ?? '-' },
   ];
@@ -306,10 +300,7 @@ function rttText({ rtt }: NodeRow): string {
   return rtt.type === 'timeout' ? 't/o' : '-';
 }
 
-function problemText({ problem, drained, ready }: NodeRow): string {
+function problemText({ problem, ready }: NodeRow): string {
   if (problem !== undefined) return `! ${problem}`;
-  if (drained) return 'drained';
   return ready === false ? 'not ready' : '';
 }
-
-const limits = { certificateMs: 14 * 86_400_000 } as const;

@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import type { MemberRecord } from '../../client/administration/member-records.ts';
+import type { MemberRecord } from '../../client/health/members.ts';
 import { formatContact, formatShare, formatSize } from '../../shared/text/quantity.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 

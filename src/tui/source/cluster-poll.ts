@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { rpcAddressOf } from '../../client/administration/cluster-view.ts';
+import { rpcAddressOf } from '../../client/health/cluster-view.ts';
 import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Answer, NodeAnswers } from '../lists/nodes.ts';
@@ -111,7 +111,10 @@ export class ClusterPoll {
     } catch (error) {
       if (signal.aborted) return 0;
       const { type } = failureOf(error);
-      const attempt = { type: type === 'denied' ? 'none' : 'failed' } as const;
+      const attempt = {
+        type: type === 'denied' ? 'none' : 'failed',
+        error: error instanceof MokvError ? error : undefined,
+      } as const;
       this.#nodes.set(id, { last: before?.last, attempt });
       if (type === 'denied') return untilRulesChange(this.#context, signal);
       this.#leader ??= await this.#forwardedLeader(signal);

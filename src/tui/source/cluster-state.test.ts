@@ -17,6 +17,7 @@ const leader: mokv.v1.IStatusResponse = {
   role: 'leader',
   leaderId: 'n1',
   version: '1.2.0',
+  ready: true,
   term: 7,
   commitIndex: 100,
   appliedIndex: 100,
@@ -34,6 +35,7 @@ const follower = {
   role: 'follower',
   leaderId: 'n1',
   version: '1.2.0',
+  ready: true,
   term: 7,
   appliedIndex: 98,
   commitIndex: 98,
@@ -96,11 +98,12 @@ describe('clusterStateOf', () => {
       uptimeMs: 0,
       certificateExpiryMs: undefined,
       version: '1.2.0',
-      ready: false,
+      ready: true,
       drained: false,
       seenAtMs: nowMs - 500,
       problem: undefined,
-      condition: { type: 'trouble', remark: 'not ready' },
+      state: 'healthy',
+      condition: { type: 'well', remark: '' },
     });
   });
 
@@ -108,7 +111,7 @@ describe('clusterStateOf', () => {
     const silent = failed(answered({ ...follower, nodeId: 'n10', certificateExpiryMs: 77 }));
     const { nodes, alarms } = clusterStateOf(heardOf({ nodes: { n10: silent } }), nowMs);
     expect(nodes[2]).toMatchObject({
-      appliedIndex: 25,
+      appliedIndex: undefined,
       lag: 75,
       rtt: { type: 'timeout' },
       contactMs: 2400,
@@ -116,7 +119,7 @@ describe('clusterStateOf', () => {
       certificateExpiryMs: 77,
       problem: 'unreachable',
     });
-    expect(alarms).toEqual(['one more failure stops the cluster', 'n10, a voter, is unreachable']);
+    expect(alarms).toEqual(['n10, a voter, is unreachable', 'one more failure stops the cluster']);
   });
 
   it('counts as lag what a node has not applied, and not what was written since it answered', () => {
@@ -200,8 +203,8 @@ describe('the pane of nodes', () => {
   ];
   it.each([
     { cause: 'its disk is slow', own: { alarms } },
-    { cause: 'does not answer the leader', peer: { lastContactMs: 5000 } },
-    { cause: 'receives a snapshot', peer: { state: 'snapshot' } },
+    { cause: 'it is running, but unreachable from the leader', peer: { lastContactMs: 5000 } },
+    { cause: 'it is loading a snapshot', peer: { state: 'snapshot' } },
     { cause: 'busy: its event loop is 300ms late', loopDelayUs: 300_000 },
     { cause: '10 entries behind, far away: 180ms from n1', rttMs: 180 },
     { cause: '10 entries behind' },

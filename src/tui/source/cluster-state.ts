@@ -1,23 +1,17 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { alarmFindings, findings } from '../../client/administration/cluster-findings.ts';
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
+import { type Assessment, assess, causeOf } from '../../client/health/assess.ts';
 import {
-  isSilent,
-  memberRecords,
-  type ReportedMember,
-} from '../../client/administration/member-records.ts';
-import {
-  canVote,
+  bestStatus,
+  type ClusterView,
   isLeaderOutOfReach,
-  isVoter,
-  outOfReach,
-  quorumRecord,
-} from '../../client/administration/quorum.ts';
+} from '../../client/health/cluster-view.ts';
+import type { ReportedMember } from '../../client/health/members.ts';
+import { describeState } from '../../client/health/states.ts';
 import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { EventRow } from '../lists/events.ts';
 import { type Answer, type Condition, type NodeAnswers, nodeRowOf } from '../lists/nodes.ts';
 import { isPeer, peerRowOf } from '../lists/peers.ts';
-import type { ClusterState, Parts, Quorum } from '../state/model.ts';
+import type { ClusterState, Parts } from '../state/model.ts';
 
 const limits = {
   /** An event loop is busy if it was so late in most of the last seconds. */
@@ -45,11 +39,12 @@ export interface PollResults {
 
 /** Combines the answers, which arrived at different moments. */
 export function clusterStateOf(results: PollResults, nowMs: number): ClusterState {
-  const view = viewOf(results, nowMs);
-  const { status } = view;
+  const view = assess(viewOf(results, nowMs));
+  const { status, quorum } = view;
   const leader = status.role === 'leader' ? status : undefined;
   const { leaderContactMs } = results.first.value;
-  const members = memberRecords(view).toSorted(byName);
+  const members = view.members.toSorted(byName);
+  const isKnown = !isLeaderOutOfReach(view);
   return {
     atMs: nowMs,
     clusterId: status.clusterId,
@@ -60,8 +55,16 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
     commitIndex: status.commitIndex,
     revision: status.revision,
     keys: status.keys,
-    quorum: quorumOf(view, members),
-    alarms: alarmsOf(view),
+    quorum: {
+      voters: quorum.voters,
+      // A leader steps down without a quorum, so an unreachable leader has at least that many voters.
+      healthy: isKnown ? quorum.healthy : Math.max(quorum.healthy, quorum.needed),
+      needed: quorum.needed,
+      canLose: isKnown ? quorum.failureTolerance : Math.max(quorum.failureTolerance, 0),
+      isKnown,
+    },
+    alarms: view.problems.map(({ what }) => what),
+    findings: view.findings,
     nodes: members.map((member) => ({
       ...nodeRowOf(member, view, results.nodes.get(member.id)),
       condition: conditionOf(member, view, results),
@@ -82,23 +85,20 @@ function byName(left: ReportedMember, right: ReportedMember): number {
   return left.id.localeCompare(right.id, 'en', { numeric: true });
 }
 
-/**
- * Uses the status of the leader when there is one, because only the leader knows the progress of
- * the others.
- */
 function viewOf({ first, leader, nodes, pool }: PollResults, nowMs: number): ClusterView {
   const answering = [...nodes.values()].flatMap(({ last, attempt }) =>
     last !== undefined && attempt.type === 'answered' ? [last.value] : [],
   );
-  const forwarded = leader === undefined ? [] : [leader.value];
-  const leaders = [first.value, ...answering, ...forwarded].filter(({ role }) => role === 'leader');
-  const newest = leaders.toSorted((left, right) => right.term - left.term)[0];
-  const status = newest ?? first.value;
+  const status = bestStatus(first.value, leader ? [...answering, leader.value] : answering);
+  const failures = [...nodes].flatMap(([id, { attempt }]) =>
+    attempt.type === 'failed' && attempt.error ? [[id, attempt.error] as const] : [],
+  );
   return {
     status,
     pool: pool?.value,
     nodes: new Map([status, first.value, ...answering].map((one) => [one.nodeId, one])),
     now: nowMs,
+    failures: new Map(failures),
   };
 }
 
@@ -107,19 +107,18 @@ function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): nu
   return (answers.find((answer) => answer?.value === status) ?? first).atMs;
 }
 
-function conditionOf(member: ReportedMember, view: ClusterView, results: PollResults): Condition {
-  const { id, raft, contact_ms } = member;
+function conditionOf(member: ReportedMember, view: Assessment, results: PollResults): Condition {
+  const { id, raft, state, contact_ms } = member;
   const { last, attempt } = results.nodes.get(id) ?? {};
   const hasFailed = attempt?.type === 'failed';
-  const isMissed = hasFailed || isSilent(member) || member.gossip === 'failed';
-  if (isMissed && (results.isStale || !isHeard(member, view))) {
+  const isGone = state === 'unreachable' || (state === 'unknown' && member.gossip === 'failed');
+  if (isGone || (hasFailed && results.isStale)) {
     const byLeaderMs = contact_ms === null ? 0 : receivedAtMs(results, view.status) - contact_ms;
     return { type: 'lost', heardAtMs: Math.max(last?.atMs ?? 0, byLeaderMs) || undefined };
   }
-  const trouble = hasFailed
-    ? (member.problem ?? 'does not answer here')
-    : troubleOf(member, view, results);
+  const trouble = troubleOf(member, view, results);
   if (trouble !== undefined) return { type: 'trouble', remark: trouble };
+  if (hasFailed) return { type: 'trouble', remark: 'does not answer here' };
   if (raft !== 'leader') return { type: 'well', remark: distanceOf(member, view, results) ?? '' };
   // Other nodes may have learned of the election much later than its winner.
   const won = results.events?.find(
@@ -129,37 +128,22 @@ function conditionOf(member: ReportedMember, view: ClusterView, results: PollRes
   return { type: 'well', remark: won ? `leads since ${formatTimeOfDay(won.timeMs)}` : '' };
 }
 
-function isHeard({ id, raft }: ReportedMember, view: ClusterView): boolean {
-  if (view.nodes.has(id)) return true;
-  return raft === 'leader' ? isLeaderOutOfReach(view) : outOfReach(view).includes(id);
-}
-
-/** Causes come before their effects. */
+/** The assessed cause. Only the dashboard measures load and round trips, which can explain a member that is behind. */
 function troubleOf(
   member: ReportedMember,
-  view: ClusterView,
+  view: Assessment,
   results: PollResults,
 ): string | undefined {
-  const { id, raft, lag, behind, problem } = member;
-  const own = view.nodes.get(id);
-  const alarms = [
-    ...(own?.alarms ?? []).filter(
-      ({ kind }) => kind !== 'behind' && kind !== 'entries-not-delivered',
-    ),
-    ...view.status.alarms.filter(({ subject }) => subject === id),
-  ];
-  const alarm = alarms.find(({ severity }) => severity === 'critical') ?? alarms[0];
-  if (alarm?.message) return alarm.message;
-  if (isSilent(member)) return 'does not answer the leader';
-  if (raft !== null && own?.leaderId === '') return 'knows no leader';
-  if (view.status.peers.some((peer) => peer.id === id && peer.state === 'snapshot'))
-    return 'receives a snapshot';
+  const { id, state, lag, problem } = member;
+  const cause = causeOf(view, id);
+  if (cause && cause.code !== 'behind') return cause.brief ?? cause.what;
+  if (state === 'no-leader') return describeState('it', state);
   const delaysMs = (results.load?.get(id)?.slice(-limits.busySeconds) ?? [])
     .map(({ loopDelayUs }) => loopDelayUs / 1000)
     .filter((ms) => ms >= limits.busyMs);
   if (delaysMs.length > limits.busySeconds / 2)
     return `busy: its event loop is ${formatRtt(Math.max(...delaysMs))} late`;
-  if (!behind || own?.blank) return problem ?? (own?.ready === false ? 'not ready' : undefined);
+  if (state !== 'behind') return problem ?? undefined;
   const amount = lag ? `${entriesText(lag)} behind` : 'behind';
   return [amount, distanceOf(member, view, results)].filter(Boolean).join(', ');
 }
@@ -174,21 +158,4 @@ function distanceOf(
   const ownMs = attempt?.type === 'answered' ? (attempt.rttMs ?? 0) : 0;
   if (rtt_ms === null || Math.min(rtt_ms, ownMs) < limits.farMs) return undefined;
   return `far away: ${formatRtt(rtt_ms)} from ${pool?.nodeId}`;
-}
-
-/** The header has room for one, so a cause that a node has named comes before its effects. */
-function alarmsOf(view: ClusterView): string[] {
-  const all = [...alarmFindings(view), ...findings(view)];
-  return [...new Set(all.filter(({ severity }) => severity !== 'notice').map(({ what }) => what))];
-}
-
-function quorumOf(view: ClusterView, members: readonly ReportedMember[]): Quorum {
-  const all = members.filter(isVoter);
-  const { voters, needed } = quorumRecord(all.length);
-  const voting = all.filter((voter) => canVote(view, voter));
-  const current = voting.filter(({ behind }) => !behind).length;
-  // A leader steps down without a quorum, and voters that are behind still make one.
-  const hasQuorum = isLeaderOutOfReach(view) || voting.length >= needed;
-  const healthy = hasQuorum ? Math.max(current, needed) : current;
-  return { voters, healthy, needed, canLose: healthy - needed };
 }

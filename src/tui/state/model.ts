@@ -1,4 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
+import type { Finding } from '../../client/health/finding.ts';
 import type { Author, SessionsResult } from '../../client/kv-api.ts';
 import type { ValuePreview } from '../../terminal/value-preview.ts';
 import type { EventRow } from '../lists/events.ts';
@@ -82,6 +83,7 @@ export interface ClusterState {
    * Problems, worst first, for example "no leader in term 9". Empty when the cluster is healthy.
    */
   readonly alarms: readonly string[];
+  readonly findings: readonly Finding[];
   readonly nodes: readonly NodeRow[];
   /** The followers as the leader reports them; empty without a leader. */
   readonly peers: readonly PeerRow[];
@@ -97,11 +99,12 @@ export interface ClusterState {
 
 export interface Quorum {
   readonly voters: number;
-  /** Voters that the leader can reach or, without a leader, this client. */
   readonly healthy: number;
   readonly needed: number;
   /** How many healthy voters may still fail; negative without a quorum. */
   readonly canLose: number;
+  /** False while the leader is out of reach. `healthy` and `canLose` are then lower bounds. */
+  readonly isKnown: boolean;
 }
 
 export interface LoadBucket {

@@ -1,3 +1,4 @@
+import { findingRecord } from '../../client/health/assess.ts';
 import { formatCount, formatMicros, formatShare } from '../../shared/text/quantity.ts';
 import { textOf } from '../../terminal/styled-text.ts';
 import { clip, printable } from '../../terminal/terminal-text.ts';
@@ -79,6 +80,7 @@ export function snapshotRecord(state: DashboardState): object {
     stale_ms: connection.type === 'stale' ? nowMs - connection.sinceMs : null,
     cluster: cluster === undefined ? null : clusterRecord(cluster),
     nodes: (cluster?.nodes ?? []).map(nodeRecord),
+    findings: (cluster?.findings ?? []).map(findingRecord),
     load: loadRecord(state),
     events: shownEvents(state)
       .slice(0, limits.eventsMax)
@@ -111,6 +113,7 @@ function clusterRecord(cluster: ClusterState): object {
       healthy: quorum.healthy,
       needed: quorum.needed,
       can_lose: quorum.canLose,
+      known: quorum.isKnown,
     },
     alarms,
   };
@@ -138,6 +141,7 @@ function nodeRecord(row: NodeRow): object {
     version: row.version,
     ready: row.ready,
     drained: row.drained,
+    state: row.state,
     problem: row.problem,
   };
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, value ?? null]));

@@ -65,7 +65,7 @@ function remarks(state: DashboardState): readonly string[] {
 
 function quorumText(state: DashboardState): string {
   const quorum = shownCluster(state)?.quorum;
-  return quorum === undefined ? '-' : `${quorum.healthy}/${quorum.voters}`;
+  return quorum?.isKnown ? `${quorum.healthy}/${quorum.voters}` : '-';
 }
 
 function lagText(state: DashboardState): string {

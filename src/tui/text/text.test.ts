@@ -139,7 +139,7 @@ describe('changeLines', () => {
       term: 8,
       commitIndex: 50_000,
       alarms: [],
-      quorum: { voters: 3, healthy: 3, needed: 2, canLose: 1 },
+      quorum: { voters: 3, healthy: 3, needed: 2, canLose: 1, isKnown: true },
       nodes: [
         { ...first, raft: 'voter' } as const,
         { ...second, raft: 'leader', keys: 3 } as const,

@@ -1,3 +1,4 @@
+import { peerState } from '../../../src/shared/cluster/member-state.ts';
 // A mokv node without gRPC: Raft, the loop, the storage, the state machine and the transport, steered
 // like the Go node beside it. It keeps so little of its log that a test can make snapshots necessary.
 
@@ -13,7 +14,6 @@ import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
 import { defaultRaftSettings } from '../../../src/node/raft/settings.ts';
-import { isReachable } from '../../../src/node/raft/voter-health.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import { startTicking } from '../../../src/node/replica/ticker.ts';
 import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
@@ -257,7 +257,7 @@ function stateOf({ replica }: Node): NodeState {
     ...{ role, term, commitIndex, appliedIndex, lastIndex, snapshotIndex },
     leader: leader?.id ?? '',
     servers: configuration.servers,
-    answering: peers.filter(isReachable).map(({ id }) => id),
+    answering: peers.filter((peer) => peerState(peer) !== 'unreachable').map(({ id }) => id),
   };
 }
 

@@ -55,6 +55,7 @@ function statusOfFour(leaderAddr: string): mokv.v1.IStatusResponse {
     role: 'leader',
     leaderId: 'n1',
     leaderAddr,
+    ready: true,
     term: 7,
     commitIndex: 120,
     lastIndex: 121,

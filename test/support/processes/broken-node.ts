@@ -1,6 +1,12 @@
 import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import {
+  encodeTrailer,
+  headerLength,
+  trailerBytes,
+} from '../../../src/node/storage/snapshot-file.ts';
 import type { NodeProcess } from './mokv-process.ts';
 
 /** Starts a node that must fail to start, and returns its exit code and its last hint. */
@@ -21,4 +27,21 @@ export async function damageNewestLog(dir: string): Promise<void> {
   const middle = bytes.findLastIndex((byte) => byte !== 0) >> 1;
   bytes[middle] = (bytes[middle] ?? 0) ^ 1;
   await writeFile(path, bytes);
+}
+
+export async function newestIn(directory: string, ending: string): Promise<string> {
+  const names = (await readdir(directory)).filter((name) => name.endsWith(ending));
+  return join(
+    directory,
+    names.sort(new Intl.Collator('en', { numeric: true }).compare).at(-1) ?? '',
+  );
+}
+
+/** Leaves the snapshot that a node would write after a bit has flipped in its memory: its checksum is right. */
+export async function damageValue(path: string): Promise<void> {
+  const file = await readFile(path);
+  file.write('the rigit value', file.indexOf('the right value'));
+  const payload = file.subarray(headerLength(file), -trailerBytes);
+  const trailer = encodeTrailer({ payloadBytes: payload.length, payloadChecksum: crc32(payload) });
+  await writeFile(path, Buffer.concat([file.subarray(0, -trailerBytes), trailer]));
 }

@@ -1,4 +1,3 @@
-import type { StopVerdict } from '../../../src/node/raft/voter-health.ts';
 import type {
   ClusterMembership,
   NewMember,
@@ -17,6 +16,7 @@ import type {
 import type { LogInspection } from '../../../src/node/server/administration/observation-service.ts';
 import type { AuditedAct, AuditRecorder } from '../../../src/node/server/audit.ts';
 import { KeyScope } from '../../../src/node/server/audit.ts';
+import type { StopVerdict } from '../../../src/shared/cluster/member-state.ts';
 
 /** Does as it is told and remembers it. */
 export class FakeAdministration implements NodeAdministration {
@@ -80,8 +80,8 @@ export class FakeGossip implements GossipOperations {
   readonly changes: string[] = [];
   readonly listeners = new Set<PoolListener>();
 
-  isEncrypted(): boolean {
-    return true;
+  keyFingerprints(): string[] {
+    return ['0123456789abcdef'];
   }
 
   members(): readonly PoolMember[] {

@@ -165,6 +165,7 @@ export class TestServer {
           ownElectionTimeoutMs: 1000,
         },
         authorization: this.#access,
+        gossip: this.gossip,
         auditFailure: () => undefined,
       }),
       ...observationRpcs({ ...operators, authorization: this.users }),

@@ -88,6 +88,7 @@ const aliveNode: NodeRow = {
   drained: false,
   seenAtMs: exampleNowMs,
   problem: undefined,
+  state: 'healthy',
   condition: { type: 'well', remark: 'leads since 12:01:02' },
 };
 
@@ -179,7 +180,8 @@ export const exampleCluster: ClusterState = {
   commitIndex: 48_213,
   revision: 48_213,
   keys: 20_114,
-  quorum: { voters: 3, healthy: 2, needed: 2, canLose: 0 },
+  quorum: { voters: 3, healthy: 2, needed: 2, canLose: 0, isKnown: true },
+  findings: [],
   alarms: ['n3 does not answer'],
   nodes: exampleNodes,
   peers: examplePeers,

@@ -1,5 +1,5 @@
-import { agreementOf } from '../../../client/administration/agreement.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
+import { agreementOf } from '../../../client/health/agreement.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { confirm, confirmFlags, requireAnswer } from '../../arguments/confirm.ts';

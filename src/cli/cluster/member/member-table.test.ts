@@ -38,7 +38,7 @@ describe('member list', () => {
         'n1*   leader     alive   127.0.0.1:9  121    0    -        0.0ms  1.2.0    -\n' +
         'n2    voter      alive   127.0.0.2:9  121    0    12ms     0.4ms  1.2.0    -\n' +
         'n3    voter      failed  127.0.0.3:9  20     100  9.4s     13ms   1.2.0    -     ! unreachable\n' +
-        'n4    non-voter  -       127.0.0.4:9  0      120  never    -      -        -     ! unreachable\n' +
+        'n4    non-voter  -       127.0.0.4:9  -      -    never    -      -        -     ! unreachable\n' +
         '(n5)  -          alive   127.0.0.5:9  -      -    -        -      1.1.0    -     ! in gossip, not in raft\n' +
         '2 of 3 voters in contact, needs 2, can lose 0 more; without contact: n3, n4; next: mokv doctor\n',
     );
@@ -49,7 +49,7 @@ describe('member list', () => {
       'n1*\tleader\talive\t127.0.0.1:9\t121\t0\t-\t0.0ms\t1.2.0\t-\t',
       'n2\tvoter\talive\t127.0.0.2:9\t121\t0\t12ms\t0.4ms\t1.2.0\t-\t',
       'n3\tvoter\tfailed\t127.0.0.3:9\t20\t100\t9.4s\t13ms\t1.2.0\t-\t! unreachable',
-      'n4\tnon-voter\t-\t127.0.0.4:9\t0\t120\tnever\t-\t-\t-\t! unreachable',
+      'n4\tnon-voter\t-\t127.0.0.4:9\t-\t-\tnever\t-\t-\t-\t! unreachable',
       '(n5)\t-\talive\t127.0.0.5:9\t-\t-\t-\t-\t1.1.0\t-\t! in gossip, not in raft',
       '',
     ]);
@@ -76,6 +76,7 @@ describe('member list', () => {
       drained: null,
       operations_per_second: null,
       rss_bytes: null,
+      state: 'unreachable',
       problem: 'unreachable',
     };
     const { stdout } = await mokv('member list -j');
@@ -127,7 +128,7 @@ describe('member list', () => {
   });
 
   it('says who is drained', async () => {
-    cluster.server.status = { ...cluster.server.status, drained: true };
+    cluster.server.status = { ...cluster.server.status, ready: false, drained: true };
     const { stdout } = await mokv('member list -j');
     expect(JSON.parse(stdout).members[0]).toMatchObject({
       id: 'n1',
@@ -159,7 +160,7 @@ describe('member list', () => {
     expect({ exit, first: lines[1], last: lines.at(-2) }).toEqual({
       exit: 0,
       first: 'n1    voter      alive   127.0.0.1:9  -      -    -        0.0ms  1.2.0    -',
-      last: '3 voters, needs 2, can lose 1; there is no leader; next: mokv doctor',
+      last: '1 of 3 voters in contact, needs 2, quorum lost; there is no leader; without contact: n2, n3, n4; next: mokv doctor',
     });
   });
 });

@@ -1,10 +1,6 @@
-import type { ClusterView } from '../../../client/administration/cluster-view.ts';
-import {
-  isSilent,
-  type MemberRecord,
-  memberRecords,
-} from '../../../client/administration/member-records.ts';
-import { attendanceOf, countVoters, quorumText } from '../../../client/administration/quorum.ts';
+import type { Assessment } from '../../../client/health/assess.ts';
+import type { ReportedMember } from '../../../client/health/members.ts';
+import { toleranceText } from '../../../client/health/quorum.ts';
 import { formatContact, formatDays, formatRtt } from '../../../shared/text/quantity.ts';
 
 export const memberColumns = [
@@ -23,9 +19,8 @@ export const memberColumns = [
 
 /**
  * The cells of a row. The leader has a star; a node outside of the configuration has brackets.
- * `now` is in Unix milliseconds.
  */
-export function memberCells(member: MemberRecord, now: number): string[] {
+export function memberCells(member: ReportedMember, { now, status }: Assessment): string[] {
   const { raft, match_index, lag, rtt_ms, certificate_expiry_ms, problem } = member;
   return [
     nameText(member),
@@ -34,7 +29,7 @@ export function memberCells(member: MemberRecord, now: number): string[] {
     member.addr ?? '-',
     `${match_index ?? '-'}`,
     `${lag ?? '-'}`,
-    contactText(member),
+    contactText(member, status),
     rtt_ms === null ? '-' : formatRtt(rtt_ms),
     member.version ?? '-',
     certificate_expiry_ms === null ? '-' : formatDays(certificate_expiry_ms - now),
@@ -42,29 +37,26 @@ export function memberCells(member: MemberRecord, now: number): string[] {
   ];
 }
 
-function nameText({ id, raft }: MemberRecord): string {
+function nameText({ id, raft }: ReportedMember): string {
   if (raft === null) return `(${id})`;
   return raft === 'leader' ? `${id}*` : id;
 }
 
-function contactText({ raft, match_index, contact_ms }: MemberRecord): string {
+function contactText({ id, contact_ms }: ReportedMember, { peers }: Assessment['status']): string {
   if (contact_ms !== null) return formatContact(contact_ms);
-  return raft === 'leader' || match_index === null ? '-' : 'never';
+  return peers.some((peer) => peer.id === id) ? 'never' : '-';
 }
 
 /** The line below the table. */
-export function membersFooter(view: ClusterView): string {
-  const hasProblem = memberRecords(view).some(({ problem }) => problem !== null);
-  return `${membersSummary(view)}${hasProblem ? '; next: mokv doctor' : ''}`;
-}
-
-export function membersSummary(view: ClusterView): string {
-  const { status } = view;
-  const members = memberRecords(view);
-  const silent = members.filter(isSilent).map(({ id }) => id);
+export function membersFooter(assessment: Assessment): string {
+  const { status, members } = assessment;
+  const silent = members.flatMap(({ id, state }) =>
+    state === 'unreachable' || state === 'partitioned' ? id : [],
+  );
   return [
-    quorumText(countVoters(status.servers), attendanceOf(status)),
+    toleranceText(assessment),
     ...(status.leaderId === '' ? ['there is no leader'] : []),
     ...(silent.length === 0 ? [] : [`without contact: ${silent.join(', ')}`]),
+    ...(members.some(({ problem }) => problem !== null) ? ['next: mokv doctor'] : []),
   ].join('; ');
 }

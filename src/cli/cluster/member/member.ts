@@ -1,6 +1,6 @@
-import { gatherView } from '../../../client/administration/cluster-view.ts';
-import { memberRecords } from '../../../client/administration/member-records.ts';
-import { countVoters, quorumRecord } from '../../../client/administration/quorum.ts';
+import { gatherView } from '../../../client/administration/gather-view.ts';
+import { assess } from '../../../client/health/assess.ts';
+import { quorumRecord } from '../../../client/health/quorum.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../../command-context.ts';
@@ -113,20 +113,19 @@ export const command: GroupDeclaration = {
 };
 
 async function listMembers(run: Run): Promise<void> {
-  const view = await withClient(run, gatherView);
-  const { servers, leaderId } = view.status;
+  const assessment = assess(await withClient(run, gatherView));
   await printListing(run, {
-    items: memberRecords(view),
+    items: assessment.members,
     columns: memberColumns,
-    cells: (member) => memberCells(member, view.now),
+    cells: (member) => memberCells(member, assessment),
     name: ({ id }) => id,
     record: (member) => member,
     document: (members) => ({
-      leader: leaderId || null,
-      quorum: quorumRecord(countVoters(servers)),
+      leader: assessment.status.leaderId || null,
+      quorum: quorumRecord(assessment.quorum.voters),
       members,
     }),
-    footer: membersFooter(view),
+    footer: membersFooter(assessment),
   });
 }
 
@@ -146,7 +145,7 @@ function changedSchema(parts: SchemaParts) {
   return z.object({ id: z.string(), voter: z.boolean(), ...previewShape(parts) });
 }
 
-function listSchema({ z, commitSchema, quorumSchema, unixMs }: SchemaParts) {
+function listSchema({ z, commitSchema, quorumSchema, stateSchema, unixMs }: SchemaParts) {
   const text = z.string().nullable();
   const number = z.number().nullable();
   const memberSchema = z.object({
@@ -174,6 +173,7 @@ function listSchema({ z, commitSchema, quorumSchema, unixMs }: SchemaParts) {
     drained: z.boolean().nullable(),
     operations_per_second: number,
     rss_bytes: number,
+    state: stateSchema,
     problem: text.describe('what is wrong with it, or where Raft and gossip disagree; else null'),
   });
   return {

@@ -1,11 +1,8 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { raftMember } from '../../../client/administration/member-records.ts';
-import {
-  attendanceOf,
-  countVoters,
-  quorumRecord,
-  quorumText,
-} from '../../../client/administration/quorum.ts';
+import { roleOf } from '../../../client/health/members.ts';
+import { countVoters, quorumRecord, quorumText } from '../../../client/health/quorum.ts';
+import { stateAtLeader } from '../../../client/health/states.ts';
+import { quorumOf } from '../../../shared/cluster/member-state.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
@@ -39,11 +36,15 @@ export function previewWithout(run: Run, id: string, verb: Leaving): Promise<Cha
     const status = await cluster.leaderStatus(call);
     const server = memberNamed(id, status.servers);
     const { healthy } = await cluster.okToStop([id], call);
-    const others = status.servers.filter((one) => one !== server);
-    const quorum = quorumRecord(countVoters(others));
+    const others = status.servers.flatMap((one) =>
+      one.id && one.voter && one !== server
+        ? { id: one.id, state: stateAtLeader(status, one.id) }
+        : [],
+    );
+    const quorum = quorumRecord(others.length);
     const text = removalText(status, server, verb);
     if (quorum.voters === 0) return { text, ok: false, quorum, healthy };
-    const ok = attendanceOf({ ...status, servers: others }).voting >= quorum.needed;
+    const ok = quorumOf(others).failureTolerance >= 0;
     const wait = ok && healthy < quorum.needed ? ': writes wait until another has caught up' : '';
     const arithmetic = `${healthy} of them up and caught up, ${quorum.needed} needed${wait}`;
     return { text: `${text}; ${arithmetic}`, ok, quorum, healthy };
@@ -83,7 +84,8 @@ export function removalText(
   server: mokv.v1.IRaftServer,
   verb: Leaving = 'removing',
 ): string {
-  const { id, raft } = raftMember(status, server);
+  const { id } = server;
+  const raft = roleOf(status, server);
   const left = countVoters(status.servers) - (server.voter ? 1 : 0);
   const what =
     raft === 'voter' ? id : `${id}, ${raft === 'leader' ? 'the leader' : 'a non-voter'},`;

@@ -2,7 +2,7 @@ import {
   certificatesInForce,
   formatLeft,
   renewalOf,
-} from '../../../client/administration/certificates-in-force.ts';
+} from '../../../client/health/certificates-in-force.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { endsSoon } from '../../../shared/net/certificate-validity.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
-import { refusedFiles } from '../../../client/administration/certificates-in-force.ts';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
+import { refusedFiles } from '../../../client/health/certificates-in-force.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { callEach, everyNode } from '../../cluster/call-nodes.ts';
 

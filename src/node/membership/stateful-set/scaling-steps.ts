@@ -1,8 +1,8 @@
-import { majorityOf } from '../../../shared/cluster/majority.ts';
+import { okToStop } from '../../../shared/cluster/member-state.ts';
 import type { Member } from '../../gossip/core/output.ts';
-import { isVoter, type ServerId, votersOf } from '../../raft/membership/configuration.ts';
+import { isVoter, type ServerId } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
-import { okToStop } from '../../raft/voter-health.ts';
+import { voterStates } from '../../raft/voter-health.ts';
 import { gossipTags, joinTokenOf, knowsCluster } from '../reconcile-steps.ts';
 import { isSurplus, isWanted, type Scale } from './stateful-set.ts';
 
@@ -46,8 +46,7 @@ function removals(view: View, scale: Scale): ScalingStep[] {
 
 function keepsQuorumWithout(id: ServerId, { status, stopping }: View): boolean {
   if (!isVoter(status.configuration, id)) return true;
-  const { healthy } = okToStop(status, [id, ...stopping]);
-  return healthy >= majorityOf(votersOf(status.configuration).length - 1);
+  return okToStop(voterStates(status, id), stopping).ok;
 }
 
 function stepFor(member: Member, status: RaftStatus, scale: Scale): ScalingStep | undefined {

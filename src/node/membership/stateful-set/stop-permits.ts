@@ -1,6 +1,7 @@
+import { okToStop, type StopVerdict } from '../../../shared/cluster/member-state.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
-import { okToStop, type StopVerdict } from '../../raft/voter-health.ts';
+import { voterStates } from '../../raft/voter-health.ts';
 
 const limits = {
   /**
@@ -41,7 +42,7 @@ export class StopPermits {
     if (status.configurationIndex > status.commitIndex) {
       return { ok: false, reason: 'the members are changing' };
     }
-    const { ok, reason } = okToStop(status, [...new Set([id, ...stopping])]);
+    const { ok, reason } = okToStop(voterStates(status), [...new Set([id, ...stopping])]);
     if (ok) this.#grantedAt.set(id, now);
     return { ok, reason };
   }

@@ -3,7 +3,8 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { scaled } from '../../../shared/cluster/election-timeout.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
+import { ignoreMokvError } from '../../../shared/errors.ts';
 import { commit, version } from '../../../shared/version.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
@@ -11,7 +12,7 @@ import type { Statistics, StatisticsBucket } from '../../observability/operation
 import type { Readiness } from '../../observability/readiness.ts';
 import type { ResourceUsage } from '../../observability/resource-usage.ts';
 import type { Currency, PeerStatus } from '../../raft/status.ts';
-import type { StopVerdict } from '../../raft/voter-health.ts';
+import { memberState } from '../../raft/voter-health.ts';
 import type { Authorization } from '../access/authorization.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
@@ -30,6 +31,7 @@ export interface ClusterServiceOptions {
   readonly statistics: Statistics;
   readonly journal: Journal;
   readonly alarms: Alarms;
+  readonly gossip: { keyFingerprints(): string[] };
   readonly ownElectionTimeoutMs: number;
   readonly authorization: Pick<Authorization, 'inForce'>;
   readonly tls: () => TlsStatus;
@@ -55,29 +57,32 @@ export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
     unary({
       method: clusterService.status,
       requires: { type: 'cluster', actions: ['observe', 'admin'] },
-      handle: async ({ ofLeader }, call) =>
-        (ofLeader ? await statusOfLeader(options, call) : undefined) ??
+      handle: async (request, call) =>
+        (await relayedStatus(options, request, call).catch(ignoreMokvError)) ??
         statusResponse(options, performance.now() - startedMs),
     }),
     ...membershipRpcs(options),
   ];
 }
 
-/** Undefined if this node leads, or gets no answer from a leader. */
-async function statusOfLeader(
+/** The status of the other node that the request asks for, if any. Only the leader relays to a follower. */
+async function relayedStatus(
   { node, leaderCalls }: ClusterServiceOptions,
+  { ofLeader, ofMember }: mokv.v1.StatusRequest,
   { identity }: ServedCall,
 ): Promise<mokv.v1.IStatusResponse | undefined> {
-  if (leaderCalls === undefined || isLeader(node)) return undefined;
-  try {
-    return await Promise.race([
-      callLeader(leaderCalls, clusterService.status, {}, { identity, repeatsItself: true }),
-      delay(scaled(limits.leaderStatusMs, node), undefined, { ref: false }),
-    ]);
-  } catch (error) {
-    if (error instanceof MokvError) return undefined;
-    throw error;
+  if (leaderCalls === undefined) return undefined;
+  const call = { identity, repeatsItself: true };
+  if (ofMember && ofMember !== node.id) {
+    if (!isLeader(node)) return callLeader(leaderCalls, clusterService.status, { ofMember }, call);
+    const member = node.status().raft.configuration.servers.find(({ id }) => id === ofMember);
+    return member && callLeader(leaderCalls, clusterService.status, {}, { ...call, member });
   }
+  if (!ofLeader || isLeader(node)) return undefined;
+  return Promise.race([
+    callLeader(leaderCalls, clusterService.status, {}, call),
+    delay(scaled(limits.leaderStatusMs, node), undefined, { ref: false }),
+  ]);
 }
 
 function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
@@ -168,6 +173,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
   const { node, readiness, statistics } = options;
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
   const { refusal = '', ...rules } = options.authorization.inForce;
+  const state = readiness.state();
   return {
     nodeId: node.id,
     version,
@@ -184,6 +190,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
       addr: server.address,
       voter: server.suffrage === 'voter',
       clientAddr: node.clientAddressOf(server),
+      state: raft.role === 'leader' ? memberState(raft, server.id) : null,
     })),
     revision,
     keys,
@@ -202,7 +209,9 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
       ? {}
       : { leaderContactMs: Math.round(raft.leaderContactMs) }),
     ...currencyOf(raft),
-    ready: readiness.state().type === 'ready',
+    ready: state.type === 'ready',
+    notReadyReason: state.type === 'ready' ? null : state.code,
+    gossipKeys: { fingerprints: options.gossip.keyFingerprints() },
     drained: readiness.isDrained,
     rssBytes: process.memoryUsage.rss(),
     storeBytesMax: node.quota.bytesMax,
@@ -210,6 +219,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     operationsPerSecond: operationsIn(statistics.last(1)),
     clusterId: raft.cluster?.id ?? '',
     clusterVersion: raft.cluster?.version ?? clusterVersions.first,
+    clusterVersionMax: clusterVersions.current,
     blank: raft.isBlank,
     electionTimeoutMs: raft.electionTimeoutMs,
     ownElectionTimeoutMs: options.ownElectionTimeoutMs,

@@ -35,7 +35,7 @@ function observingRpcs(gossip: GossipOperations): Rpc[] {
       requires,
       handle: () => ({
         nodeId: gossip.id,
-        encrypted: gossip.isEncrypted(),
+        encrypted: gossip.keyFingerprints().length > 0,
         members: gossip.members().map(memberMessage),
       }),
     }),
@@ -225,8 +225,8 @@ function checkKeys(operation: string, key: Uint8Array): PoolKeyOperation {
 export interface GossipOperations {
   /** The name of this node. */
   readonly id: string;
-  /** Whether packets and exchanges are encrypted. */
-  isEncrypted(): boolean;
+  /** The primary key's first. Empty if gossip is not encrypted. */
+  keyFingerprints(): string[];
   members(): readonly PoolMember[];
   /** @throws NOT_FOUND if a name is no member's, UNAVAILABLE while there is no estimate. */
   rttMs(from: string, to: string): number;

@@ -1,3 +1,4 @@
+import { clusterService } from '../../../api/services.ts';
 import type { CallStatus } from '../../../api/status-of-error.ts';
 import { notLeader } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -43,13 +44,15 @@ export class ForwardedCalls {
     if (handler.type === 'unary') this.#methods.set(path, handler.handle);
   }
 
-  /** Refuses every call while this node does not lead. `clusterId` is that of the node that received the call. */
+  /** A follower rejects every call except Status. `clusterId` is that of the node that received the call. */
   execute(
     call: ForwardedCall,
     clusterId: string | undefined,
     memory = this.#ownMemory,
   ): Promise<CallEnding> {
-    if (!isLeader(this.#node)) return Promise.resolve(failureOf(notLeader(this.#node.leader)));
+    if (!isLeader(this.#node) && call.method !== clusterService.status.path) {
+      return Promise.resolve(failureOf(notLeader(this.#node.leader)));
+    }
     const handle = this.#methods.get(call.method);
     if (handle === undefined) {
       const message = `the leader has no method ${quoted(call.method)}`;

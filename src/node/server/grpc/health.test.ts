@@ -5,6 +5,7 @@ import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { messagesOf, openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterService, healthService } from '../../../api/services.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { version } from '../../../shared/version.ts';
 
 patientClockForFile();
@@ -50,6 +51,7 @@ describe('grpc.health.v1.Health', () => {
     expect((await check()).response?.status).toBe(notServing);
     expect(late.readiness.state()).toEqual({
       type: 'notReady',
+      code: 'replaying',
       reason: 'catching up: applied 0 of at least 0',
     });
     await until('the node to serve', async () => {
@@ -117,6 +119,8 @@ describe('mokv.v1.Cluster', () => {
     expect(rssBytes).toBeGreaterThan(0);
     expect(rest).toEqual({
       nodeId: 'n1',
+      clusterVersionMax: clusterVersions.current,
+      gossipKeys: { fingerprints: ['0123456789abcdef'] },
       auditFailure: '',
       storeClockMs: 1_800_000_000_000,
       wallClockMs: expect.any(Number),
@@ -134,7 +138,15 @@ describe('mokv.v1.Cluster', () => {
       commitIndex: 1,
       appliedIndex: 1,
       lastIndex: 1,
-      servers: [{ id: 'n1', addr: '127.0.0.1:8400', voter: true, clientAddr: '127.0.0.1:8400' }],
+      servers: [
+        {
+          id: 'n1',
+          addr: '127.0.0.1:8400',
+          voter: true,
+          state: 'healthy',
+          clientAddr: '127.0.0.1:8400',
+        },
+      ],
       revision: 1,
       keys: 1,
       certificateExpiryMs: 42,

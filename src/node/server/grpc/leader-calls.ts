@@ -4,6 +4,7 @@ import { type CallStatus, errorOfCallStatus, statusOf } from '../../../api/statu
 import { scaled } from '../../../shared/cluster/election-timeout.ts';
 import { isForLeader, isVerdict, leaderLost } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import type { Leader } from '../../raft/output.ts';
 import type { AuditedCaller } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 
@@ -42,6 +43,8 @@ export interface ForwardedCall {
   readonly retrySafety?: (() => RetrySafety) | undefined;
   /** Called before a write that may have been executed is sent again. */
   readonly onResend?: (() => void) | undefined;
+  /** Executes the call in place of the leader. Members accept only Status. */
+  readonly member?: Leader | undefined;
   /** Whether nobody waits for the answer any more. */
   isCancelled(): boolean;
 }
@@ -69,7 +72,7 @@ export function isLeader({ id, leader }: Leadership): boolean {
   return leader?.id === id;
 }
 
-interface LeaderCallOptions extends Pick<ForwardedCall, 'retrySafety' | 'onResend'> {
+interface LeaderCallOptions extends Pick<ForwardedCall, 'retrySafety' | 'onResend' | 'member'> {
   readonly identity: AuditedCaller;
   /** Unix milliseconds. */
   readonly deadline?: number | undefined;
@@ -114,6 +117,7 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
     isCancelled: () => options.cancelled ?? false,
     retrySafety: options.retrySafety,
     onResend: options.onResend,
+    member: options.member,
   });
   switch (ending.type) {
     case 'response':

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { mokv } from '../../api/gen/messages.js';
-import { quorumFindings, raftFindings } from './member-findings.ts';
-import { memberRecords } from './member-records.ts';
+import { mokv } from '../../../api/gen/messages.js';
+import { assess } from '../assess.ts';
 
 it('a voter that answers the leader and cannot vote is no spare one', () => {
   const status = mokv.v1.StatusResponse.create({
     nodeId: 'n1',
     role: 'leader',
     leaderId: 'n1',
+    ready: true,
     servers: ['n1', 'n2', 'n3'].map((id) => ({ id, addr: `${id}:1`, voter: true })),
     peers: [
       { id: 'n2', matchIndex: 0, lastContactMs: 10 },
@@ -15,14 +15,13 @@ it('a voter that answers the leader and cannot vote is no spare one', () => {
     ],
   });
   const view = { status, pool: undefined, nodes: new Map(), now: 0 };
-  expect(quorumFindings(view, memberRecords(view))).toEqual([
-    {
-      severity: 'critical',
-      what: 'one more failure stops the cluster',
-      evidence: '2 of 3 voters vote, 2 are needed; started empty or moved: n3',
-      remedy: 'mokv wait --nodes 3',
-    },
-  ]);
+  expect(assess(view)).toMatchObject({
+    quorum: { inContact: 3, voting: 2, failureTolerance: 0 },
+    problems: [
+      { code: 'not-voting', subjects: ['n3'] },
+      { code: 'quorum-at-risk', evidence: '2 of 3 voters can vote, 2 needed; not-voting: n3' },
+    ],
+  });
 });
 
 it('names a voter that receives a snapshot, and one that does not apply', () => {
@@ -30,6 +29,7 @@ it('names a voter that receives a snapshot, and one that does not apply', () => 
     nodeId: 'n1',
     role: 'leader',
     leaderId: 'n1',
+    ready: true,
     commitIndex: 5000,
     lastIndex: 5000,
     servers: ['n1', 'n2', 'n3'].map((id) => ({ id, addr: `${id}:1`, voter: true })),
@@ -38,16 +38,13 @@ it('names a voter that receives a snapshot, and one that does not apply', () => 
       { id: 'n3', matchIndex: 5000, lastContactMs: 10, behind: true, lagMs: 4200 },
     ],
   });
-  const nodes = new Map([['n3', mokv.v1.StatusResponse.create({ appliedIndex: 10 })]]);
+  const nodes = new Map([
+    ['n3', mokv.v1.StatusResponse.create({ appliedIndex: 10, notReadyReason: 'behind' })],
+  ]);
   const view = { status, pool: undefined, nodes, now: 0 };
-  const members = memberRecords(view);
-  const found = [
-    ...quorumFindings(view, members),
-    ...members.flatMap((one) => raftFindings(view, one)),
-  ];
-  expect(found.map(({ what, evidence, remedy }) => [what, evidence, remedy].join('|'))).toEqual([
-    'one more failure stops the cluster|2 of 3 voters keep up, 2 are needed; behind: n3|fix what holds up n3',
-    'n2, a voter, lags|5000 entries behind commit index 5000, and receives a snapshot|mokv raft info n2',
-    'n3, a voter, lags|4990 entries and 4.2s behind commit index 5000|mokv raft info n3',
+  expect(assess(view).problems.map(({ what, evidence }) => `${what}|${evidence}`)).toEqual([
+    'too few voters are healthy: writes wait or fail|1 of 3 voters current, 2 needed; loading-snapshot: n2; behind: n3',
+    'n2, a voter, is loading a snapshot|5000 entries behind commit index 5000',
+    'n3, a voter, lags|4990 entries and 4.2s behind commit index 5000',
   ]);
 });

@@ -1,13 +1,10 @@
 import type { mokv } from '../../api/gen/messages.js';
+import { countsAs, type MemberState } from '../../shared/cluster/member-state.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { buildOf, type ClusterView, rpcAddressOf } from './cluster-view.ts';
-
-const limits = {
-  silentMs: 2000,
-  /** An older leader does not say who is behind. A member then counts as behind if it lacks more entries than this. */
-  lagEntries: 1000,
-} as const;
+import { keyMismatch } from './gossip-keys.ts';
+import { stateAtLeader, stateOf } from './states.ts';
 
 /**
  * A member as Raft, gossip and the node itself report it. What none of them reports is null. `ReportedMember` has the
@@ -52,6 +49,8 @@ export interface ReportedMember extends MemberRecord {
   /** Whether it has not applied what was committed a few seconds ago. Null when no leader says. */
   readonly behind: boolean | null;
   readonly commit: string | null;
+  /** `unknown` for a node that is not in the Raft configuration. Later releases may add states. */
+  readonly state: MemberState;
 }
 
 /**
@@ -64,125 +63,105 @@ export function memberRecords(view: ClusterView): ReportedMember[] {
   const nonMembers = (pool?.members ?? []).filter(
     (member) => !isServer(member.name) && member.status !== 'left',
   );
-  return [
-    ...status.servers.map((server) => recordOf(view, raftMember(status, server))),
-    ...nonMembers.map(({ name }) => recordOf(view, nonMember(name ?? ''))),
-  ];
+  const ids = [...status.servers.map(({ id }) => id), ...nonMembers.map(({ name }) => name)];
+  return ids.map((id) => recordOf(view, id ?? ''));
 }
 
-type RaftMember = Pick<
-  ReportedMember,
-  'id' | 'raft' | 'addr' | 'match_index' | 'lag' | 'behind' | 'contact_ms'
->;
-
-function nonMember(id: string): RaftMember {
-  return {
-    id,
-    raft: null,
-    addr: null,
-    match_index: null,
-    lag: null,
-    behind: null,
-    contact_ms: null,
-  };
-}
-
-/** The state of a server as the leader reports it. */
-export function raftMember(
-  status: mokv.v1.StatusResponse,
-  server: mokv.v1.IRaftServer,
-): RaftMember {
-  const { id, addr, voter } = server;
-  const leads = id === status.leaderId && id !== '';
-  const peer = status.peers.find((one) => one.id === id);
-  const match = leads && status.role === 'leader' ? status.lastIndex : (peer?.matchIndex ?? null);
-  const lag = match === null ? null : Math.max(status.commitIndex - match, 0);
-  return {
-    id: id ?? '',
-    raft: leads ? 'leader' : voter ? 'voter' : 'non-voter',
-    addr: addr ?? null,
-    match_index: match,
-    lag,
-    behind: lag === null ? null : ((peer ?? status).behind ?? (lag > limits.lagEntries || null)),
-    contact_ms: peer?.lastContactMs ?? null,
-  };
-}
-
-function recordOf({ status, pool, nodes }: ClusterView, raft: RaftMember): ReportedMember {
-  const member = pool?.members.find(({ name }) => name === raft.id);
-  const node = nodes.get(raft.id);
-  const announced = member === undefined ? null : (rpcAddressOf(member) ?? null);
+function recordOf(view: ClusterView, id: string): ReportedMember {
+  const { status, pool, nodes } = view;
+  const server = status.servers.find((one) => one.id === id);
+  const member = pool?.members.find(({ name }) => name === id);
+  const node = nodes.get(id);
+  const state = server ? stateOf(view, id) : 'unknown';
+  const announced = (member && rpcAddressOf(member)) ?? null;
   const { version, commit } = node ?? buildOf(member);
   const facts = {
-    ...raft,
+    id,
+    raft: server ? roleOf(status, server) : null,
+    addr: server?.addr ?? announced,
+    ...progressOf(status, id, state),
     gossip: member?.status ?? null,
-    addr: raft.addr ?? announced,
     announced_addr: announced,
     gossip_addr: member?.addr ?? null,
-    applied_index: node?.appliedIndex ?? null,
     rtt_ms: member?.rttMs ?? null,
     version: version || null,
     commit: commit || null,
+    ...ownFields(node),
+    state,
+  };
+  return { ...facts, problem: problemOf(view, facts) };
+}
+
+function ownFields(node: mokv.v1.StatusResponse | undefined) {
+  return {
+    applied_index: node?.appliedIndex ?? null,
     certificate_expiry_ms: node?.certificateExpiryMs || null,
     ready: node?.ready ?? null,
     drained: node?.drained ?? null,
     operations_per_second: node?.operationsPerSecond ?? null,
     rss_bytes: node?.rssBytes ?? null,
   };
-  return { ...facts, problem: problemOf(facts, { status, pool, node }) };
 }
 
-function problemOf(
-  member: Omit<ReportedMember, 'problem'>,
-  {
-    status,
-    pool,
-    node,
-  }: Pick<ClusterView, 'status' | 'pool'> & { readonly node: mokv.v1.StatusResponse | undefined },
-): string | null {
-  const { raft, gossip, addr, announced_addr } = member;
+export function roleOf(
+  { leaderId }: mokv.v1.StatusResponse,
+  { id, voter }: mokv.v1.IRaftServer,
+): NonNullable<MemberRecord['raft']> {
+  if (id === leaderId && id !== '') return 'leader';
+  return voter ? 'voter' : 'non-voter';
+}
+
+function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberState) {
+  const leads = status.role === 'leader' && id === status.leaderId;
+  const own = { matchIndex: status.lastIndex, behind: status.behind, lastContactMs: null };
+  const peer = leads ? own : status.peers.find((one) => one.id === id);
+  // A new leader assumes 0 for each member until that member answers.
+  const match = peer?.matchIndex || (peer && countsAs('inContact', state) ? 0 : null);
+  return {
+    match_index: match,
+    lag: match === null ? null : Math.max(status.commitIndex - match, 0),
+    behind: peer ? (peer.behind ?? (stateAtLeader(status, id) === 'behind' || null)) : null,
+    contact_ms: peer?.lastContactMs ?? null,
+  };
+}
+
+/** Maps the state to the words of the field `problem`, which scripts match on. */
+function problemOf(view: ClusterView, member: Omit<ReportedMember, 'problem'>): string | null {
+  const { id, raft, state, gossip, addr, announced_addr } = member;
   if (raft === null) return 'in gossip, not in raft';
-  if (isSilent(member)) return 'unreachable';
-  if (isEmptyVoter(member, node)) return 'started empty';
-  if (member.behind) {
-    const cause = status.alarms.find(({ subject }) => subject === member.id) ?? node?.alarms[0];
-    return cause?.kind ?? 'behind';
+  if (state === 'partitioned') return 'unreachable';
+  if (isEmptyVoter(view, member)) return 'started empty';
+  if (state === 'behind') {
+    const cause = view.status.alarms.find(({ subject }) => subject === id);
+    return (cause ?? view.nodes.get(id)?.alarms[0])?.kind ?? 'behind';
   }
+  if (state !== 'healthy' && state !== 'no-leader' && state !== 'unknown') return state;
   if (member.drained) return 'drained';
-  if (pool === undefined) return null;
+  if (keyMismatch(view).ids.includes(id)) return 'wrong gossip key';
+  if (!isPoolReliable(view)) return null;
   if (gossip === null) return 'in raft, not in gossip';
   if (gossip !== 'alive') return `${gossip} in gossip`;
   if (announced_addr !== null && announced_addr !== addr) return `announces ${announced_addr}`;
   return null;
 }
 
+/** A node that is cut off from the others reports all of them as failed. */
+export function isPoolReliable(view: ClusterView): boolean {
+  const id = view.pool?.nodeId;
+  if (id === undefined) return false;
+  return stateOf(view, id) !== 'partitioned' && !keyMismatch(view).ids.includes(id);
+}
+
+export function isVoter({ raft }: Pick<MemberRecord, 'raft'>): boolean {
+  return raft === 'leader' || raft === 'voter';
+}
+
 /** Whether it is a voter that lost its disk. Such a node answers, but does not vote. */
 export function isEmptyVoter(
-  { raft }: Pick<MemberRecord, 'raft'>,
-  node: mokv.v1.StatusResponse | undefined,
+  { nodes }: ClusterView,
+  { id, raft }: Pick<MemberRecord, 'id' | 'raft'>,
 ): boolean {
-  return raft === 'voter' && node?.blank === true;
-}
-
-/** Whether a server counts for no quorum even when it answers, because it started empty or has moved. */
-export function withholdsVote(
-  { status, nodes }: Pick<ClusterView, 'status'> & Partial<Pick<ClusterView, 'nodes'>>,
-  id: string,
-): boolean {
-  const peer = status.peers.find((one) => one.id === id);
-  return peer?.withholdsVote === true || nodes?.get(id)?.blank === true;
-}
-
-/**
- * Whether it has not answered the leader for 2 s. The leader does not count such a node when a change needs a quorum.
- */
-export function isSilent({
-  raft,
-  match_index,
-  contact_ms,
-}: Pick<MemberRecord, 'raft' | 'match_index' | 'contact_ms'>): boolean {
-  if (raft === 'leader' || match_index === null) return false;
-  return (contact_ms ?? limits.silentMs) >= limits.silentMs;
+  return raft === 'voter' && nodes.get(id)?.blank === true;
 }
 
 /** The error for a name that no member has. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { mokv } from '../../api/gen/messages.js';
-import { findings } from './cluster-findings.ts';
+import { mokv } from '../../../api/gen/messages.js';
+import { assess } from '../assess.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -20,6 +20,6 @@ it.each([
   );
   const [status = expect.unreachable()] = answers;
   const nodes = new Map(answers.map((one) => [one.nodeId, one]));
-  const found = findings({ status, nodes, pool: undefined, now: 0 });
+  const { findings: found } = assess({ status, nodes, pool: undefined, now: 0 });
   expect(found.find(({ what }) => what.includes('election timeouts'))?.evidence).toBe(evidence);
 });

@@ -1,71 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { mokv } from '../../api/gen/messages.js';
-import { findings, isHealthy } from './cluster-findings.ts';
-import type { ClusterView } from './cluster-view.ts';
-
-const now = Date.UTC(2026, 0, 1);
-const dayMs = 86_400_000;
-
-interface Picture {
-  readonly status: mokv.v1.IStatusResponse;
-  readonly pool: mokv.v1.IMembersResponse | undefined;
-  readonly nodes: Record<string, mokv.v1.IStatusResponse>;
-}
-
-const server = (number: number, voter = true) => ({
-  id: `n${number}`,
-  addr: `10.0.0.${number}:8400`,
-  voter,
-});
-const peer = (number: number, more: mokv.v1.IPeerProgress = {}) => ({
-  id: `n${number}`,
-  state: 'pipeline',
-  matchIndex: 5000,
-  lastContactMs: 10,
-  ...more,
-});
-const member = (number: number, more: mokv.v1.IPoolMember = {}) => ({
-  name: `n${number}`,
-  addr: `10.0.0.${number}:8401`,
-  status: 'alive',
-  tags: { rpc_addr: `10.0.0.${number}:8400`, mokv: '1.2.0' },
-  ...more,
-});
-const node = (number: number, more: mokv.v1.IStatusResponse = {}) => ({
-  nodeId: `n${number}`,
-  version: '1.2.0',
-  appliedIndex: 5000,
-  certificateExpiryMs: now + 100 * dayMs,
-  ...more,
-});
-
-const ruled = (number: number, more: mokv.v1.IAccessRules = {}) =>
-  node(number, { accessRules: { digest: 'a', refusal: '', hasAdmin: true, ...more } });
-
-const status: mokv.v1.IStatusResponse = {
-  ...node(1),
-  role: 'leader',
-  leaderId: 'n1',
-  leaderAddr: '10.0.0.1:8400',
-  term: 7,
-  commitIndex: 5000,
-  lastIndex: 5000,
-  servers: [server(1), server(2), server(3)],
-  peers: [peer(2), peer(3)],
-};
-const pool = { nodeId: 'n1', encrypted: true, members: [member(1), member(2), member(3)] };
-const nodes = { n1: status, n2: node(2), n3: node(3) };
-
-function viewOf(change: Partial<Picture>): ClusterView {
-  const picture: Picture = { status, pool, nodes, ...change };
-  const seen = Object.entries(picture.nodes);
-  return {
-    status: mokv.v1.StatusResponse.create(picture.status),
-    pool: picture.pool && mokv.v1.MembersResponse.create(picture.pool),
-    nodes: new Map(seen.map(([id, one]) => [id, mokv.v1.StatusResponse.create(one)])),
-    now,
-  };
-}
+import {
+  dayMs,
+  member,
+  node,
+  nodes,
+  now,
+  type Picture,
+  peer,
+  pool,
+  ruled,
+  server,
+  status,
+  viewOf,
+} from '../../../test/support/client/example-view.ts';
+import { assess } from './assess.ts';
 
 /** What is wrong in a cluster of three that is well but for the change. */
 const table: readonly (readonly [name: string, change: Partial<Picture>, lines: string[]])[] = [
@@ -77,14 +25,16 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { n1: status },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters vote, 2 are needed; silent: n2, n3|start n2, n3 again, with --bootstrap=false; if that is gone for good, stop a node that has its data, and there: mokv data recover',
+      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters in contact, 2 needed; unreachable: n2, n3|start n2, n3 again, with --bootstrap=false; if that is gone for good, stop a node that has its data, and there: mokv data recover',
+      'warning|n2, a voter, is unreachable|no answer at 10.0.0.2:8400|start n2 again, with --bootstrap=false; if its machine is gone for good: once there is a leader, mokv member remove n2',
+      'warning|n3, a voter, is unreachable|no answer at 10.0.0.3:8400|start n3 again, with --bootstrap=false; if its machine is gone for good: once there is a leader, mokv member remove n3',
     ],
   ],
   [
     'no leader, with everybody there',
     { status: { ...status, role: 'candidate', leaderId: '', peers: [] } },
     [
-      'critical|there is no leader: nothing can be written|term 7, 3 of 3 voters vote, 2 are needed|mokv wait --leader',
+      'critical|there is no leader: nothing can be written|term 7, 3 of 3 voters in contact, 2 needed|mokv wait --leader',
     ],
   ],
   [
@@ -94,15 +44,18 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       pool: { ...pool, members: [member(1), member(2), member(3, { status: 'failed' })] },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 3 of 3 voters vote, 2 are needed|mokv wait --leader',
+      'critical|there is no leader: nothing can be written|term 7, 3 of 3 voters in contact, 2 needed|mokv wait --leader',
     ],
   ],
   [
     'a voter that is gone',
-    { status: { ...status, peers: [peer(2), peer(3, { lastContactMs: 9400 })] } },
+    {
+      status: { ...status, peers: [peer(2), peer(3, { lastContactMs: 9400 })] },
+      nodes: { n1: status, n2: node(2) },
+    },
     [
-      'critical|one more failure stops the cluster|2 of 3 voters vote, 2 are needed; silent: n3|start n3 again, with --bootstrap=false',
-      'warning|n3, a voter, is unreachable|silent for 9.4s at 10.0.0.3:8400, though gossip reaches the node|start n3 again, with --bootstrap=false; if its machine is gone for good: mokv member remove n3',
+      'warning|n3, a voter, is unreachable|silent for 9.4s at 10.0.0.3:8400, though gossip lists it as alive|start n3 again, with --bootstrap=false; if its machine is gone for good: mokv member remove n3',
+      'warning|one more failure stops the cluster|2 of 3 voters in contact, 2 needed; unreachable: n3|fix n3 first, and stop no other voter until this passes: mokv wait --nodes 3',
     ],
   ],
   [
@@ -112,8 +65,8 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { ...nodes, n3: node(3, { blank: true }) },
     },
     [
-      'critical|one more failure stops the cluster|2 of 3 voters vote, 2 are needed; started empty: n3|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
       'warning|n3, a voter, has lost its disk and does not vote|it started empty, and is 2 entries behind|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
+      'warning|one more failure stops the cluster|2 of 3 voters can vote, 2 needed; not-voting: n3|fix n3 first, and stop no other voter until this passes: mokv wait --nodes 3',
     ],
   ],
   [
@@ -123,7 +76,9 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { n1: status, n2: node(2, { blank: true }) },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters vote, 2 are needed; silent: n3; started empty: n2|start n3 again, with --bootstrap=false; if that is gone for good, stop a node that has its data, and there: mokv data recover',
+      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|start n3 again, with --bootstrap=false; if that is gone for good, stop a node that has its data, and there: mokv data recover',
+      'warning|n2, a voter, has lost its disk and does not vote|it started empty, and is 0 entries behind|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
+      'warning|n3, a voter, is unreachable|no answer at 10.0.0.3:8400|start n3 again, with --bootstrap=false; if its machine is gone for good: once there is a leader, mokv member remove n3',
     ],
   ],
   [
@@ -133,7 +88,9 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { n1: status, n2: node(2, { blank: true }), n3: node(3, { blank: true }) },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters vote, 2 are needed; started empty: n2, n3|start n2, n3 on the data-dir of before, not on an older copy; if that is gone for good, stop a node that has its data, and there: mokv data recover',
+      'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2, n3|start n2, n3 on the data-dir of before, not on an older copy; if that is gone for good, stop a node that has its data, and there: mokv data recover',
+      'warning|n2, a voter, has lost its disk and does not vote|it started empty, and is 0 entries behind|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
+      'warning|n3, a voter, has lost its disk and does not vote|it started empty, and is 0 entries behind|once there is a leader, mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
     ],
   ],
   [
@@ -191,6 +148,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: {
         n1: node(1, { clusterVersion: 2 }),
         n2: node(2, { clusterVersion: 2 }),
+        n3: node(3, { clusterVersion: 2 }),
         n4: node(4, { clusterVersion: 2, servers: [server(1), server(4)] }),
         n5: node(5, { clusterVersion: 2, clusterId: 'f'.repeat(16), servers: [server(1)] }),
       },
@@ -203,7 +161,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     'a voter that fails in gossip only',
     { pool: { ...pool, members: [member(1), member(2), member(3, { status: 'failed' })] } },
     [
-      'warning|n3 fails in gossip and answers raft|gossip at 10.0.0.3:8401 does not answer|open the port of bind-addr for UDP and TCP between the nodes',
+      'warning|n3 fails in gossip and answers raft|gossip at 10.0.0.3:8401 does not answer|open the port of bind-addr for UDP and TCP between the nodes, and check that they have the same gossip-key-file',
     ],
   ],
   [
@@ -261,6 +219,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
         peers: [peer(2), peer(3), peer(4, { matchIndex: 100 })],
       },
       pool: { ...pool, members: [...pool.members, member(4)] },
+      nodes: { ...nodes, n4: node(4) },
     },
     ['warning|n4, a non-voter, lags|4900 entries behind commit index 5000|mokv raft info n4'],
   ],
@@ -273,6 +232,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
         peers: [peer(2), peer(3), peer(4)],
       },
       pool: { ...pool, members: [...pool.members, member(4)] },
+      nodes: { ...nodes, n4: node(4) },
     },
     [
       'notice|n4 has caught up and does not vote|a non-voter, 0 entries behind|mokv member promote n4',
@@ -356,17 +316,15 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
 
 describe('findings', () => {
   it.each(table)('of %s', (_, change, lines) => {
-    const found = findings(viewOf(change));
+    const { findings: found, problems } = assess(viewOf(change));
     expect(
-      found.map(({ severity, what, evidence, remedy }) =>
-        [severity, what, evidence, remedy].join('|'),
-      ),
+      found.map(({ severity, what, evidence, fix }) => [severity, what, evidence, fix].join('|')),
     ).toEqual(lines);
-    expect(isHealthy(found)).toBe(lines.every((line) => line.startsWith('notice')));
+    expect(problems.length === 0).toBe(lines.every((line) => line.startsWith('notice')));
   });
 
   it('come worst first', () => {
-    const found = findings(
+    const { findings: found } = assess(
       viewOf({
         status: { ...status, peers: [peer(2), peer(3, { lastContactMs: 9400 })] },
         pool: { ...pool, encrypted: false },
@@ -375,7 +333,7 @@ describe('findings', () => {
     );
     expect(found.map(({ severity }) => severity)).toEqual([
       'critical',
-      'critical',
+      'warning',
       'warning',
       'warning',
       'notice',
@@ -384,15 +342,19 @@ describe('findings', () => {
 });
 
 it('reminds of a node that is drained, which is not unhealthy', () => {
-  const found = findings(viewOf({ nodes: { ...nodes, n2: node(2, { drained: true }) } }));
-  expect([isHealthy(found), found]).toEqual([
+  const { findings: found, problems } = assess(
+    viewOf({ nodes: { ...nodes, n2: node(2, { drained: true }) } }),
+  );
+  expect([problems.length === 0, found]).toEqual([
     true,
     [
       {
+        code: 'drained',
+        subjects: ['n2'],
         severity: 'notice',
         what: 'n2 is drained',
         evidence: 'it does not lead, and says that it is not ready',
-        remedy: 'mokv node undrain n2',
+        fix: 'mokv node undrain n2',
       },
     ],
   ]);

@@ -23,3 +23,10 @@ export function agreementOf(answers: ReadonlyMap<string, string>): Agreement {
   const isMajority = largest !== undefined && largest.ids.length >= majorityOf(ids.length);
   return { groups, majority: isMajority ? largest : undefined };
 }
+
+/** For example "n1, n3: 1s; n2: 2s". `length` shortens digests. */
+export function formatGroups(groups: Agreement['groups'], length?: number): string {
+  return groups
+    .map(({ ids, answer }) => `${ids.join(', ')}: ${answer.slice(0, length)}`)
+    .join('; ');
+}

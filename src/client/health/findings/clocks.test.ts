@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { mokv } from '../../api/gen/messages.js';
-import { clockFindings } from './clock-findings.ts';
+import { mokv } from '../../../api/gen/messages.js';
+import { clockFindings } from './clocks.ts';
 
 function findingsWith(minMs: number, maxMs: number) {
   const clocks = new Map([
@@ -8,7 +8,7 @@ function findingsWith(minMs: number, maxMs: number) {
     ['n2', { minMs, maxMs }],
   ]);
   const status = new mokv.v1.StatusResponse({ nodeId: 'n1' });
-  return clockFindings({ status, pool: undefined, nodes: new Map(), now: 0, clocks });
+  return [...clockFindings({ status, pool: undefined, nodes: new Map(), now: 0, clocks })];
 }
 
 it('warns of clock skew between nodes', () => {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { mokv } from '../../api/gen/messages.js';
-import { backupCheck } from './backup-check.ts';
+import { mokv } from '../../../api/gen/messages.js';
+import { clusterChecks } from '../../../cli/checks/cluster-checks.ts';
+import { assess } from '../assess.ts';
 
 const now = Date.UTC(2026, 0, 10);
 const hourMs = 3_600_000;
@@ -14,11 +15,7 @@ it.each<[string, (mokv.v1.IBackupStatus | null)[], string | undefined]>([
   ['missing ones', [aged(73)], 'critical last backup 3d1h ago by n2, though one is due every 1d0h'],
   ['none yet', [{}], 'warning no backup has succeeded yet'],
   ['none, and a failure', [{ failure }], `critical no backup has succeeded yet; on n1 ${failure}`],
-  [
-    'a failure beside a good backup',
-    [aged(3), { failure }],
-    `warning last backup 3h0m ago by n2; on n2 ${failure}`,
-  ],
+  ['a failure beside a good backup', [aged(3), { failure }], `warning on n2 ${failure}`],
   [
     'one from the future',
     [aged(-48)],
@@ -32,11 +29,22 @@ it.each<[string, (mokv.v1.IBackupStatus | null)[], string | undefined]>([
 it('does not take the silence of all nodes with backup-dir for a cluster without backups', () => {
   const members = [{ name: 'n3', status: 'failed', tags: { backup: '0,0,0' } }];
   expect(backupCheck(viewOf([null], members))).toEqual({
+    name: 'backup',
     state: 'warning',
     text: 'no node with backup-dir answers: n3',
     value: -1,
   });
 });
+
+it('does not call the cluster unhealthy', () => {
+  const { findings, problems } = assess(viewOf([{ failure }], []));
+  expect(findings.map(({ code }) => code)).toContain('backup-failed');
+  expect(problems.filter(({ check }) => check === 'backup')).toEqual([]);
+});
+
+function backupCheck(view: ReturnType<typeof viewOf>) {
+  return clusterChecks(assess(view), { maxContact: 2000 }).find(({ name }) => name === 'backup');
+}
 
 function aged(hours: number): mokv.v1.IBackupStatus {
   return { lastSuccessMs: now - hours * hourMs, lastSuccessNode: 'n2' };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { mokv } from '../../api/gen/messages.js';
-import { contentsFindings } from './cluster-findings.ts';
-import type { ClusterView } from './cluster-view.ts';
+import { mokv } from '../../../api/gen/messages.js';
+import { assess } from '../assess.ts';
+import type { ClusterView } from '../cluster-view.ts';
 
 const servers = [1, 2, 3].map((number) => ({ id: `n${number}`, addr: `10.0.0.${number}:8400` }));
 const members = [1, 2, 3].map((number) => ({
@@ -17,7 +17,9 @@ const view: ClusterView = {
 };
 
 const found = (hashes: Readonly<Record<string, string>>) =>
-  contentsFindings(view, new Map(Object.entries(hashes)));
+  assess({ ...view, hashes: new Map(Object.entries(hashes)) }).findings.filter(
+    ({ code }) => code === 'contents-differ',
+  );
 
 it('has nothing to say about nodes that are equal, or of which one says nothing', () => {
   expect(found({ n1: 'aa', n2: 'aa', n3: 'aa' })).toEqual([]);
@@ -26,25 +28,25 @@ it('has nothing to say about nodes that are equal, or of which one says nothing'
 });
 
 it('names who differs from most, and has it saved before it begins anew', () => {
-  expect(found({ n1: 'bb', n2: 'aa', n3: 'aa' })).toEqual([
+  expect(found({ n1: 'bb', n2: 'aa', n3: 'aa' })).toMatchObject([
     {
       severity: 'critical',
       what: 'n1 has other contents than n2, n3',
       evidence: 'hashes at index 9: n2, n3: aa; n1: bb',
-      remedy:
-        'mokv -e 10.0.0.1:8400 snapshot save n1.snap; then start n1 with an empty data-dir and --bootstrap=false --start-join-addrs 10.0.0.2:8401',
+      subjects: ['n1'],
+      fix: 'mokv -e 10.0.0.1:8400 snapshot save n1.snap; then start n1 with an empty data-dir and --bootstrap=false --start-join-addrs 10.0.0.2:8401',
     },
   ]);
 });
 
 it('does not guess who is right when there is no majority', () => {
-  expect(found({ n1: 'aa', n2: 'bb' })).toEqual([
+  expect(found({ n1: 'aa', n2: 'bb' })).toMatchObject([
     {
       severity: 'critical',
       what: 'n1, n2 have different contents',
       evidence: 'hashes at index 9: n1: aa; n2: bb',
-      remedy:
-        'mokv -e 10.0.0.1:8400 snapshot save n1.snap && mokv -e 10.0.0.2:8400 snapshot save n2.snap',
+      subjects: ['n1', 'n2'],
+      fix: 'mokv -e 10.0.0.1:8400 snapshot save n1.snap && mokv -e 10.0.0.2:8400 snapshot save n2.snap',
     },
   ]);
 });

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
-import { mokv } from '../../api/gen/messages.js';
-import { trustFindings } from './trust-findings.ts';
+import { mokv } from '../../../api/gen/messages.js';
+import { assess } from '../assess.ts';
+import { accessFindings } from './access.ts';
+import { certificateFindings } from './certificates.ts';
 
 const now = Date.UTC(2026, 0, 1);
 
@@ -8,12 +10,14 @@ function found(nodes: Readonly<Record<string, mokv.v1.IStatusResponse>>): string
   const view = {
     now,
     pool: undefined,
-    status: mokv.v1.StatusResponse.create(),
+    status: mokv.v1.StatusResponse.create({ servers: Object.keys(nodes).map((id) => ({ id })) }),
     nodes: new Map(
       Object.entries(nodes).map(([id, status]) => [id, mokv.v1.StatusResponse.create(status)]),
     ),
   };
-  return trustFindings(view).map(({ what, evidence }) => `${what}: ${evidence}`);
+  return [...certificateFindings(assess(view)), ...accessFindings(assess(view))].map(
+    ({ what, evidence }) => `${what}: ${evidence}`,
+  );
 }
 
 it('warns of revocation lists that are overdue, refused or different', () => {

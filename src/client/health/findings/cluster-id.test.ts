@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { mokv } from '../../api/gen/messages.js';
-import { clusterIdFindings } from './cluster-findings.ts';
+import { mokv } from '../../../api/gen/messages.js';
+import { assess } from '../assess.ts';
 
 const own = '0123456789abcdef';
 const other = 'fedcba9876543210';
@@ -16,9 +16,25 @@ describe('clusterFindings', () => {
         severity: 'warning',
         what: 'n2 belongs to another cluster',
         evidence: `it announces cluster ${other}, and this is ${own}`,
-        remedy: `keep the cluster that has your keys ('mokv -e 10.0.0.2:8400 count --consistency stale'): n2 comes here with --set-aside ${other}, a node of this cluster goes there with --set-aside ${own}`,
+        code: 'other-cluster',
+        subjects: ['n2'],
+        fix: `keep the cluster that has your keys ('mokv -e 10.0.0.2:8400 count --consistency stale'): n2 comes here with --set-aside ${other}, a node of this cluster goes there with --set-aside ${own}`,
       },
     ]);
+  });
+
+  it.each([
+    [{ version: '0.3.0' }, 9, []],
+    [{ version: '0.3.0' }, 11, ['n2']],
+    [{ clusterVersionMax: 11 }, 11, []],
+    [{ clusterVersionMax: 11 }, 12, ['n2']],
+  ])('finds whether %j is too old for cluster version %i', (node, clusterVersion, expected) => {
+    const all = found(
+      { clusterId: own, clusterVersion },
+      [],
+      [{ nodeId: 'n2', clusterVersion: 1, ...node }],
+    );
+    expect(all.flatMap(({ subjects }) => subjects)).toEqual(expected);
   });
 
   it('names members with an older program', () => {
@@ -39,16 +55,20 @@ function found(
   announced: readonly (string | undefined)[],
   others: readonly mokv.v1.IStatusResponse[] = [],
 ) {
-  const status = mokv.v1.StatusResponse.create({ nodeId: 'n1', ...fields });
+  const status = mokv.v1.StatusResponse.create({
+    nodeId: 'n1',
+    servers: [{ id: 'n1' }],
+    ...fields,
+  });
   const members = announced.map((cluster, index) => ({
     name: `n${index + 1}`,
     tags: { rpc_addr: `10.0.0.${index + 1}:8400`, ...(cluster === undefined ? {} : { cluster }) },
   }));
   const nodes = [status, ...others.map((one) => mokv.v1.StatusResponse.create(one))];
-  return clusterIdFindings({
+  return assess({
     status,
     pool: mokv.v1.MembersResponse.create({ members }),
     nodes: new Map(nodes.map((node) => [node.nodeId, node])),
     now: 0,
-  });
+  }).findings.filter(({ code }) => code === 'other-cluster' || code === 'version-too-old');
 }

@@ -1,0 +1,101 @@
+import type { mokv } from '../../api/gen/messages.js';
+import { scaled } from '../../shared/cluster/election-timeout.ts';
+import { contactMsMax, countsAs } from '../../shared/cluster/member-state.ts';
+import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
+import { withOneDeadline } from '../connection/call-limits.ts';
+import {
+  bestStatus,
+  type ClockOffset,
+  type ClusterView,
+  rpcAddressOf,
+} from '../health/cluster-view.ts';
+import { stateAtLeader } from '../health/states.ts';
+import type { CallOptions } from '../kv-api.ts';
+
+/** These grow with the election timeout of the cluster. */
+const limits = {
+  /** How long each node has to answer, so that a frozen one does not delay the view. */
+  nodeMs: 500,
+  /** For answers that no other one replaces. */
+  essentialMs: 2000,
+} as const;
+
+type Status = mokv.v1.StatusResponse;
+
+interface StatusClient {
+  readonly cluster: {
+    status(call: CallOptions): Promise<Status>;
+    leaderStatus(call: CallOptions): Promise<Status>;
+    statusAt(address: string, call: CallOptions): Promise<Status>;
+    relayedStatus(id: string, call: CallOptions): Promise<Status | undefined>;
+  };
+  readonly gossip: { members(call: CallOptions): Promise<mokv.v1.MembersResponse> };
+}
+
+/** Queries all nodes concurrently. Rejects only if none answers; `first` is the answer of the first that does. */
+export async function gatherView(
+  { cluster, gossip }: StatusClient,
+  options: CallOptions,
+): Promise<ClusterView & { readonly first: Status }> {
+  const call = withOneDeadline(options);
+  const nodes = new Map<string, Status>();
+  const clocks = new Map<string, ClockOffset>();
+  const failures = new Map<string, MokvError>();
+  const unresponsive: string[] = [];
+  const record = (node: Status, sentMs: number): Status => {
+    const { nodeId, wallClockMs } = node;
+    nodes.set(nodeId, node);
+    if (wallClockMs)
+      clocks.set(nodeId, { minMs: wallClockMs - Date.now(), maxMs: wallClockMs - sentMs });
+    return node;
+  };
+  const startedMs = Date.now();
+  const first = record(await cluster.status(call), startedMs);
+  const within = (ms: number): CallOptions => ({
+    deadline: Math.min(call.deadline ?? Number.POSITIVE_INFINITY, Date.now() + scaled(ms, first)),
+    signal: call.signal,
+  });
+  /** Resolves with the error, if there is one. Without `id`, any node may answer. */
+  const ask = async (id: string | undefined, answer: Promise<Status | undefined>) => {
+    const sentMs = Date.now();
+    try {
+      const node = await answer;
+      if (node && node.nodeId === (id ?? node.nodeId)) record(node, sentMs);
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof MokvError) || call.signal?.aborted) throw error;
+      return error;
+    }
+  };
+  // If the first node is partitioned, only the others can show that there is a leader.
+  const nodeMs = first.leaderId === '' ? limits.essentialMs : limits.nodeMs;
+  const askDirectly = async ({ id, addr }: mokv.v1.IRaftServer): Promise<void> => {
+    if (!id || !addr || nodes.has(id) || failures.has(id)) return;
+    const failure = await ask(id, cluster.statusAt(addr, within(nodeMs)));
+    if (failure) failures.set(id, failure);
+  };
+  const askThroughLeader = async (id: string): Promise<void> => {
+    const failure = await ask(id, cluster.relayedStatus(id, within(contactMsMax)));
+    if (failure?.code === 'DEADLINE_EXCEEDED') unresponsive.push(id);
+  };
+
+  const [pool] = await Promise.all([
+    gossip.members(within(limits.essentialMs)).catch(ignoreMokvError),
+    first.role !== 'leader' && ask(undefined, cluster.leaderStatus(within(limits.essentialMs))),
+    ...first.servers.map(askDirectly),
+  ]);
+  const status = bestStatus(first, [...nodes.values()]);
+  const announced = (pool?.members ?? [])
+    .filter(
+      ({ name, status: state }) =>
+        state === 'alive' && !status.servers.some(({ id }) => id === name),
+    )
+    .map((member) => ({ id: member.name ?? '', addr: rpcAddressOf(member) ?? '' }));
+  await Promise.all([...status.servers, ...announced].map(askDirectly));
+  const missing = status.peers
+    .map(({ id }) => id ?? '')
+    .filter((id) => !nodes.has(id) && countsAs('inContact', stateAtLeader(status, id)));
+  await Promise.all(missing.map(askThroughLeader));
+  const sorted = new Map([...nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
+  return { first, status, pool, nodes: sorted, now: Date.now(), clocks, failures, unresponsive };
+}

@@ -1,0 +1,24 @@
+import { type Facts, type Findings, idsOf } from '../finding.ts';
+
+/** What the nodes have found themselves. Nodes that report the same alarm share a finding. */
+export function* alarmFindings({ nodes, members }: Facts): Findings {
+  const all = [...nodes]
+    .flatMap(([id, { alarms }]) => alarms.map((alarm) => ({ id, ...alarm })))
+    // Any other alarm may be the cause of `behind`.
+    .sort((a, b) => Number(a.kind === 'behind') - Number(b.kind === 'behind'));
+  for (const group of Map.groupBy(all, ({ message, remedy }) => `${message}\n${remedy}`).values()) {
+    const { kind, subject, severity, message, remedy } = group[0] ?? {};
+    const reporters = idsOf(group).toSorted();
+    const since = new Date(Math.min(...group.map(({ sinceMs }) => sinceMs ?? 0)));
+    yield {
+      code: kind ?? '',
+      severity: severity === 'critical' ? severity : 'warning',
+      subjects: subject && idsOf(members).includes(subject) ? [subject] : reporters,
+      what: `${reporters.join(', ')}: ${message}`,
+      brief: message ?? '',
+      evidence: `the alarm ${kind}, since ${since.toISOString()}`,
+      fix: remedy ?? '',
+      check: 'alarms',
+    };
+  }
+}

@@ -1,0 +1,81 @@
+import type { mokv } from '../../../api/gen/messages.js';
+import { formatAge } from '../../../shared/text/quantity.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import type { Findings } from '../finding.ts';
+
+const limits = {
+  /** A backup is late, and then missing, at an age of so many periods. */
+  latePeriods: 1.5,
+  missingPeriods: 3,
+  /** Added to both: the nodes take some seconds to agree on who saves, however short the period is. */
+  slackMs: 10_000,
+} as const;
+
+/** The tag that a node with backup-dir has in the gossip pool. */
+const backupTag = 'backup';
+
+interface BackupVerdict {
+  readonly state: 'ok' | 'warning' | 'critical';
+  readonly text: string;
+  /** The age of the newest backup in seconds; -1 if there is none. */
+  readonly value: number;
+}
+
+export function* backupFindings(view: ClusterView): Findings {
+  const newest = newestBackup(view);
+  if (newest === undefined) return;
+  const { state, text, value } = newest;
+  const failures = [...view.nodes].flatMap(([id, { backup }]) =>
+    backup?.failure ? { id, failure: backup.failure } : [],
+  );
+  const common = {
+    evidence: text,
+    fix: "'mokv events' shows the attempts to save a backup",
+    check: 'backup',
+  } as const;
+  const severity =
+    state === 'critical' || (value < 0 && failures.length > 0) ? 'critical' : 'warning';
+  if (state !== 'ok') yield { ...common, code: 'backup-late', severity, what: text };
+  for (const { id, failure } of failures) {
+    yield {
+      ...common,
+      code: 'backup-failed',
+      severity,
+      subjects: [id],
+      what: `on ${id} ${failure}`,
+    };
+  }
+}
+
+/** The newest backup that any node knows of. Undefined if no node has backup-dir. */
+export function newestBackup({ nodes, pool, now }: ClusterView): BackupVerdict | undefined {
+  const [newest] = [...nodes.values()]
+    .flatMap(({ backup }) => backup ?? [])
+    .toSorted((a, b) => (b.lastSuccessMs ?? 0) - (a.lastSuccessMs ?? 0));
+  if (newest !== undefined) return backupAge(newest, now);
+  const silent = (pool?.members ?? [])
+    .filter(({ status, tags }) => status !== 'left' && tags?.[backupTag] !== undefined)
+    .map(({ name }) => name);
+  if (silent.length === 0) return undefined;
+  const text = `no node with backup-dir answers: ${silent.join(', ')}`;
+  return { state: 'warning', text, value: -1 };
+}
+
+/** Judges the age of the newest backup that a node knows of. `now` is in Unix milliseconds. */
+export function backupAge(backup: mokv.v1.IBackupStatus, now: number): BackupVerdict {
+  const { lastSuccessMs, lastSuccessNode } = backup;
+  const intervalMs = backup.intervalMs ?? 0;
+  if (!lastSuccessMs) return { state: 'warning', text: 'no backup has succeeded yet', value: -1 };
+  const ageMs = Math.max(now - lastSuccessMs, 0);
+  const value = Math.floor(ageMs / 1000);
+  if (lastSuccessMs - now > intervalMs + limits.slackMs) {
+    const date = new Date(lastSuccessMs).toISOString();
+    const text = `the last backup, by ${lastSuccessNode}, is dated ${date}: a clock is wrong`;
+    return { state: 'warning', text, value };
+  }
+  const text = `last backup ${formatAge(ageMs)} ago by ${lastSuccessNode}`;
+  const periods = (ageMs - limits.slackMs) / intervalMs;
+  if (periods <= limits.latePeriods) return { state: 'ok', text, value };
+  const state = periods > limits.missingPeriods ? 'critical' : 'warning';
+  return { state, text: `${text}, though one is due every ${formatAge(intervalMs)}`, value };
+}

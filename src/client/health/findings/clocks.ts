@@ -1,0 +1,62 @@
+import { formatContact } from '../../../shared/text/quantity.ts';
+import { clientSkewMsMax } from '../../../shared/time/clock-skew.ts';
+import type { ClockOffset, ClusterView } from '../cluster-view.ts';
+import type { Findings } from '../finding.ts';
+
+const limits = {
+  /** A failover between clocks that differ by more counts as a jump (node/kv/time/timeline.ts). */
+  skewMsMax: 1000,
+} as const;
+
+const synchronize = "synchronize the clocks, for example with 'timedatectl set-ntp true'";
+
+/** Only differences that latency cannot explain are reported. */
+export function clockFindings(view: ClusterView): Findings {
+  return [...nodeSkewFindings(view), ...clientSkewFindings(view), ...storeClockFindings(view)];
+}
+
+function* nodeSkewFindings({ clocks }: ClusterView): Findings {
+  const all = [...(clocks ?? [])];
+  const fastestMs = Math.max(...all.map(([, { minMs }]) => minMs));
+  if (all.every(([, { maxMs }]) => fastestMs - maxMs <= limits.skewMsMax)) return;
+  const offsets = all.map(([id, offset]) => `${id} ${formatOffset(offset)}`).sort();
+  yield {
+    code: 'clock-skew',
+    severity: 'warning',
+    what: 'clock skew between nodes: a failover can expire keys early and shift timestamps',
+    evidence: `compared with this machine: ${offsets.join(', ')}`,
+    fix: synchronize,
+  };
+}
+
+/** Only a notice, because the wrong clock may be this machine's. */
+function* clientSkewFindings({ clocks, status: { nodeId } }: ClusterView): Findings {
+  const offset = clocks?.get(nodeId);
+  if (!offset || Math.max(offset.minMs, -offset.maxMs) <= clientSkewMsMax) return;
+  yield {
+    code: 'client-clock-skew',
+    severity: 'notice',
+    what: `clock skew between ${nodeId} and this machine: --at and --to may reject a time as ambiguous`,
+    evidence: `${nodeId} is ${formatOffset(offset)}`,
+    fix: synchronize,
+  };
+}
+
+function* storeClockFindings({ status }: ClusterView): Findings {
+  const aheadMs = (status.storeClockMs ?? 0) - (status.wallClockMs ?? 0);
+  if (aheadMs <= clientSkewMsMax) return;
+  yield {
+    code: 'store-clock-ahead',
+    severity: 'notice',
+    what: "the store clock is ahead: a leader's clock was ahead earlier, or is behind now",
+    evidence: `it is ${formatContact(aheadMs)} ahead of ${status.nodeId}, and so is expires_at_ms`,
+    fix: `nothing if the clock of ${status.nodeId} is correct: new TTLs and leases last as long as requested`,
+  };
+}
+
+function formatOffset({ minMs, maxMs }: ClockOffset): string {
+  // Rounded to 100 ms, so that latency does not turn 2h0m into 1h59m.
+  const ms = Math.round((minMs + maxMs) / 200) * 100;
+  if (ms === 0 || (minMs <= 0 && maxMs >= 0)) return 'in sync';
+  return `${formatContact(Math.abs(ms))} ${ms > 0 ? 'ahead' : 'behind'}`;
+}

@@ -1,0 +1,79 @@
+import { electionTimeouts } from '../../../shared/cluster/election-timeout.ts';
+import { buildText } from '../../../shared/version.ts';
+import { agreementOf, formatGroups } from '../agreement.ts';
+import { memberStatuses } from '../cluster-view.ts';
+import type { Facts, Findings } from '../finding.ts';
+
+export function* configurationFindings(facts: Facts): Findings {
+  yield* versionFindings(facts);
+  yield* timeoutFindings(facts);
+  const { voters, needed } = facts.quorum;
+  if (voters % 2 === 1 || voters === 0) return;
+  yield {
+    code: 'even-voters',
+    severity: 'notice',
+    what: `${voters} voters survive no more failures than ${voters - 1} would`,
+    evidence: `${needed} are needed, ${voters - needed} can be lost`,
+    fix: 'mokv member add NAME ADDR, or mokv member demote NAME',
+  };
+}
+
+function* versionFindings({ members }: Facts): Findings {
+  const known = members.flatMap(({ id, version, commit }) =>
+    version ? { id, version, commit } : [],
+  );
+  const { groups } = agreementOf(new Map(known.map((one) => [one.id, buildText(one)])));
+  if (groups.length < 2) return;
+  const isOld = (version: string): boolean =>
+    known.some((other) => other.version.localeCompare(version, 'en', { numeric: true }) > 0);
+  yield {
+    code: 'mixed-versions',
+    severity: 'notice',
+    subjects: known.flatMap(({ id, version }) => (isOld(version) ? id : [])),
+    what: 'the nodes run different versions',
+    evidence: formatGroups(groups),
+    fix: 'finish the upgrade, one node after the other, the leader last',
+  };
+}
+
+/** Only a notice, because the cluster uses the longest timeout. Older nodes keep their own. */
+function* timeoutFindings(facts: Facts): Findings {
+  const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;
+  const effective = inSeconds(facts.status.electionTimeoutMs);
+  const { groups } = agreementOf(
+    new Map(memberStatuses(facts).map(([id, node]) => [id, inSeconds(node.ownElectionTimeoutMs)])),
+  );
+  if (groups.every(({ answer }) => answer === effective)) return;
+  yield {
+    code: 'mixed-timeouts',
+    severity: 'notice',
+    what: 'the nodes have different election timeouts',
+    evidence: `${formatGroups(groups)}; ${facts.status.nodeId} runs by ${effective}`,
+    fix: 'start every node with the same --election-timeout, one after the other',
+  };
+}
+
+/** The highest cluster version of the releases that do not report theirs. 0.2.0 calls itself 0.1.0. */
+const clusterVersionMaxOf: Readonly<Record<string, number>> = { '0.1.0': 5, '0.3.0': 9 };
+
+/** A node that is too old rejects the leader's entries, so it also looks empty or behind. */
+export function* clusterVersionFindings({ status, nodes }: Facts): Findings {
+  const subjects = [...nodes].flatMap(([id, { version, clusterVersion, clusterVersionMax }]) => {
+    const max = clusterVersionMax ?? clusterVersionMaxOf[version] ?? status.clusterVersion;
+    // A release that knows cluster versions reports at least 1.
+    return clusterVersion === 0 || max < status.clusterVersion ? id : [];
+  });
+  if (status.clusterVersion === 0 || subjects.length === 0) return;
+  const names = subjects.join(', ');
+  const isHeldBack = status.clusterId === '';
+  yield {
+    code: 'version-too-old',
+    severity: isHeldBack ? 'notice' : 'warning',
+    subjects,
+    what: isHeldBack
+      ? `the cluster gets no id while ${names} cannot know it`
+      : `${names} cannot follow the log of this cluster`,
+    evidence: `an older program; the cluster has version ${status.clusterVersion}`,
+    fix: `start the release of the other nodes on ${names}`,
+  };
+}

@@ -1,0 +1,38 @@
+import { agreementOf, formatGroups } from '../agreement.ts';
+import type { Facts, Findings } from '../finding.ts';
+
+/** A member whose hash differs from the majority's has to start empty. Without a majority, any of them may be right. */
+export function* contentsFindings(facts: Facts): Findings {
+  const { groups, majority } = agreementOf(facts.hashes ?? new Map());
+  if (groups.length < 2) return;
+  const ids = groups.flatMap((group) => (group === majority ? [] : group.ids)).toSorted();
+  const evidence = `hashes at index ${facts.status.appliedIndex}: ${formatGroups(groups)}`;
+  const common = { code: 'contents-differ', severity: 'critical', evidence } as const;
+  if (majority === undefined) {
+    const fix = ids.map((id) => save(facts, id)).join(' && ');
+    yield { ...common, subjects: ids, what: `${ids.join(', ')} have different contents`, fix };
+    return;
+  }
+  for (const id of ids) {
+    const what = `${id} has other contents than ${majority.ids.join(', ')}`;
+    yield { ...common, subjects: [id], what, fix: saveAndStartEmpty(facts, id) };
+  }
+}
+
+function save({ members }: Facts, id: string): string {
+  const addr = members.find((member) => member.id === id)?.addr ?? 'HOST:PORT';
+  return `mokv -e ${addr} snapshot save ${id}.snap`;
+}
+
+/** Saves the node's data first, because it may have keys that no other node has. */
+export function saveAndStartEmpty(facts: Facts, id: string): string {
+  return `${save(facts, id)}; then ${startEmpty(facts, id)}`;
+}
+
+export function startEmpty({ pool }: Facts, id: string): string {
+  const others =
+    pool?.members.filter(({ name, status }) => name !== id && status === 'alive') ?? [];
+  const seed = others.find(({ name }) => name === pool?.nodeId)?.addr ?? others[0]?.addr;
+  const flags = `--bootstrap=false --start-join-addrs ${seed ?? 'HOST:PORT'}`;
+  return `start ${id} with an empty data-dir and ${flags}`;
+}

@@ -1,0 +1,47 @@
+import type { mokv } from '../../api/gen/messages.js';
+import { majorityOf } from '../../shared/cluster/majority.ts';
+import type { Quorum } from '../../shared/cluster/member-state.ts';
+import { count } from '../../shared/text/quantity.ts';
+import { isLeaderOutOfReach } from './cluster-view.ts';
+import type { Facts } from './finding.ts';
+
+export function countVoters(servers: readonly mokv.v1.IRaftServer[]): number {
+  return servers.filter((server) => server.voter).length;
+}
+
+/** How many failures a configuration survives when all of its voters are healthy. */
+export function quorumRecord(voters: number) {
+  const needed = majorityOf(voters);
+  return { voters, needed, can_lose: Math.max(voters - needed, 0) };
+}
+
+export function quorumText(voters: number): string {
+  const { needed, can_lose } = quorumRecord(voters);
+  return `${count(voters, 'voter')}, needs ${needed}, can lose ${can_lose}`;
+}
+
+/** How many more failures the cluster survives now. */
+export function toleranceText(facts: Facts): string {
+  const { voters, healthy, needed, failureTolerance } = facts.quorum;
+  if (isLeaderOutOfReach(facts))
+    return `${quorumText(voters)} when all are in contact, which is unknown`;
+  if (healthy === voters) return quorumText(voters);
+  const tolerance = failureTolerance < 0 ? 'quorum lost' : `can lose ${failureTolerance} more`;
+  return `${healthyVotersText(facts.quorum)}, needs ${needed}, ${tolerance}`;
+}
+
+/** The last word is what the other voters lack. */
+export function healthyVotersText({ voters, inContact, voting, healthy }: Quorum): string {
+  const state = healthy < voting ? 'current' : voting < inContact ? 'can vote' : 'in contact';
+  return `${healthy} of ${count(voters, 'voter')} ${state}`;
+}
+
+/** One or two voters tolerate no failure even when all of them are healthy, which is no warning. */
+export function quorumSeverity({
+  voters,
+  healthy,
+  needed,
+}: Quorum): 'critical' | 'warning' | undefined {
+  if (healthy < needed) return 'critical';
+  return healthy === needed && healthy < voters ? 'warning' : undefined;
+}
