@@ -99,6 +99,41 @@ describe('the operator of three nodes that gossip', () => {
     for (const node of nodes) expect(node.log).not.toContain(next);
   });
 
+  it('is warned that a rotation skipped a stopped member, and brings it back with the hint', async () => {
+    const [stopped, running] = nodes;
+    const keys = (...words: string[]) => running.run(['gossip', 'keys', ...words]);
+    const untilStatus = (status: string) =>
+      until(`n1 to be ${status}`, async () => {
+        const { stdout } = await running.run(['gossip', 'members']);
+        return stdout.includes(`n1\t${status}`) || undefined;
+      });
+    const [old = ''] = (await keys('list')).stdout.split('\t');
+    const next = randomBytes(32).toString('base64');
+    await stopped.end('SIGTERM');
+    await untilStatus('failed');
+    for (const words of [
+      ['install', next],
+      ['use', next],
+      ['remove', old],
+    ]) {
+      expect(await keys(...words)).toEqual({
+        code: 0,
+        stdout: 'n2: OK\nn3: OK\n',
+        stderr: expect.stringMatching(
+          /^mokv: n1 was not reached .*\nhint: .*copy .* from n2 to n1/,
+        ),
+      });
+    }
+    await copyFile(join(home, 'n2.gossip.key'), join(home, 'n1.gossip.key'));
+    await stopped.start();
+    await untilStatus('alive');
+    expect(await keys('list')).toEqual({
+      code: 0,
+      stdout: `${next}\ton 3 of 3 members\tprimary on 3\n`,
+      stderr: '',
+    });
+  });
+
   it('joins by hand, and hears why it did not work', async () => {
     const [first, second] = nodes.map(({ ports }) => `127.0.0.1:${ports.gossip}`);
     expect(await nodes[0].run(['gossip', 'join', `${second}`])).toMatchObject({

@@ -170,6 +170,32 @@ describe('gossip keys', () => {
     expect(server.changes).toMatchObject([['keys', { operation: 'list' }]]);
   });
 
+  it.each(['list', `install ${key}`, `use ${key}`, `remove ${other}`])(
+    '%s warns of each cluster member that it skipped',
+    async (words) => {
+      server.status = { servers: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })) };
+      const others = [
+        { name: 'n3', status: 'left' },
+        { name: 'removed', status: 'failed' },
+      ];
+      server.pool = { members: [n1, n2, ...others] };
+      server.keyAnswers = [answered('n1', key)];
+      const { exit, stdout, stderr } = await mokv(`gossip keys ${words} -j`);
+      expect(exit).toBe(0);
+      expect(stderr).toContain('the members that answered may be the outdated ones');
+      expect(JSON.parse(stdout).skipped).toEqual([
+        { name: 'n2', status: 'failed' },
+        { name: 'n3', status: 'left' },
+        { name: 'n4', status: 'absent' },
+      ]);
+      expect(stderr.match(/\w+ was not reached \(.*?\)/g)).toEqual([
+        'n2 was not reached (gossip status: failed)',
+        'n3 was not reached (gossip status: left)',
+        'n4 was not reached (not in the gossip pool)',
+      ]);
+    },
+  );
+
   it.each(['short', 'AAAA', `${key}!`])('refuses %s before it is sent', async (text) => {
     expect(await mokv(`gossip keys install ${text}`)).toMatchObject({ exit: 2, stdout: '' });
     expect(server.calls).toEqual([]);

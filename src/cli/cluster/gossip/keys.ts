@@ -14,7 +14,7 @@ import {
   type GroupDeclaration,
   type Run,
 } from '../../command-context.ts';
-import { printResult, writeLines } from '../../output/output.ts';
+import { printResult, printWarning, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
 export const keysCommand: GroupDeclaration = {
@@ -56,28 +56,53 @@ function changeCommand(operation: Operation, sentence: string): Declaration {
 
 type Answers = readonly mokv.v1.IKeyAnswer[];
 
+interface Member {
+  readonly name: string;
+  /** Its gossip status, or `absent` if it is not in the pool. */
+  readonly status: string;
+}
+
+interface Outcome {
+  readonly operation: Operation | 'list';
+  readonly answers: Answers;
+  /** The node asks only members that are alive in its gossip pool. */
+  readonly skipped: readonly Member[];
+}
+
 /** Lists the keys with the number of members that have each, and that encrypt with it. */
 async function listKeys(run: Run): Promise<void> {
-  const answers = await withClient(run, ({ gossip }, call) =>
-    gossip.keys('list', new Uint8Array(), call),
-  );
+  const outcome = await callMembers(run, 'list', new Uint8Array());
+  const { answers } = outcome;
   const lines = keyUses(answers).map(({ key, members, primary }) => {
     const uses = primary === 0 ? '' : `\tprimary on ${primary}`;
     return `${escapeLine(key)}\ton ${members} of ${count(answers.length, 'member')}${uses}`;
   });
-  await report(run, answers, lines.join('\n'));
+  await report(run, outcome, lines.join('\n'));
 }
 
 async function changeKey(run: Run, operation: Operation, key: Uint8Array): Promise<void> {
-  const answers = await withClient(run, async ({ cluster, gossip }, call) => {
-    if (operation === 'install') await warnOfNonMembers(run, { cluster, gossip }, call);
-    else refuseSplit(operation, key, await gossip.keys('list', new Uint8Array(), call));
-    return gossip.keys(operation, key, call);
-  });
-  const lines = answers.map(({ name, ok, message }) =>
+  const outcome = await callMembers(run, operation, key);
+  const lines = outcome.answers.map(({ name, ok, message }) =>
     escapeLine(`${name}: ${ok ? 'OK' : message || 'failed'}`),
   );
-  await report(run, answers, lines.join('\n'));
+  await report(run, outcome, lines.join('\n'));
+}
+
+function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array): Promise<Outcome> {
+  return withClient(run, async (client, call) => {
+    const { gossip } = client;
+    const { members, outsiders } = await readMembers(client, call);
+    // A removed node still has the old key, and could receive the new one with it.
+    if (operation === 'install' && outsiders.length > 0) {
+      const warning = `${outsiders.join(', ')} gets the key, too: in the gossip pool, and no member of the cluster`;
+      await writeLines(run.stderr, [`warning: ${warning}`]);
+    }
+    if (operation === 'use' || operation === 'remove')
+      refuseSplit(operation, key, await gossip.keys('list', new Uint8Array(), call));
+    const answers = await gossip.keys(operation, key, call);
+    const skipped = members.filter(({ name }) => !answers.some((one) => one.name === name));
+    return { operation, answers, skipped };
+  });
 }
 
 /**
@@ -99,26 +124,46 @@ function refuseSplit(operation: 'use' | 'remove', key: Uint8Array, answers: Answ
   });
 }
 
-/** A removed node still has the old key, and could receive the new one with it. */
-async function warnOfNonMembers(
-  { stderr }: CommandContext,
-  { cluster, gossip }: Pick<KvClient, 'cluster' | 'gossip'>,
+/** The members of the cluster, and the other live nodes in its pool. Without a Raft configuration, the pool decides. */
+async function readMembers(
+  { cluster, gossip }: KvClient,
   call: CallLimits,
-): Promise<void> {
-  const [{ servers }, { members }] = await Promise.all([
-    cluster.status(call),
-    gossip.members(call),
-  ]);
-  const known = new Set(servers.map(({ id }) => id));
-  const nonMembers = members.filter(({ name, status }) => status === 'alive' && !known.has(name));
-  if (nonMembers.length === 0 || servers.length === 0) return;
-  const names = nonMembers.map(({ name }) => name).join(', ');
-  const warning = `${names} gets the key, too: in the gossip pool, and no member of the cluster`;
-  await writeLines(stderr, [`warning: ${warning}`]);
+): Promise<{ members: Member[]; outsiders: string[] }> {
+  const [{ servers }, pool] = await Promise.all([cluster.status(call), gossip.members(call)]);
+  const statuses = new Map(pool.members.map(({ name, status }) => [name ?? '', status]));
+  const inPool = [...statuses.keys()].filter((name) => statuses.get(name) !== 'left');
+  const names = servers.length > 0 ? servers.map(({ id }) => id ?? '') : inPool;
+  return {
+    members: names.toSorted().map((name) => ({ name, status: statuses.get(name) ?? 'absent' })),
+    outsiders: inPool.filter((name) => statuses.get(name) === 'alive' && !names.includes(name)),
+  };
 }
 
-/** Prints all answers, then throws UNHEALTHY when a member failed. */
-async function report(run: Run, answers: Answers, text: string): Promise<void> {
+const consequences = {
+  list: 'its keys are not listed, and it cannot gossip if it missed a key rotation',
+  install: 'it did not get the key, and cannot gossip once the others use it',
+  use: 'it keeps its primary key, and cannot gossip if it lacks the new key or the old one is removed',
+  remove: 'it keeps its keys, and cannot gossip if it still encrypts with this one',
+} as const;
+
+async function warnOfSkipped(run: Run, { operation, answers, skipped }: Outcome): Promise<void> {
+  // A minority may itself have missed a rotation, and its file would bring a retired key back.
+  const trusted = answers.length > skipped.length ? answers.find(({ ok }) => ok) : undefined;
+  for (const { name, status } of skipped) {
+    const why = status === 'absent' ? 'not in the gossip pool' : `gossip status: ${status}`;
+    await printWarning(
+      run,
+      `${name} was not reached (${why}): ${consequences[operation]}`,
+      trusted
+        ? `after the last key change, copy the gossip-key-file (gossip.key) from ${trusted.name} to ${name}, then start or restart ${name}`
+        : 'the members that answered may be the outdated ones: copy the gossip-key-file (gossip.key) with the newest key to each member that lacks it, then start or restart that member',
+    );
+  }
+}
+
+/** Prints all answers, then throws UNHEALTHY when a member failed. A skipped member is only a warning. */
+async function report(run: Run, outcome: Outcome, text: string): Promise<void> {
+  const { answers, skipped } = outcome;
   const members = answers.map(({ name, ok, message, keys, primaryKey }) => ({
     name,
     ok,
@@ -126,7 +171,8 @@ async function report(run: Run, answers: Answers, text: string): Promise<void> {
     keys,
     primary_key: primaryKey || null,
   }));
-  await printResult(run, { text, record: { keys: keyUses(answers), members } });
+  await printResult(run, { text, record: { keys: keyUses(answers), members, skipped } });
+  await warnOfSkipped(run, outcome);
   const failed = answers.filter(({ ok }) => !ok).map(({ name }) => name);
   if (failed.length === 0) return;
   const all = count(answers.length, 'member');
@@ -173,5 +219,8 @@ function keysSchema({ z }: SchemaParts) {
         primary_key: z.string().nullable(),
       }),
     ),
+    skipped: z
+      .array(z.object({ name: z.string(), status: z.string() }))
+      .describe('members that were not reached, with their gossip status or "absent"'),
   });
 }
