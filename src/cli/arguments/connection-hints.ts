@@ -49,7 +49,8 @@ function isRefused({ message }: MokvError, { endpoints }: ResolvedConnection): b
 function missingFileSource(error: MokvError, { security }: ResolvedConnection): string | undefined {
   if (security.type === 'insecure' || !isMissingFile(error)) return undefined;
   const own = security.type === 'token' ? [] : [security.cert, security.key];
-  return [security.cacert, ...own].find(({ value }) => error.message.includes(value))?.source;
+  const path = error.cause instanceof Error && 'path' in error.cause && error.cause.path;
+  return [security.cacert, ...own].find(({ value }) => value === path)?.source;
 }
 
 function fixFor(

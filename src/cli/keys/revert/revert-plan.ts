@@ -12,9 +12,12 @@ export interface StepBack {
   readonly hasOtherChanges?: boolean;
 }
 
+/** A closed set of values, which JSON output has as `reason`. */
+type LeftOutReason = 'is not UTF-8' | `${'has' | 'had'} a ${'lease' | 'TTL'}`;
+
 export interface LeftOutKey {
   readonly key: string;
-  readonly reason: string;
+  readonly reason: LeftOutReason;
 }
 
 export interface RevertPlan {
@@ -44,7 +47,7 @@ export function planReversal(steps: readonly StepBack[]): RevertPlan {
 }
 
 /** A key that expires says that somebody is alive or holds a lock, and only they may say so. */
-export function whyLeftOut({ now, wanted, wasLeased }: StepBack): string | undefined {
+export function whyLeftOut({ now, wanted, wasLeased }: StepBack): LeftOutReason | undefined {
   for (const [item, has] of [
     [now, 'has'],
     [wanted, 'had'],
