@@ -4,6 +4,7 @@ import { type CommandResult, runCommand } from '../../../test/support/cli/comman
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { encodeEvent } from '../../shared/events/event-codec.ts';
 
 patientClockForFile();
 
@@ -65,6 +66,24 @@ describe('events', () => {
     );
     expect((await mokv('events -n 1')).stdout).toContain('event 2');
     expect((await mokv('events --since 1h')).stdout).toBe('');
+  });
+
+  it("are sentences on a terminal, and the node's text in a pipe", async () => {
+    const action = { method: '/mokv.v1.Access/ChangeSubject', outcome: 'OK', actor: 'root' };
+    const object = { user: 'bob', new: 'true' };
+    const wire = encodeEvent({ code: 'admin', ...action, origin: 'h:1', object });
+    second.clusterEvents = [{ ...event('n2', 1, 2000), ...wire, cause: wire.cause ?? '' }];
+    expect((await mokv('events')).stdout).toContain(
+      'admin  ChangeSubject user=bob new=true: root at h:1 asked for it\n',
+    );
+    expect(
+      (
+        await runCommand(['events'], {
+          environment: { home, endpoints: first.endpoint },
+          isTerminal: true,
+        })
+      ).stdout,
+    ).toContain('admin  root created user bob (from h:1)\n');
   });
 
   it('say whose are missing, and fail when all are', async () => {

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
+import { formatEvent } from '../../shared/events/format-event.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
 import { parseSince } from '../arguments/past-options.ts';
@@ -134,12 +135,12 @@ function isNewer(event: ClusterEvent, last: ClusterEvent): boolean {
   return event.timeMs > last.timeMs || (event.timeMs === last.timeMs && event.cursor > last.cursor);
 }
 
-/** Prints a line such as "2026-01-01T12:01:02.123Z  n1  leader  n1 leads term 7: no heartbeat for 1.2 s" */
+/** A terminal gets a sentence. A pipe gets the node's own text, which is stable across versions. */
 function printEvent(run: Run, event: ClusterEvent): Promise<void> {
   const { timeMs, nodeId, cursor, type, text, cause, fields } = event;
-  const why = cause && `: ${cause}`;
+  const line = run.stdout.isTTY ? formatEvent(event) : `${text}${cause && `: ${cause}`}`;
   return printData(run, {
-    lines: [`${new Date(timeMs).toISOString()}  ${nodeId}  ${type}  ${text}${why}`],
+    lines: [`${new Date(timeMs).toISOString()}  ${nodeId}  ${type}  ${line}`],
     record: { time_ms: timeMs, node: nodeId, cursor, type, text, cause: cause || null, fields },
   });
 }

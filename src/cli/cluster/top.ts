@@ -149,6 +149,7 @@ async function show(run: Run<typeof flags>, mode: TopMode, dashboard: Dashboard)
     store: dashboard.store,
     signal: dashboard.signal,
     format: isJson(output) ? 'json' : 'plain',
+    isTerminal: run.stdout.isTTY === true,
     print: (chunk) => write(run.stdout, chunk),
   };
   await firstAnswer(text, timeout);

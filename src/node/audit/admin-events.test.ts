@@ -18,16 +18,17 @@ const run = async (texts: readonly string[]): Promise<readonly string[]> => {
   const kept = await AdminEvents.open(directory);
   const journal = new Journal(Date.now, kept.past);
   journal.follow((event) => kept.keep(event));
-  journal.record({ type: 'start', text: 'started' });
-  for (const text of texts) journal.record({ type: 'admin', text, cause: 'root', fields: {} });
+  journal.record({ code: 'stopping', node: 'n1' });
+  for (const method of texts)
+    journal.record({ code: 'admin', method, outcome: 'OK', actor: 'n1', object: {} });
   await kept.close();
   return journal.after(0).map(({ cursor, text }) => `${cursor} ${text}`);
 };
 
 it('keeps administration for the next start, in front of what is new', async () => {
   await run(['a', 'b']);
-  expect(await run(['c'])).toEqual(['1 a', '2 b', '3 started', '4 c']);
-  expect(await run([])).toEqual(['1 a', '2 b', '3 c', '4 started']);
+  expect(await run(['c'])).toEqual(['1 a', '2 b', '3 n1 stops', '4 c']);
+  expect(await run([])).toEqual(['1 a', '2 b', '3 c', '4 n1 stops']);
 });
 
 it('keeps the newest thousand in a file that stays small', async () => {
@@ -43,5 +44,5 @@ it('passes over what a crash has cut off', async () => {
   await run(['a']);
   await appendFile(join(directory, 'admin-events'), '{"timeMs":1,"ty');
   await run(['b']);
-  expect(await run([])).toEqual(['1 a', '2 b', '3 started']);
+  expect(await run([])).toEqual(['1 a', '2 b', '3 n1 stops']);
 });

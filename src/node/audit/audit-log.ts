@@ -1,4 +1,5 @@
-import type { Journal, JournalEntry } from '../observability/journal.ts';
+import type { AdminAction } from '../../shared/events/cluster-event.ts';
+import type { Journal } from '../observability/journal.ts';
 import type { LineWriter } from '../observability/line-writer.ts';
 import type { AuditedAct, AuditedCaller, AuditObject, AuditRecorder } from '../server/audit.ts';
 import { KeyScope } from '../server/audit.ts';
@@ -104,21 +105,20 @@ const rulesOfPolicy = new Set(['added', 'removed']);
  * The event that `mokv events` shows for an administrative action. It names no keys, because everybody who may observe
  * can read it. Undefined for other records, and for denied calls, which have an event already.
  */
-function eventOf(record: AuditRecord): JournalEntry | undefined {
+function eventOf(record: AuditRecord): AdminAction | undefined {
   const { kind, method, object, outcome, actor } = record;
   if (kind !== 'admin' || outcome === 'PERMISSION_DENIED' || outcome === 'UNAUTHENTICATED') {
     return undefined;
   }
-  const details = Object.entries(object).flatMap(([name, value]) =>
-    rulesOfPolicy.has(name) ? [] : ` ${name}=${shown(`${value}`)}`,
-  );
-  const name = method.slice(method.lastIndexOf('/') + 1);
-  const failure = outcome === 'OK' ? '' : `: ${outcome}`;
+  const details = Object.entries(object)
+    .filter(([name]) => !rulesOfPolicy.has(name))
+    .map(([name, value]) => [name, shown(`${value}`)]);
   return {
-    type: 'admin',
-    text: `${name}${details.join('')}${failure}`,
-    cause: causeOf(actor),
-    fields: { method, outcome },
+    code: 'admin',
+    method,
+    outcome,
+    ...identify(actor),
+    object: Object.fromEntries(details),
   };
 }
 
@@ -127,8 +127,8 @@ function shown(value: string): string {
   return /^[0-9a-f]{64}$/.test(value) ? value.slice(0, 12) : value;
 }
 
-function causeOf(actor: Actor): string {
-  if ('node' in actor) return `${actor.node} did it by itself`;
-  if ('system_user' in actor) return `${actor.system_user} at ${actor.host}, without the node`;
-  return `${actor.user} at ${actor.address} asked for it`;
+function identify(actor: Actor): Pick<AdminAction, 'actor' | 'origin'> {
+  if ('node' in actor) return { actor: actor.node };
+  if ('system_user' in actor) return { actor: actor.system_user, origin: actor.host };
+  return { actor: `${actor.user}`, origin: actor.address };
 }

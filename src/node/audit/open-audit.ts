@@ -42,7 +42,6 @@ export async function openAudit(
   const journal = new Journal(Date.now, kept.past);
   journal.follow((event) => kept.keep(event));
   const alarms = new Alarms(log, journal);
-  const alarm = (text: string): void => journal.record({ type: 'alarm', text });
   const writer = new LineWriter({
     file,
     // In the data directory it hangs only with the node, and need not wait for files that hang elsewhere.
@@ -51,11 +50,11 @@ export async function openAudit(
     onLost: () => metrics.auditRecordLost(),
     onFailed: (reason) => {
       log.error({ file: settings.file, reason }, 'audit records are not written');
-      alarm(`audit records are not written: ${reason}`);
+      journal.record({ code: 'audit-failed', message: reason });
     },
     onWorksAgain: () => {
       log.info({ file: settings.file }, 'audit records are written again');
-      alarm('audit records are written again');
+      journal.record({ code: 'audit-resumed' });
     },
   });
   const audit = new AuditLog({ nodeName, keys: settings, writer, journal });

@@ -242,8 +242,7 @@ export class Backups {
       const durationMs = Math.round(performance.now() - startMs);
       const { keys, revision } = view;
       log.info({ file, keys, revision, bytes, durationMs }, 'backup saved');
-      const text = `revision ${revision} was saved to ${file}`;
-      journal.record({ type: 'backup', text, fields: { file, keys: `${keys}` } });
+      journal.record({ code: 'backup-saved', file, keys, revision });
       return { timeMs, file, bytes, durationMs };
     } catch (error) {
       this.#failed(`no backup was saved: ${messageOf(error)}`, { ofCommand: false });
@@ -261,10 +260,7 @@ export class Backups {
     try {
       if (command !== undefined) {
         await this.#inTime((signal) => runBackupCommand(command, saved.file, signal));
-        journal.record({
-          type: 'backup',
-          text: `backup-command has succeeded for ${saved.file}`,
-        });
+        journal.record({ code: 'backup-command-succeeded', file: saved.file });
       }
       this.#change({ saved, failure: undefined });
     } catch (error) {
@@ -278,7 +274,7 @@ export class Backups {
     const { settings, journal, log } = this.#options;
     this.#retryAtMs = performance.now() + retryMs(settings.everyMs);
     log.error({ reason }, 'backup failed');
-    journal.record({ type: 'alarm', text: reason });
+    journal.record({ code: 'backup-failed', message: reason });
     this.#change({ failure: { timeMs: Date.now(), reason, ofCommand } });
   }
 

@@ -42,7 +42,7 @@ export interface RetireOptions {
  */
 export async function retire(options: RetireOptions): Promise<void> {
   const { id, log, journal, readiness, replica, transport, isSpent } = options;
-  journal.record({ type: 'stop', text: `${id} stops` });
+  journal.record({ code: 'stopping', node: id });
   readiness.retire();
   // Those who follow the journal or the health are told in this turn, before their streams end.
   await setImmediate();

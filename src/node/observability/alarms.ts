@@ -78,7 +78,7 @@ export class Alarms {
     this.#raised = [...this.#raised, raised];
     const level = raised.severity === 'critical' ? 'error' : 'warn';
     this.#log[level]({ alarm: kind, subject, reason: message, remedy }, 'alarm raised');
-    this.#record(alarm, 'raised', message);
+    this.#journal.record({ code: 'alarm-raised', kind, state: 'raised', subject, message });
   }
 
   /** Does nothing if there is no such alarm. */
@@ -86,8 +86,9 @@ export class Alarms {
     const known = this.#find(kind, subject);
     if (known === undefined) return;
     this.#raised = this.#raised.filter((one) => one !== known);
-    this.#log.info({ alarm: kind, subject, reason: known.message }, 'alarm ended');
-    this.#record(known, 'ended', `ended: ${known.message}`);
+    const { message } = known;
+    this.#log.info({ alarm: kind, subject, reason: message }, 'alarm ended');
+    this.#journal.record({ code: 'alarm-cleared', kind, state: 'ended', subject, message });
   }
 
   /** Raises or renews these alarms, and clears all others of the kind. For a part that looks at everything at once. */
@@ -109,11 +110,6 @@ export class Alarms {
 
   #find(kind: AlarmKind, subject: string | undefined): RaisedAlarm | undefined {
     return this.#raised.find((one) => one.kind === kind && one.subject === subject);
-  }
-
-  #record({ kind, subject }: Alarm, state: 'raised' | 'ended', text: string): void {
-    const fields = { kind, state, ...(subject === undefined ? {} : { subject }) };
-    this.#journal.record({ type: 'alarm', text, fields });
   }
 }
 

@@ -1,36 +1,9 @@
+import type { ClusterEvent, WireEvent } from '../../shared/events/cluster-event.ts';
+import { encodeEvent } from '../../shared/events/event-codec.ts';
+
 const limits = { eventsMax: 10_000 } as const;
 
-/** The types of events; they are part of the API (ClusterEvent.type). */
-export type JournalType =
-  | 'start'
-  | 'stop'
-  | 'leader'
-  | 'election'
-  | 'step-down'
-  | 'transfer'
-  | 'configuration'
-  | 'snapshot'
-  | 'backup'
-  | 'restore'
-  | 'member-join'
-  | 'member-failed'
-  | 'member-left'
-  | 'denied'
-  | 'reload'
-  | 'drain'
-  | 'slow'
-  | 'alarm'
-  | 'admin';
-
-export interface JournalEntry {
-  readonly type: JournalType;
-  /** One line of text for operators. */
-  readonly text: string;
-  readonly cause?: string | undefined;
-  readonly fields?: Readonly<Record<string, string>>;
-}
-
-export interface JournalEvent extends JournalEntry {
+export interface JournalEvent extends WireEvent {
   /** The position of the event, from 1. The events of earlier starts come first. */
   readonly cursor: number;
   /** The time of the event in Unix milliseconds. */
@@ -54,9 +27,9 @@ export class Journal {
     this.#cursor = past.length;
   }
 
-  record(entry: JournalEntry): void {
+  record(entry: ClusterEvent): void {
     this.#cursor += 1;
-    const event = { ...entry, cursor: this.#cursor, timeMs: this.#now() };
+    const event = { ...encodeEvent(entry), cursor: this.#cursor, timeMs: this.#now() };
     this.#events.push(event);
     // A tenth of the events is removed at a time. Removing one for each new event would take longer than everything
     // else here.

@@ -48,7 +48,32 @@ describe('the journal of the consensus', () => {
       new CapturedLog(),
       journal,
     )({ type: 'leaderChanged', leader: undefined, term: 2, silentMs: 1169.4 });
-    expect(journal.after(0)[0]?.fields).toEqual({ term: '2', leader: '', silent_ms: '1169' });
+    expect(journal.after(0)[0]?.fields).toEqual({
+      code: 'leader-lost',
+      term: '2',
+      leader: '',
+      silent_ms: '1169',
+    });
+  });
+
+  it('records who handed over, and whether a higher term deposed the leader', () => {
+    const journal = new Journal(() => 1);
+    const report = raftReporter('n1', new CapturedLog(), journal);
+    const change = { type: 'roleChanged', cause: '' } as const;
+    report({ type: 'leaderChanged', leader: n2, term: 1 });
+    report({ type: 'leaderChanged', leader: undefined, term: 2 });
+    report({ ...change, role: 'candidate', term: 2, isHandover: true });
+    report({ ...change, role: 'leader', term: 2 });
+    report({ ...change, role: 'follower', term: 2 });
+    report({ ...change, role: 'candidate', term: 3 });
+    report({ ...change, role: 'leader', term: 3 });
+    report({ ...change, role: 'follower', term: 4 });
+    expect(journal.after(2).map(({ fields }) => fields)).toEqual([
+      { code: 'campaigning', node: 'n1', term: '2', handover_from: 'n2' },
+      { code: 'stepped-down', node: 'n1', term: '2' },
+      { code: 'campaigning', node: 'n1', term: '3' },
+      { code: 'deposed', node: 'n1', term: '4' },
+    ]);
   });
 
   it('says what changed in the configuration', () => {

@@ -1,6 +1,8 @@
+import type { ClusterEvent } from '../../shared/events/cluster-event.ts';
+import { encodeEvent } from '../../shared/events/event-codec.ts';
 import type { Store } from '../kv/store.ts';
 import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
-import type { RaftEvent, RoleName } from '../raft/output.ts';
+import type { RaftEvent } from '../raft/output.ts';
 import type { ReplicaObserver } from '../replica/ports.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Journal } from './journal.ts';
@@ -47,13 +49,12 @@ export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserve
       if (durationMs < limits.slowWriteMs || now - slowRecordedMs < limits.slowWriteIntervalMs)
         return;
       slowRecordedMs = now;
-      const text = `a synced write to the log took ${Math.round(durationMs)} ms`;
-      journal.record({ type: 'slow', text });
+      journal.record({ code: 'slow-write', duration_ms: Math.round(durationMs) });
     },
     snapshotSaved: ({ index, term }, durationMs) => {
       const ms = Math.round(durationMs);
       log.info({ index, term, ms }, 'snapshot saved');
-      journal.record({ type: 'snapshot', text: `snapshot at ${index} saved in ${ms} ms` });
+      journal.record({ code: 'snapshot-saved', index, duration_ms: ms });
     },
     storeDropped: ({ index }) =>
       log.info(
@@ -62,7 +63,7 @@ export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserve
       ),
     snapshotRestored: ({ index, term }) => {
       log.info({ index, term }, 'snapshot restored');
-      journal.record({ type: 'restore', text: `snapshot at ${index} received and restored` });
+      journal.record({ code: 'snapshot-installed', index });
     },
     applied: options.onApplied,
     changed: (applied) => changes.changed(applied),
@@ -85,29 +86,39 @@ export function raftReporter(
   log: Logger,
   journal: Journal,
 ): (event: RaftEvent) => void {
-  let role: RoleName = 'follower';
-  let cause = '';
+  let previous: EventOf<'roleChanged'> | undefined;
+  let lastLeader: string | undefined;
   let configuration: Configuration | undefined;
-  const alarm = (level: 'warn' | 'error', facts: object, text: string): void => {
-    log[level](facts, text);
-    journal.record({ type: 'alarm', text });
+  const alarm = (level: 'warn' | 'error', facts: object, event: ClusterEvent): void => {
+    log[level](facts, encodeEvent(event).text);
+    journal.record(event);
+  };
+  const recordRole = ({ role, term, cause, isHandover }: EventOf<'roleChanged'>): void => {
+    if (role === 'candidate') {
+      const from = isHandover ? lastLeader : undefined;
+      journal.record({ code: 'campaigning', node: nodeId, term, cause, handover_from: from });
+    } else if (role === 'follower' && previous?.role === 'leader') {
+      const code = term > previous.term ? 'deposed' : 'stepped-down';
+      journal.record({ code, node: nodeId, term, cause });
+    }
   };
   return (event) => {
     switch (event.type) {
       case 'roleChanged':
         log.info({ role: event.role, term: event.term, cause: event.cause }, 'role changed');
-        recordRole(journal, nodeId, role, event);
-        ({ role, cause } = event);
+        recordRole(event);
+        previous = event;
         return;
       case 'leaderChanged':
         log.info({ leader: event.leader?.id, term: event.term }, 'leader changed');
-        return recordLeader(journal, event, event.leader?.id === nodeId ? cause : undefined);
+        lastLeader = event.leader?.id ?? lastLeader;
+        return journal.record(
+          leaderEvent(event, lastLeader === nodeId ? previous?.cause : undefined),
+        );
       case 'configurationChanged': {
         const { index } = event;
         log.info({ servers: event.configuration.servers, index }, 'configuration changed');
-        for (const text of differences(configuration, event.configuration)) {
-          journal.record({ type: 'configuration', text, fields: { index: `${index}` } });
-        }
+        for (const one of differences(configuration, event)) journal.record(one);
         configuration = event.configuration;
         return;
       }
@@ -116,82 +127,67 @@ export function raftReporter(
       case 'peerLostEntries': {
         const { peer, acknowledgedIndex: acknowledged, lastIndex: last } = event;
         log.error({ peer, acknowledged, last }, 'a peer lost entries that it had acknowledged');
-        const text = `${peer} lost entries: it had acknowledged ${acknowledged} and ends at ${last}`;
-        return journal.record({ type: 'alarm', text });
+        return journal.record({ code: 'entries-lost', peer, acknowledged, index: last });
       }
       case 'blanknessEnded':
         log.info({ cause: event.cause }, 'this node votes from now on');
-        journal.record({ type: 'start', text: `${nodeId} votes from now on`, cause: event.cause });
-        return;
+        return journal.record({ code: 'voting-enabled', node: nodeId, cause: event.cause });
       case 'electionTimeoutChanged':
         return log.info(
           { ms: event.electionTimeoutMs },
           'runs by the longest election-timeout of all members',
         );
       case 'foreignCluster':
-        alarm('error', { peer: event.peer, cluster: event.clusterId }, foreignClusterText(event));
+        alarm('error', { peer: event.peer, cluster: event.clusterId }, foreignClusterEvent(event));
         return;
       case 'peerOutdated': {
-        const text = `${event.peer} runs an older mokv, which cannot follow cluster version ${event.needed}: start the newer one there`;
-        return alarm('warn', { peer: event.peer }, text);
+        const { peer, needed: version } = event;
+        return alarm('warn', { peer }, { code: 'peer-outdated', peer, version });
       }
-      case 'removed': {
-        const text = `this node was removed from the cluster, says ${event.peer}: stop it, or have 'mokv member add' take it in again`;
-        return alarm('warn', { peer: event.peer }, text);
-      }
+      case 'removed':
+        return alarm('warn', { peer: event.peer }, { code: 'self-removed', peer: event.peer });
       case 'messageRefused':
         return log.warn({ peer: event.peer, reason: event.reason }, 'raft message refused');
     }
   };
 }
 
-function foreignClusterText({ peer, clusterId, ownClusterId }: EventOf<'foreignCluster'>): string {
+function foreignClusterEvent({ peer, clusterId, ownClusterId }: ForeignCluster): ClusterEvent {
   const other = clusterId === undefined ? 'an older cluster without an id' : `cluster ${clusterId}`;
-  return `${peer.id} at ${peer.address} belongs to ${other}, this node to cluster ${ownClusterId}: they exchange nothing`;
+  const { id, address } = peer;
+  return { code: 'foreign-cluster', peer: id, address, other, cluster: `${ownClusterId}` };
 }
 
-function recordRole(
-  journal: Journal,
-  nodeId: string,
-  before: RoleName,
-  { role, term, cause }: EventOf<'roleChanged'>,
-): void {
-  const fields = { term: `${term}` };
-  if (role === 'candidate') {
-    const text = `${nodeId} stands for election in term ${term}`;
-    journal.record({ type: 'election', text, cause, fields });
-  } else if (role === 'follower' && before === 'leader') {
-    journal.record({ type: 'step-down', text: `${nodeId} leads no more`, cause, fields });
+function leaderEvent(
+  { leader, term, silentMs }: EventOf<'leaderChanged'>,
+  cause: string | undefined,
+): ClusterEvent {
+  if (leader !== undefined) return { code: 'leader-elected', term, leader: leader.id, cause };
+  return { code: 'leader-lost', term, leader: '', silent_ms: silentMs && Math.round(silentMs) };
+}
+
+/** Yields an event for each server that was added, removed or changed. */
+function* differences(
+  before: Configuration | undefined,
+  { configuration: after, index }: EventOf<'configurationChanged'>,
+): Generator<ClusterEvent> {
+  if (before === undefined) {
+    const members = after.servers.map((one) => `${one.id} (${roleOf(one)})`).join(', ');
+    yield { code: 'members-listed', members, index };
+    return;
+  }
+  for (const { id: node } of before.servers) {
+    if (serverOf(after, node) === undefined) yield { code: 'member-removed', node, index };
+  }
+  for (const server of after.servers) {
+    const { id: node, address, suffrage } = server;
+    const known = serverOf(before, node);
+    if (known?.suffrage !== suffrage)
+      yield { code: known ? 'member-changed' : 'member-added', node, role: roleOf(server), index };
+    if (known && known.address !== address) yield { code: 'member-moved', node, address, index };
   }
 }
 
-function recordLeader(
-  journal: Journal,
-  { leader, term, silentMs }: EventOf<'leaderChanged'>,
-  cause: string | undefined,
-): void {
-  const text =
-    leader === undefined ? `no leader is known in term ${term}` : `${leader.id} leads term ${term}`;
-  const silence = silentMs === undefined ? {} : { silent_ms: `${Math.round(silentMs)}` };
-  const fields = { term: `${term}`, leader: leader?.id ?? '', ...silence };
-  journal.record({ type: 'leader', text, cause, fields });
-}
-
-/** Returns one line for each server that was added, removed or changed. */
-function differences(before: Configuration | undefined, after: Configuration): string[] {
-  if (before === undefined) return [`the configuration is ${after.servers.map(nameOf).join(', ')}`];
-  const removed = before.servers
-    .filter(({ id }) => serverOf(after, id) === undefined)
-    .map(({ id }) => `${id} was removed`);
-  const others = after.servers.flatMap((server) => {
-    const known = serverOf(before, server.id);
-    if (known === undefined) return [`${nameOf(server)} was added`];
-    const moved = known.address === server.address ? [] : [`${server.id} is at ${server.address}`];
-    return known.suffrage === server.suffrage ? moved : [`${nameOf(server)} now`, ...moved];
-  });
-  return [...removed, ...others];
-}
-
-function nameOf({ id, suffrage }: Server): string {
-  return `${id} (${suffrage === 'voter' ? 'voter' : 'non-voter'})`;
+function roleOf({ suffrage }: Server): string {
+  return suffrage === 'voter' ? 'voter' : 'non-voter';
 }

@@ -39,8 +39,7 @@ export class Administration implements NodeAdministration {
     const { config, journal, readiness } = this.#parts;
     if (drained && this.#leadsOthers()) await this.#handOver();
     readiness.drain(drained);
-    const text = `${config.nodeName} is ${drained ? 'drained' : 'no longer drained'}`;
-    journal.record({ type: 'drain', text });
+    journal.record({ code: drained ? 'drained' : 'undrained', node: config.nodeName });
   }
 
   compact(): Promise<number> {
@@ -59,10 +58,7 @@ export class Administration implements NodeAdministration {
       logger.log.error({ reason: messageOf(reason) }, 'not reloaded, the old one stays');
     }
     if (failed[0] !== undefined) throw failed[0].reason;
-    journal.record({
-      type: 'reload',
-      text: 'certificates and access control files reloaded',
-    });
+    journal.record({ code: 'reloaded' });
   }
 
   setLogLevel(level: string): void {

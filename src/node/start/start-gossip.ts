@@ -188,14 +188,13 @@ function logAdvertised({ bindAddress, advertised }: NodeConfig, log: Logger): vo
 /** Writes to the journal which members join the pool, fail or leave. */
 function recordPoolChange(journal: Journal, change: PoolChange): void {
   if (change.type === 'user' || change.type === 'update') return;
-  const { type, verb } = journalWords[change.type];
   const { name, address } = change.member;
-  journal.record({ type, text: `${name} ${verb}`, fields: { node: name, address } });
+  journal.record({ code: eventCodes[change.type], node: name, address });
 }
 
-const journalWords = {
-  join: { type: 'member-join', verb: 'joined the pool' },
-  failed: { type: 'member-failed', verb: 'failed: no member could reach it' },
-  leave: { type: 'member-left', verb: 'left the pool' },
-  reap: { type: 'member-left', verb: 'left the pool' },
+const eventCodes = {
+  join: 'gossip-joined',
+  failed: 'gossip-failed',
+  leave: 'gossip-left',
+  reap: 'gossip-left',
 } as const;

@@ -151,7 +151,7 @@ async function startParts(
   const statistics = startObserving(shutdown, parts);
   const administration = new Administration(parts);
   shutdown.add(() => administration.close());
-  journal.record({ type: 'start', text: `${id} started, mokv ${buildText()}` });
+  journal.record({ code: 'started', node: id, build: buildText() });
   const backups = await openBackups(parts);
   const budget = new StopBudget(replica);
   const isSpent = (): boolean => budget.isSpent;

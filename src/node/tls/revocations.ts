@@ -35,8 +35,7 @@ export async function followRevocations(
   const caFiles = [...new Set([serverTls.caFile, peerTls.caFile])];
   const revocations = new Revocations(crlFile, caFiles, (reason, connections) => {
     log.warn({ reason, connections }, 'connections closed');
-    const text = `${reason}: its connections were closed`;
-    journal.record({ type: 'denied', text, fields: { connections: `${connections}` } });
+    journal.record({ code: 'certificate-revoked', message: reason, connections });
   });
   const remind = (): void => {
     const { nextMs } = revocations;

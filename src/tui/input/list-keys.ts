@@ -1,13 +1,13 @@
+import { formatEvent } from '../../shared/events/format-event.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { plain } from '../../terminal/styled-text.ts';
-import { eventText } from '../lists/events.ts';
 import { nameOf } from '../lists/keys.ts';
 import { listPageOf } from '../screen/layout.ts';
 import { noticed } from '../state/actions.ts';
 import { nodeChanges } from '../state/changes.ts';
 import { listOf, selectedEntry, selectedIdOf } from '../state/lists.ts';
-import { keysQuery, shownStory } from '../state/selectors.ts';
+import { keysQuery, shownTimeline } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { devKeyActions } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
@@ -111,17 +111,17 @@ function backActions({ ui }: DashboardState): readonly KeyAction[] {
 
 /** The console has room for what the nodes have reported. */
 function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
-  const happening = shownStory(state).find((one) => one.id === id);
-  if (happening === undefined) return [];
-  const reports = happening.events.map((event) => [
+  const entry = shownTimeline(state).find((one) => one.id === id);
+  if (entry === undefined) return [];
+  const reports = entry.events.map((event) => [
     ...plain(`${formatTimeOfDay(event.timeMs)} ${event.seenBy.join(' ')}: `, 'dim'),
-    ...plain(eventText(event)),
+    ...plain(formatEvent(event)),
   ]);
   return [
     {
       type: 'consoleNoted',
-      title: plain(formatTimeOfDay(happening.timeMs), 'strong'),
-      lines: [plain(happening.text, happening.tone), ...reports],
+      title: plain(formatTimeOfDay(entry.timeMs), 'strong'),
+      lines: [plain(entry.text, entry.tone), ...reports],
     },
   ];
 }

@@ -1,51 +1,35 @@
 import type { mokv } from '../../api/gen/messages.js';
+import type { WireEvent } from '../../shared/events/cluster-event.ts';
+import { formatEvent, withDetails } from '../../shared/events/format-event.ts';
 import { formatAge, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
 
 /** An event that one or several nodes reported. */
-export interface EventRow {
+export interface EventRow extends WireEvent {
   /** A unique id: the node that reported the event first, and its cursor there. */
   readonly id: string;
   readonly timeMs: number;
   /** All nodes that reported the same event within some seconds. */
   readonly seenBy: readonly string[];
-  readonly type: string;
-  readonly text: string;
-  readonly cause: string | undefined;
-  readonly fields?: Readonly<Record<string, string>>;
 }
 
-export function eventOf({
-  nodeId,
-  cursor,
-  timeMs,
-  type,
-  text,
-  cause,
-  fields,
-}: mokv.v1.ClusterEvent): EventRow {
-  return {
-    id: `${nodeId} ${timeMs} ${cursor}`,
-    timeMs,
-    seenBy: [nodeId],
-    type,
-    text,
-    cause: cause === '' ? undefined : cause,
-    fields,
-  };
+export function eventOf(event: mokv.v1.ClusterEvent): EventRow {
+  const { nodeId, cursor, timeMs, type, text, cause, fields } = event;
+  const id = `${nodeId} ${timeMs} ${cursor}`;
+  return { id, timeMs, seenBy: [nodeId], type, text, cause: cause || undefined, fields };
 }
 
-export const eventColumns: readonly Column<EventRow>[] = [
-  textColumn('TIME', 0, ({ timeMs }) => formatTimeOfDay(timeMs)),
-  { name: 'TYPE', align: 'left', hideOrder: 2, text: ({ type }) => type },
-  textColumn('EVENT', 0, eventText, { flexible: { min: 30 } }),
-  textColumn('SEEN BY', 1, ({ seenBy }) => seenBy.join(' ')),
-];
-
-export function eventText({ text, cause }: EventRow): string {
-  return cause === undefined ? text : `${text} (${cause})`;
+/** A pipe gets the node's own text, which is stable across versions. */
+export function eventColumns(isTerminal: boolean): readonly Column<EventRow>[] {
+  const stableText = ({ text, cause }: EventRow): string => withDetails(text, [cause]);
+  return [
+    textColumn('TIME', 0, ({ timeMs }) => formatTimeOfDay(timeMs)),
+    { name: 'TYPE', align: 'left', hideOrder: 2, text: ({ type }) => type },
+    textColumn('EVENT', 0, isTerminal ? formatEvent : stableText, { flexible: { min: 30 } }),
+    textColumn('SEEN BY', 1, ({ seenBy }) => seenBy.join(' ')),
+  ];
 }
 
 /** A duration within a sentence, as in "0.3 s", "12 s" or "3m". */

@@ -3,7 +3,7 @@ import { Box, renderToString } from 'ink';
 import { type ReactNode, useMemo } from 'react';
 import { plain } from '../../terminal/styled-text.ts';
 import { oneLine } from '../header.ts';
-import { hasConsoleFocus, shownStory } from '../state/selectors.ts';
+import { hasConsoleFocus, shownTimeline } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { Console } from './console.tsx';
 import { detailPaneProps } from './detail-text.ts';
@@ -13,7 +13,7 @@ import { Footer, footerProps } from './footer.tsx';
 import { Header, headerProps, Tabs } from './header.tsx';
 import { HelpPane } from './help-pane.tsx';
 import { bandsOf, isTiny } from './layout.ts';
-import { LastHappening, ListPane } from './list-pane.tsx';
+import { LastEvent, ListPane } from './list-pane.tsx';
 import { listPaneProps, logPaneProps } from './list-props.ts';
 import { LoadPane, loadPaneProps } from './load-pane.tsx';
 import { TextPane } from './pane.tsx';
@@ -125,6 +125,6 @@ function nodesFoot(state: DashboardState): ReactNode {
   if (connection.type === 'stale' && cluster.latest !== undefined)
     return <Row line={plain(` ${connection.reason} `, 'bad')} width={width} />;
   const { nodes, strip } = bandsOf(state);
-  const hasStory = nodes > 0 && (strip === 0 || ui.size.columns < 160);
-  return hasStory && <LastHappening last={shownStory(state)[0]} width={width} />;
+  const hasTimeline = nodes > 0 && (strip === 0 || ui.size.columns < 160);
+  return hasTimeline && <LastEvent last={shownTimeline(state)[0]} width={width} />;
 }

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import type { Happening } from '../lists/story.ts';
+import type { TimelineEntry } from '../lists/timeline.ts';
 import { type FrameProps, Pane } from './pane.tsx';
 import { Row, Rows } from './row.tsx';
 import { Table, type TableProps } from './table.tsx';
@@ -27,18 +27,18 @@ export function ListPane({ table, notes, place, foot, ...frame }: ListPaneProps)
   );
 }
 
-/** The newest line of the story, for a screen where the events have no room for a whole one. */
-export function LastHappening({
+/** The newest line of the timeline, for a screen where the events have no room for a whole one. */
+export function LastEvent({
   last,
   width,
 }: {
-  readonly last: Happening | undefined;
+  readonly last: TimelineEntry | undefined;
   readonly width: number;
 }): ReactNode {
   // The row of the leader says since when it leads.
-  if (last === undefined || /^\S+ leads since \S+$/.test(last.text)) return undefined;
+  if (last === undefined || last.electionTime === 'alone') return undefined;
   const line = [
-    ...plain(last.text.includes(' since ') ? '' : ` ${formatTimeOfDay(last.timeMs)}`, 'dim'),
+    ...plain(last.electionTime ? '' : ` ${formatTimeOfDay(last.timeMs)}`, 'dim'),
     ...plain(` ${last.text} `, last.tone),
   ];
   return <Row line={line} width={width} />;

@@ -2,7 +2,6 @@ import { type KeyEntry, type KeysPage, keyColumns, nameOf } from '../lists/keys.
 import { leaseColumns, lockColumns, sessionColumns } from '../lists/leases.ts';
 import { paneColumns } from '../lists/nodes.ts';
 import { logColumns, peerColumns } from '../lists/peers.ts';
-import { storyColumns } from '../lists/story.ts';
 import {
   type Column,
   filterRows,
@@ -11,9 +10,10 @@ import {
   type Table,
   withFilterShown,
 } from '../lists/table.ts';
+import { timelineColumns } from '../lists/timeline.ts';
 import { changeColumns, changeId } from '../lists/watched.ts';
 import { timeOfRevisions } from './moments.ts';
-import { keysQuery, shownAtMs, shownCluster, shownStory, showsValues } from './selectors.ts';
+import { keysQuery, shownAtMs, shownCluster, shownTimeline, showsValues } from './selectors.ts';
 import type { DashboardState, ListView } from './state.ts';
 
 /** The sorted and filtered rows of a view, and the selected one. */
@@ -69,7 +69,7 @@ export function listOf(state: DashboardState, view: ListView): List {
         ({ id }) => id,
       );
     case 'events':
-      return list(shownStory(state), storyColumns, ({ id }) => id);
+      return list(shownTimeline(state), timelineColumns, ({ id }) => id);
     case 'keys':
       return list(
         withoutHiddenValues(state, shownEntries(state)),

@@ -1,6 +1,6 @@
 import type { EventRow } from '../lists/events.ts';
 import { type KeysQuery, searchOf } from '../lists/keys.ts';
-import { type Happening, storyOf } from '../lists/story.ts';
+import { buildTimeline, type TimelineEntry } from '../lists/timeline.ts';
 import type { ClusterState, KeyVersion } from './model.ts';
 import type { DashboardState } from './state.ts';
 
@@ -50,14 +50,14 @@ export function unhealthyReason(state: DashboardState): string | undefined {
   return cluster === undefined ? 'nothing has been heard of the cluster' : cluster.alarms[0];
 }
 
-const stories = new WeakMap<object, readonly Happening[]>();
+const timelines = new WeakMap<object, readonly TimelineEntry[]>();
 
-/** The newest happening comes first. It is told anew only when the events or the shown moment have changed. */
-export function shownStory(state: DashboardState): readonly Happening[] {
+/** The newest entry comes first. It is rebuilt only when the events or the shown moment have changed. */
+export function shownTimeline(state: DashboardState): readonly TimelineEntry[] {
   const source = state.ui.position.type === 'live' ? state.events : state.ui.position;
-  const story = stories.get(source) ?? storyOf(shownEvents(state));
-  stories.set(source, story);
-  return story;
+  const timeline = timelines.get(source) ?? buildTimeline(shownEvents(state));
+  timelines.set(source, timeline);
+  return timeline;
 }
 
 export const forbidden = 'read-only: start mokv top without --read-only to change something';

@@ -1,7 +1,7 @@
+import { formatEvent } from '../../shared/events/format-event.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { printable } from '../../terminal/terminal-text.ts';
 import { quorumText } from '../header.ts';
-import type { EventRow } from '../lists/events.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { ClusterState } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -85,9 +85,5 @@ function eventSentences(before: DashboardState, after: DashboardState): readonly
   const known = new Set((before.events.latest?.value ?? []).map(({ id }) => id));
   const added = (after.events.latest?.value ?? []).filter(({ id }) => !known.has(id));
   // Events before the start are no changes.
-  return before.events.latest === undefined ? [] : added.map(sentenceOf);
-}
-
-function sentenceOf({ text, cause }: EventRow): string {
-  return `event: ${text}${cause === undefined ? '' : `, because: ${cause}`}`;
+  return before.events.latest === undefined ? [] : added.map((one) => `event: ${formatEvent(one)}`);
 }

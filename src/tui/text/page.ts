@@ -15,7 +15,11 @@ import type { DashboardState } from '../state/state.ts';
 const limits = { eventsMax: 15, loadSeconds: 60 } as const;
 
 /** The whole state on one page, in lines of at most `width` cells. */
-export function snapshotText(state: DashboardState, width: number): readonly string[] {
+export function snapshotText(
+  state: DashboardState,
+  width: number,
+  isTerminal = false,
+): readonly string[] {
   const cluster = shownCluster(state);
   const { charset } = state.setup;
   const tableLines = <Row>(all: readonly Row[], columns: readonly Column<Row>[]): string[] => {
@@ -36,7 +40,7 @@ export function snapshotText(state: DashboardState, width: number): readonly str
     ...loadLines(state),
     ...failureLines(state, 'load'),
     '',
-    ...tableLines(shownEvents(state).slice(0, limits.eventsMax), eventColumns),
+    ...tableLines(shownEvents(state).slice(0, limits.eventsMax), eventColumns(isTerminal)),
     ...failureLines(state, 'events'),
     ...(cluster === undefined || cluster.alarms.length === 0
       ? []

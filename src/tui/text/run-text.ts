@@ -18,6 +18,7 @@ export interface TextOptions {
   readonly print: (text: string) => Promise<void>;
   readonly signal: AbortSignal;
   readonly format: 'plain' | 'json';
+  readonly isTerminal: boolean;
 }
 
 /**
@@ -53,7 +54,7 @@ export async function printOnce(options: TextOptions, columns: number): Promise<
   const text =
     options.format === 'json'
       ? jsonText(snapshotRecord(state))
-      : snapshotText(state, columns).join('\n');
+      : snapshotText(state, columns, options.isTerminal).join('\n');
   await options.print(`${text}\n`);
 }
 

@@ -176,7 +176,7 @@ describe('changeLines', () => {
         'n3: well again',
         'n4 is gone',
         'no more: n3 does not answer',
-        'event: n2 leads, because: asked',
+        'event: n2 leads (asked)',
         'load: denied: not for you',
       ].map((text) => `${at(nowMs)} ${text}`),
     );

@@ -164,8 +164,7 @@ export async function transferLeadership(
   user: string,
 ): Promise<string> {
   const leaderId = await membership.transferLeadership(target);
-  const text = `leadership was handed to ${leaderId}`;
-  journal.record({ type: 'transfer', text, cause: `${user} asked for it` });
+  journal.record({ code: 'transferred', node: leaderId, actor: user });
   return leaderId;
 }
 

@@ -55,9 +55,8 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
 
         call.auditDetail = { ...call.auditDetail, keys: keys ?? 0 };
         if (!restore.isDryRun) {
-          const users = restore.withUsers ? ' and the users' : '';
-          const text = `${keys} keys${users} of a snapshot took the place of the store at revision ${revision}`;
-          journal.record({ type: 'restore', text, cause: `${call.user} asked for it` });
+          const code = restore.withUsers ? 'restored-with-users' : 'restored';
+          journal.record({ code, keys: keys ?? 0, revision: revision ?? 0, actor: call.user });
         }
         return restored;
       },

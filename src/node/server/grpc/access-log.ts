@@ -66,10 +66,7 @@ export function denialJournal(journal: Journal): (call: CallRecord) => void {
     second = now;
     recorded += 1;
     if (recorded > limits.perSecondMax) return;
-    journal.record({
-      type: 'denied',
-      text: user === undefined ? error.message : `user "${user}" was denied ${method}`,
-      fields: { method, user: user ?? '', peer },
-    });
+    if (user !== undefined) journal.record({ code: 'call-denied', method, user, peer });
+    else journal.record({ code: 'call-rejected', method, user: '', peer, message: error.message });
   };
 }

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { decodeEvent, encodeEvent } from '../../shared/events/event-codec.ts';
 import type { EventRow } from './events.ts';
-import { storyOf } from './story.ts';
+import { buildTimeline } from './timeline.ts';
 
 const startMs = new Date(2026, 0, 1, 14).getTime();
 const recorded = readFileSync(
@@ -33,7 +34,7 @@ it('tells of starts, failures, transfers, a lost quorum and changes of members',
       "n2 handed leadership to n1",
       "n2 is drained, as anonymous asked",
       "n2 is no longer drained, as anonymous asked",
-      "n1 lost its quorum",
+      "n1 stepped down (no quorum answered within the lease)",
       "n1 no longer hears n2",
       "n1 no longer hears n3",
       "n2 started again",
@@ -46,38 +47,56 @@ it('tells of starts, failures, transfers, a lost quorum and changes of members',
   `);
 });
 
+it('builds the same timeline from the fields of a new node, without reading its text', () => {
+  const older = eventsOf(recorded);
+  const newer = older.map((row) => ({
+    ...row,
+    ...encodeEvent(decodeEvent(row) ?? expect.unreachable(row.text)),
+  }));
+  const groups = (rows: EventRow[]) =>
+    buildTimeline(rows).map(({ tone, events }) => [tone, events.map(({ id }) => id)]);
+  expect(
+    buildTimeline(newer)
+      .map(({ text }) => text)
+      .reverse(),
+  ).toEqual(told(recorded));
+  expect(groups(newer.map((row) => ({ ...row, text: '?', cause: row.cause && '?' })))).toEqual(
+    groups(older),
+  );
+});
+
 it('has each event behind exactly one line, wherever the events begin or end', () => {
   const all = eventsOf(recorded);
   for (const events of all.flatMap((_, at) => [all.slice(at), all.slice(0, at)])) {
-    const story = storyOf(events);
-    expect(story.flatMap((line) => line.events.map(({ id }) => id)).sort()).toEqual(
+    const timeline = buildTimeline(events);
+    expect(timeline.flatMap((line) => line.events.map(({ id }) => id)).sort()).toEqual(
       events.map(({ id }) => id).sort(),
     );
-    expect(story.filter(({ text }) => /^$|undefined|NaN|Infinity/.test(text))).toEqual([]);
+    expect(timeline.filter(({ text }) => /^$|undefined|NaN|Infinity/.test(text))).toEqual([]);
   }
 });
 
 it('keeps the id of a line while it grows', () => {
   const [before, after] = [8600, 15_000].map(
-    (ms) => storyOf(eventsOf(recorded).filter(({ timeMs }) => timeMs < startMs + ms))[0],
+    (ms) => buildTimeline(eventsOf(recorded).filter(({ timeMs }) => timeMs < startMs + ms))[0],
   );
   expect(before).toMatchObject({ id: after?.id, text: 'n1, n2 lost touch with the leader n3' });
 });
 
 it('claims no exact outage when older nodes do not say when they last heard the leader', () => {
-  const story = told(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
-  expect(story).toContain('n2 stopped answering; n3 leads since 14:00:30');
-  expect(story).toContain('n1 leads since 14:02:13, after over 16 s without a leader');
+  const timeline = told(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
+  expect(timeline).toContain('n2 stopped answering; n3 leads since 14:00:30');
+  expect(timeline).toContain('n1 leads since 14:02:13, after over 16 s without a leader');
 });
 
 it('does not count the time for which one follower was cut off as an outage', () => {
   expect(
     told([
       '0|n2|leader|n1 leads term 2||term=2&leader=n1',
-      '5000|n3|leader|no leader||term=2&silent_ms=1000',
+      '5000|n3|leader|no leader is known in term 2||term=2&leader=&silent_ms=1000',
       '9000|n3|leader|n1 leads term 2||term=2&leader=n1',
-      '20000|n3|leader|no leader||term=2&silent_ms=1000',
-      '90000|n2|leader|no leader||term=2&silent_ms=100',
+      '20000|n3|leader|no leader is known in term 2||term=2&leader=&silent_ms=1000',
+      '90000|n2|leader|no leader is known in term 2||term=2&leader=&silent_ms=100',
       '90200|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
     ]),
   ).toEqual([
@@ -93,14 +112,14 @@ it('believes no paused follower that it has just heard a leader that is long gon
     told([
       '0|n1,n2|leader|n1 leads term 2||term=2&leader=n1',
       '5000|n1|step-down|n1 leads no more|no quorum answered within the lease|term=2',
-      '5000|n1|leader|no leader||term=2&silent_ms=500',
-      '25900|n2|leader|no leader||term=2&silent_ms=50',
-      '25900|n2|election|n2 stands|nothing was heard of a leader|term=2',
+      '5000|n1|leader|no leader is known in term 2||term=2&leader=&silent_ms=500',
+      '25900|n2|leader|no leader is known in term 2||term=2&leader=&silent_ms=50',
+      '25900|n2|election|n2 stands for election in term 2|nothing was heard of a leader|term=2',
       '26000|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
     ]),
   ).toEqual([
     'n1 leads',
-    'n1 lost its quorum',
+    'n1 stepped down (no quorum answered within the lease)',
     'n2 leads since 14:00:26, after 21 s without a leader',
   ]);
 });
@@ -110,7 +129,7 @@ it('names no duration whose only witness was behind', () => {
     told([
       '0|n2|leader|n1 leads term 2||term=2&leader=n1',
       '9000|n2|alarm|it is behind||kind=behind&state=raised',
-      '9020|n2|leader|no leader||term=2&silent_ms=6',
+      '9020|n2|leader|no leader is known in term 2||term=2&leader=&silent_ms=6',
       '9100|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
     ]),
   ).toContain('n2 leads since 14:00:09');
@@ -120,8 +139,8 @@ it('does not say of a leader that has started again that it stopped answering', 
   expect(
     told([
       '0|n2|leader|n1 leads term 2||term=2&leader=n1',
-      '7000|n1|start|n1 started',
-      '9000|n2|election|n2 stands|nothing was heard of a leader|term=2',
+      '7000|n1|start|n1 started, mokv 0.3.0',
+      '9000|n2|election|n2 stands for election in term 2|nothing was heard of a leader|term=2',
       '9100|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
     ]),
   ).toEqual(['n1 leads', 'n1 started', 'n2 leads since 14:00:09']);
@@ -130,9 +149,9 @@ it('does not say of a leader that has started again that it stopped answering', 
 it('counts repeats, ends alarms, and passes on what it does not know', () => {
   expect(
     told([
-      '1|n1|denied|user "a" was denied Get||user=a',
-      '2|n1|denied|user "b" was denied Get||user=b',
-      '3|n2|denied|user "a" was denied Set||user=a',
+      '1|n1|denied|user "a" was denied Get||peer=h:1&user=a',
+      '2|n1|denied|user "b" was denied Get||peer=h:1&user=b',
+      '3|n2|denied|user "a" was denied Set||peer=h:1&user=a',
       '4|n1|slow|a write took 600 ms',
       '5|n1|slow|a write took 700 ms',
       '6|n1|eclipse|it is dark|the moon',
@@ -150,7 +169,7 @@ it('counts repeats, ends alarms, and passes on what it does not know', () => {
 
 /** Both lists have the oldest first. */
 function told(lines: readonly string[]): string[] {
-  return storyOf(eventsOf(lines))
+  return buildTimeline(eventsOf(lines))
     .map(({ text }) => text)
     .reverse();
 }

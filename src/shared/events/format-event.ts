@@ -1,0 +1,130 @@
+import { count } from '../text/quantity.ts';
+import {
+  type AdminAction,
+  type CatalogEvent,
+  methodName,
+  type WireEvent,
+} from './cluster-event.ts';
+import { decodeEvent } from './event-codec.ts';
+
+/** The sentence that people read. An event of a newer version keeps its own text. */
+export function formatEvent(wire: WireEvent): string {
+  const event = decodeEvent(wire);
+  const sentence = event?.code === 'admin' ? formatAction(event) : event && reword(event);
+  if (sentence && event && 'actor' in event) return sentence;
+  return withDetails(sentence ?? wire.text, [wire.cause]);
+}
+
+export function withDetails(text: string, details: readonly (string | undefined)[]): string {
+  const list = details.filter(Boolean).join(', ');
+  return list === '' ? text : `${text} (${list})`;
+}
+
+/** Returns undefined where the text in the catalog reads well. */
+function reword(event: CatalogEvent): string | undefined {
+  switch (event.code) {
+    case 'stopping':
+      return `${event.node} is shutting down`;
+    case 'leader-elected':
+      return `${event.leader} is the leader in term ${event.term}`;
+    case 'stepped-down':
+    case 'deposed':
+      return `${event.node} stepped down`;
+    case 'transferred':
+      return `${event.node} took over as leader, as ${event.actor} asked`;
+    case 'members-listed':
+      return `the members are ${event.members}`;
+    case 'member-added':
+      return `${event.node} joined as a ${event.role}`;
+    case 'member-changed':
+      return `${event.node} is now a ${event.role}`;
+    case 'restored':
+    case 'restored-with-users': {
+      const users = event.code === 'restored' ? '' : ' and the users';
+      return `${event.actor} restored ${count(event.keys, 'key')}${users} from a snapshot at revision ${event.revision}`;
+    }
+    case 'alarm-cleared':
+      return `alarm cleared: ${event.message}`;
+    default:
+      return undefined;
+  }
+}
+
+/** For example "root created user bob (password: set, from 10.0.0.7:50112)". */
+function formatAction(action: AdminAction): string | undefined {
+  const { actor, origin, outcome, object } = action;
+  const {
+    member = 'a member',
+    user,
+    role,
+    new: isNew,
+    drained,
+    operation,
+    level,
+    name,
+    ...others
+  } = object;
+  const subject = role ? `role ${role}` : user ? `user ${user}` : 'an unknown user';
+  // Each phrase starts with a regular verb, whose past tense is derived below.
+  const phrases: Readonly<Record<string, string>> = {
+    AddMember: `add ${member} to the cluster`,
+    RemoveMember: `remove ${member} from the cluster`,
+    PromoteMember: `promote ${member} to voter`,
+    DemoteMember: `demote ${member} to non-voter`,
+    ReplaceMember: `replace ${member} with a new node of the same name`,
+    MoveMember: `change the address of ${member}`,
+    TransferLeadership: `hand leadership to ${member}`,
+    StepDown: 'force the leader to step down',
+    Drain: `${drained === 'true' ? 'drain' : 'undrain'} the node`,
+    Compact: `compact the ${object.compact_revision ? 'history' : 'Raft log'}`,
+    SetLogLevel: `change the log level to ${level}`,
+    Reload: 'reload the certificates and access control files',
+    ReloadPolicy: 'reload the access policy',
+    ReloadCertificate: 'reload a certificate',
+    ReloadRevocations: 'reload the revocation list',
+    SetPolicy: object.dry_run ? 'validate an access policy' : 'replace the access policy',
+    ChangeSubject: `${isNew ? 'create' : 'change'} ${subject}`,
+    RemoveSubject: `remove ${subject}`,
+    CreateToken: `create a token for ${subject}`,
+    RevokeToken: `revoke a token of ${subject}`,
+    SaveSnapshot: 'download a snapshot',
+    RestoreSnapshot: `${object.dry_run ? 'validate' : 'restore'} a snapshot`,
+    Restore: 'restore the data directory from a backup',
+    Recover: 'recover the data directory as a new cluster',
+    SetRetention: 'change a retention rule',
+    Purge: 'purge retained versions',
+    Join: 'connect the node to a gossip pool',
+    Leave: 'remove the node from the gossip pool',
+    ForceLeave: `force ${member} out of the gossip pool`,
+    Keys: keyPhrases[operation ?? ''] ?? 'change the gossip keys',
+    SendEvent: `publish the gossip event "${name}"`,
+    Query: `start the gossip query "${name}"`,
+    Alarm: 'request an alarm change',
+    Defragment: 'request defragmentation',
+    Downgrade: 'request a downgrade',
+  };
+  const phrase = phrases[etcdMethods[methodName(action)] ?? methodName(action)];
+  if (phrase === undefined) return undefined;
+  const result =
+    outcome === 'OK' ? phrase.replace(/e? /, 'ed ') : `failed to ${phrase}: ${outcome}`;
+  const details = Object.entries(others)
+    .filter(([, value]) => value !== 'false' && value !== '')
+    .map(([field, value]) => field.replaceAll('_', ' ') + (value === 'true' ? '' : `: ${value}`));
+  return withDetails(`${actor} ${result}`, [...details, origin && `from ${origin}`]);
+}
+
+const keyPhrases: Readonly<Record<string, string>> = {
+  list: 'list the gossip keys',
+  install: 'install a gossip key',
+  use: 'change the primary gossip key',
+  remove: 'remove a gossip key',
+};
+
+const etcdMethods: Readonly<Record<string, string>> = {
+  MemberAdd: 'AddMember',
+  MemberRemove: 'RemoveMember',
+  MemberPromote: 'PromoteMember',
+  MemberUpdate: 'MoveMember',
+  MoveLeader: 'TransferLeadership',
+  Snapshot: 'SaveSnapshot',
+};
