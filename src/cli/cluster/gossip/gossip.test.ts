@@ -7,6 +7,7 @@ import {
 } from '../../../../test/support/cli/command-run.ts';
 import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
+import { MokvError } from '../../../shared/errors.ts';
 
 patientClockForFile();
 
@@ -195,6 +196,17 @@ describe('gossip keys', () => {
       ]);
     },
   );
+
+  it('succeeds with a warning if the members cannot be read', async () => {
+    server.keyAnswers = [answered('n1', key)];
+    server.fate = (method) =>
+      method === 'members' ? new MokvError('INTERNAL', 'broken') : 'answer';
+    expect(await mokv(`gossip keys use ${key}`)).toEqual({
+      exit: 0,
+      stdout: 'n1: OK\n',
+      stderr: expect.stringContaining('cannot check for skipped members'),
+    });
+  });
 
   it.each(['short', 'AAAA', `${key}!`])('refuses %s before it is sent', async (text) => {
     expect(await mokv(`gossip keys install ${text}`)).toMatchObject({ exit: 2, stdout: '' });

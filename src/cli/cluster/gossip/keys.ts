@@ -14,6 +14,7 @@ import {
   type GroupDeclaration,
   type Run,
 } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
 import { printResult, printWarning, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
@@ -65,8 +66,8 @@ interface Member {
 interface Outcome {
   readonly operation: Operation | 'list';
   readonly answers: Answers;
-  /** The node asks only members that are alive in its gossip pool. */
-  readonly skipped: readonly Member[];
+  /** The node asks only members that are alive in its gossip pool. Null if unknown. */
+  readonly skipped: readonly Member[] | null;
 }
 
 /** Lists the keys with the number of members that have each, and that encrypt with it. */
@@ -91,15 +92,21 @@ async function changeKey(run: Run, operation: Operation, key: Uint8Array): Promi
 function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array): Promise<Outcome> {
   return withClient(run, async (client, call) => {
     const { gossip } = client;
-    const { members, outsiders } = await readMembers(client, call);
+    if (operation === 'use' || operation === 'remove')
+      refuseSplit(operation, key, await gossip.keys('list', new Uint8Array(), call));
+    const answers = await gossip.keys(operation, key, call);
+    // The operation is done, so a failed lookup must not fail the command.
+    const membership = await orFailure(readMembers(client, call));
+    if (membership instanceof MokvError) {
+      await printWarning(run, `cannot check for skipped members: ${membership.message}`);
+      return { operation, answers, skipped: null };
+    }
+    const { members, outsiders } = membership;
     // A removed node still has the old key, and could receive the new one with it.
     if (operation === 'install' && outsiders.length > 0) {
       const warning = `${outsiders.join(', ')} gets the key, too: in the gossip pool, and no member of the cluster`;
       await writeLines(run.stderr, [`warning: ${warning}`]);
     }
-    if (operation === 'use' || operation === 'remove')
-      refuseSplit(operation, key, await gossip.keys('list', new Uint8Array(), call));
-    const answers = await gossip.keys(operation, key, call);
     const skipped = members.filter(({ name }) => !answers.some((one) => one.name === name));
     return { operation, answers, skipped };
   });
@@ -147,6 +154,7 @@ const consequences = {
 } as const;
 
 async function warnOfSkipped(run: Run, { operation, answers, skipped }: Outcome): Promise<void> {
+  if (skipped === null) return;
   // A minority may itself have missed a rotation, and its file would bring a retired key back.
   const trusted = answers.length > skipped.length ? answers.find(({ ok }) => ok) : undefined;
   for (const { name, status } of skipped) {
@@ -221,6 +229,7 @@ function keysSchema({ z }: SchemaParts) {
     ),
     skipped: z
       .array(z.object({ name: z.string(), status: z.string() }))
-      .describe('members that were not reached, with their gossip status or "absent"'),
+      .nullable()
+      .describe('members not reached, with their gossip status or "absent"; null: unknown'),
   });
 }
