@@ -1,3 +1,5 @@
+import { isJson } from '../shared/formats/json.ts';
+import { JsonScanner } from '../shared/formats/json-scanner.ts';
 import type { Line, Span, Tone } from './styled-text.ts';
 import { widthOf } from './terminal-text.ts';
 
@@ -7,22 +9,20 @@ const limits = {
   indentCells: 40,
 } as const;
 
-/** A string, which the end of the text may cut off, a punctuation mark, or a word. */
-const token = /"[^"\\]*(?:\\.?[^"\\]*)*"?|[[\]{},:]|[^ \t\r\n"[\]{},:]+/gs;
-const tokenOrBlanks = new RegExp(`${token.source}|\\s+`, 'gs');
+const wordOrBlanks = /[^ \t\r\n"[\]{},:]+|\s+/y;
 
-export function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
+function tokensOf(text: string, starts = /[^ \t\r\n]/g): string[] {
+  const tokens: string[] = [];
+  for (const scanner = new JsonScanner(text, starts); scanner.next(); ) {
+    scanner.extend(wordOrBlanks);
+    tokens.push(scanner.token);
   }
+  return tokens;
 }
 
 /** Whether the text is the beginning of a JSON document. */
 export function isJsonHead(text: string): boolean {
-  const tokens: string[] = text.match(token) ?? [];
+  const tokens = tokensOf(text);
   const last = (tokens.pop() ?? '').replace(/^".*/s, '""').replace(/^[-\dtfn][\w.+-]*$/, '0');
   tokens.push(last);
   const closers: string[] = [];
@@ -39,7 +39,7 @@ export function isJsonHead(text: string): boolean {
  * large numbers.
  */
 export function jsonLines(json: string, width: number): readonly Line[] {
-  const tokens = json.match(token) ?? [];
+  const tokens = tokensOf(json);
   const lines: Line[] = [];
   let depth = 0;
   for (let start = 0; start < tokens.length; ) {
@@ -60,7 +60,7 @@ export function jsonLines(json: string, width: number): readonly Line[] {
 
 /** Colours a piece of JSON as it stands. */
 export function jsonSpans(json: string): Line {
-  const tokens = json.match(tokenOrBlanks) ?? [];
+  const tokens = tokensOf(json, /./gs);
   return tokens.map((text, at) => ({ text, tone: toneAt(tokens, at) }));
 }
 

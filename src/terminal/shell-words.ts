@@ -1,6 +1,6 @@
 import { MokvError } from '../shared/errors.ts';
+import { isJson } from '../shared/formats/json.ts';
 import { limits } from '../shared/keys/size-limits.ts';
-import { isJson } from './json-lines.ts';
 
 /** A typed word: its value, and its place in the text. */
 interface Word {

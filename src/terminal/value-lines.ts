@@ -1,5 +1,6 @@
+import { isJson } from '../shared/formats/json.ts';
 import { formatSize } from '../shared/text/quantity.ts';
-import { isJson, isJsonHead, jsonLines } from './json-lines.ts';
+import { isJsonHead, jsonLines } from './json-lines.ts';
 import { type Line, plain, type Span, sliceLine, textOf } from './styled-text.ts';
 import { type Charset, expandTabs, printable, wrapLine } from './terminal-text.ts';
 import { decodedText, type ValueFormat, type ValuePreview } from './value-preview.ts';

@@ -1,9 +1,12 @@
 import { MokvError } from '../../shared/errors.ts';
-import { endOfString } from '../../shared/formats/json.ts';
+import { JsonScanner } from '../../shared/formats/json-scanner.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
 import { type InputContext, type InputLine, linesOf } from './read-input.ts';
 
 const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;
+
+const content = /[^\s,]/g;
+const marks = /["{}[]/g;
 
 export interface JsonRecord extends InputLine {
   readonly isInArray: boolean;
@@ -73,7 +76,8 @@ class RecordSplitter {
 
   /** Reads one thing outside of a record, and returns the offset after it. */
   #readBetween(text: string, from: number): number {
-    const at = search(/[^\s,]/g, text, from);
+    content.lastIndex = from;
+    const at = content.test(text) ? content.lastIndex - 1 : text.length;
     const character = text.charAt(at);
     if (character === '' || character === '#' || text.startsWith('//', at)) return text.length;
     if (character === '[' && this.#list === undefined) {
@@ -98,25 +102,21 @@ class RecordSplitter {
 
   /** Reads up to the end of the record, of the text, or up to the list of etcd. Returns that offset. */
   #readWithin(record: OpenRecord, text: string, from: number): number {
-    let at = from;
+    const scanner = new JsonScanner(text, marks, from);
     do {
       this.#countPart(record);
-      at = search(marks, text, at);
-      const mark = text[at];
-      if (mark === undefined) break;
-      const end = mark === '"' ? endOfString(text, at) : at + 1;
-      if (end === 0) {
-        this.#rest = text.slice(at);
-        record.text += text.slice(from, at);
+      if (!scanner.next() || scanner.openString) {
+        if (scanner.openString) this.#rest = scanner.token;
+        record.text += text.slice(from, text.length - this.#rest.length);
         return text.length;
       }
-      at = end;
+      const { mark, end } = scanner;
       if (mark === '{') record.depth += 1;
       else if (mark === '}') record.depth -= 1;
-      else if (mark === '[' && this.#opensList(record, text.slice(from, at))) break;
+      else if (mark === '[' && this.#opensList(record, text.slice(from, end))) break;
     } while (record.depth > 0);
-    record.text += text.slice(from, at);
-    return at;
+    record.text += text.slice(from, scanner.end);
+    return scanner.end;
   }
 
   #countPart(record: OpenRecord): void {
@@ -146,14 +146,6 @@ class RecordSplitter {
 /** Whether a line is one flat object without escapes, as most are. It needs no search for its end. */
 function isWholeObject(line: string): boolean {
   return /^\{[^"{}[]*(?:"[^"\\]*"[^"{}[]*){0,100}\}\r?\n$/.test(line);
-}
-
-const marks = /["{}[]/g;
-
-/** The offset of the next character that matches, or the length of the text. */
-function search(pattern: RegExp, text: string, from: number): number {
-  pattern.lastIndex = from;
-  return pattern.test(text) ? pattern.lastIndex - 1 : text.length;
 }
 
 function wrong(number: number, what: string): MokvError {

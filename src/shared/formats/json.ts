@@ -1,6 +1,7 @@
 import { limits } from '../keys/size-limits.ts';
 import { quoted } from '../text/quoted.ts';
 import { isPlainObject } from './check-fields.ts';
+import { JsonScanner } from './json-scanner.ts';
 import { halfCharacterIn } from './text.ts';
 
 /** Parses JSON that a user gives. @throws SyntaxError, also for half of a character, which JSON.parse lets pass. */
@@ -30,11 +31,8 @@ export function parseJsonRecord(text: string): Readonly<Record<string, unknown>>
 
 /** JSON.parse would take gigabytes for a line of millions of brackets. */
 function checkTokenCount(text: string): void {
-  const next = /["[{,]/g;
-  let tokens = 0;
-  for (let found = next.exec(text); found !== null; found = next.exec(text)) {
-    if (found[0] === '"') next.lastIndex = endOfString(text, found.index) || text.length;
-    tokens += 1;
+  const scanner = new JsonScanner(text, /["[{,]/g);
+  for (let tokens = 1; scanner.next(); tokens += 1) {
     if (tokens > limits.recordPartsMax)
       throw new SyntaxError(`the object has more than ${limits.recordPartsMax} tokens`);
   }
@@ -44,10 +42,10 @@ function refuseRepeatedField(text: string): void {
   const names = new Set<string>();
   let depth = 0;
   let lastString = '';
-  for (const { token } of tokensOf(text)) {
-    if (token === '{') depth += 1;
-    else if (token === '}') depth -= 1;
-    else if (token !== ':') lastString = token;
+  for (const scanner = new JsonScanner(text, /["{}:]/g); scanner.next(); ) {
+    if (scanner.mark === '{') depth += 1;
+    else if (scanner.mark === '}') depth -= 1;
+    else if (scanner.mark === '"') lastString = scanner.token;
     else if (depth === 1) {
       const name: string = lastString.includes('\\')
         ? JSON.parse(lastString)
@@ -62,41 +60,52 @@ function refuseRepeatedField(text: string): void {
 export function withoutJsonComments(text: string): string {
   if (!/^\s*[{/]/.test(text)) return text;
   let blanked = '';
-  for (const { token, start } of tokensOf(text)) {
-    if (!token.startsWith('/')) continue;
-    blanked += text.slice(blanked.length, start) + token.replace(/[^\r\n]/g, ' ');
+  for (const scanner = new JsonScanner(text, /["/]/g); scanner.next(); ) {
+    if (scanner.mark === '"') continue;
+    if (!scanner.extend(/\/\/[^\r\n]*|\/\*.*?\*\//sy)) return text;
+    blanked += text.slice(blanked.length, scanner.start) + scanner.token.replace(/[^\r\n]/g, ' ');
   }
   if (blanked === '') return text;
   blanked += text.slice(blanked.length);
-  try {
-    // Editors that allow comments allow a last comma, too.
-    JSON.parse(blanked.replace(/,\s*([}\]])/g, '$1'));
-    return blanked;
-  } catch {
-    return text;
-  }
+  // Editors that allow comments allow a last comma, too.
+  return isJson(blanked.replace(/,\s*([}\]])/g, '$1')) ? blanked : text;
 }
 
-/** The strings, comments, braces and colons of a document. */
-function* tokensOf(text: string): Generator<{ readonly token: string; readonly start: number }> {
-  const next = /["{}:]|\/\/[^\r\n]*|\/\*/g;
-  for (let found = next.exec(text); found !== null; found = next.exec(text)) {
-    const start = found.index;
-    if (found[0] === '"') next.lastIndex = endOfString(text, start);
-    else if (found[0] === '/*') next.lastIndex = text.indexOf('*/', start + 2) + 2;
-    if (next.lastIndex <= start + (found[0] === '/*' ? 1 : 0)) return;
-    yield { token: text.slice(start, next.lastIndex), start };
+/**
+ * Like JSON.parse, but a number that a double may round becomes what `convert` returns for its source text, unless that
+ * is undefined. Equal texts share one result. A reviver cannot do this, because it gets no source text on Node 20.
+ */
+export function parseExactJson(text: string, convert: (source: string) => unknown): unknown {
+  const parsed: unknown = JSON.parse(text);
+  const numbers = new Map<unknown, unknown>();
+  let requoted = '';
+  let copied = 0;
+  for (const scanner = new JsonScanner(text, /["\d-]/g); scanner.next(); ) {
+    if (!scanner.extend(/[\d.eE+-]+/y)) continue;
+    const { token } = scanner;
+    // A double holds any 15 digits.
+    const exact = /.{16}|e/i.test(token) ? convert(token) : undefined;
+    if (exact === undefined) continue;
+    numbers.set(token, exact);
+    requoted += `${text.slice(copied, scanner.start)}"${token}"`;
+    copied = scanner.end;
   }
+  // The second parse has the same shape as the first, with the source texts in place of those numbers.
+  const merge = (value: unknown, source: unknown): unknown => {
+    if (typeof value === 'number') return numbers.get(source) ?? value;
+    if (isContainer(value) && isContainer(source))
+      for (const name of Object.keys(value)) value[name] = merge(value[name], source[name]);
+    return value;
+  };
+  return numbers.size === 0 ? parsed : merge(parsed, JSON.parse(requoted + text.slice(copied)));
 }
 
-/** The offset after the string whose quote is at `start`; 0 if the text ends within it. */
-export function endOfString(text: string, start: number): number {
-  for (let at = text.indexOf('"', start + 1); at !== -1; at = text.indexOf('"', at + 1)) {
-    let backslashes = 0;
-    while (text[at - backslashes - 1] === '\\') backslashes += 1;
-    if (backslashes % 2 === 0) return at + 1;
-  }
-  return 0;
+function isContainer(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null;
+}
+
+export function isJson(text: string): boolean {
+  return jsonOrNothing(text) !== undefined;
 }
 
 /** Returns undefined for what is no JSON, such as a line that a crash has cut off. */

@@ -1,5 +1,6 @@
 import protobuf from 'protobufjs';
 import { longOf } from '../../../api/int64.ts';
+import { parseExactJson } from '../../../shared/formats/json.ts';
 import { malformed } from './object-splitter.ts';
 
 const { Enum, Type, util } = protobuf;
@@ -15,16 +16,15 @@ export function messageOfJson(type: protobuf.Type, json: Buffer): Uint8Array {
 
 function parse(text: string): object {
   try {
-    return JSON.parse(text, withExactIntegers);
+    return Object(parseExactJson(text, exactInteger));
   } catch (error) {
     throw malformed('it is not JSON', error);
   }
 }
 
 /** Clients send the id of a lease as a number, too, which has more bits than one of JavaScript. */
-function withExactIntegers(_name: string, value: unknown, context?: { source?: string }): unknown {
-  const isRounded = typeof value === 'number' && !Number.isSafeInteger(value);
-  return isRounded ? (integerOf(context?.source) ?? value) : value;
+function exactInteger(source: string): bigint | undefined {
+  return Number.isSafeInteger(Number(source)) ? undefined : integerOf(source);
 }
 
 function fieldsOf(type: protobuf.Type, json: object): Record<string, unknown> {

@@ -27,3 +27,14 @@ it('finds the objects of a stream, however it is cut', () => {
     ),
   );
 });
+
+it('accepts the most strings that a valid object can have, and stops scanning beyond them', () => {
+  const splitter = new ObjectSplitter();
+  const largest = `{${Array(50_001).fill('"a":"b"')}}`;
+  splitter.push(Buffer.from(`${largest}${largest}{${'""'.repeat(100_003)}`));
+  expect([splitter.take()?.length, splitter.take()?.length]).toEqual([
+    largest.length,
+    largest.length,
+  ]);
+  expect(() => splitter.take()).toThrow('it is not JSON');
+});

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { CaseTag, Drop, type Liquid, type Template as Node, toValue } from 'liquidjs';
-import { endOfString } from '../../../../shared/formats/json.ts';
+import { parseExactJson } from '../../../../shared/formats/json.ts';
 import { WrappedValue } from './data.ts';
 import { wrapFilters, wrapValue } from './hooks.ts';
 
-/** Node 20 has neither `JSON.rawJSON` nor source text in revivers, so exact numbers travel as strings with this prefix. */
+/** Node 20 has no `JSON.rawJSON`, so exact numbers are serialized as strings with this prefix. */
 const marker = randomUUID();
 const markedNumber = new RegExp(`"${marker}([^"]+)"`, 'g');
 const integer = /^-?\d+$/;
@@ -14,7 +14,7 @@ const arithmetic = 'abs at_least at_most ceil divided_by floor minus modulo plus
 
 /** Adds `parse_json`, and makes the other filters handle its exact numbers. */
 export function registerJsonFilters(liquid: Liquid): void {
-  liquid.registerFilter('parse_json', (text: unknown) => parseExactJson(`${text}`));
+  liquid.registerFilter('parse_json', (text: unknown) => parseValue(`${text}`));
   wrapFilters(liquid, ['json', 'jsonify', 'inspect'], (run) => {
     const json = run();
     return typeof json === 'string' ? json.replace(markedNumber, '$1') : json;
@@ -47,37 +47,16 @@ class Boxed extends Drop {
   }
 }
 
-function parseExactJson(text: string): unknown {
-  let parsed: unknown;
+/** Equal numbers must share one object, because `uniq` and `group_by` compare by identity. */
+function parseValue(text: string): unknown {
   try {
-    parsed = JSON.parse(text);
+    return parseExactJson(text, (source) =>
+      fitsDouble(source) ? undefined : new ExactNumber(source),
+    );
   } catch (cause) {
     // The parser's message quotes the value, which may be a secret.
-    throw new Error('a value is not JSON', { cause });
+    throw cause instanceof SyntaxError ? new Error('a value is not JSON', { cause }) : cause;
   }
-  // A double holds any 15 digits.
-  if (!/[\d.]{16}|\de/i.test(text)) return parsed;
-  const { marked, numbers } = markInexactNumbers(text);
-  if (numbers.size === 0) return parsed;
-  return JSON.parse(marked, (_name, value: unknown) => numbers.get(value) ?? value);
-}
-
-/** Equal numbers share one object, because `uniq` and `group_by` compare by identity. */
-function markInexactNumbers(json: string): { marked: string; numbers: Map<unknown, ExactNumber> } {
-  const numbers = new Map<unknown, ExactNumber>();
-  const next = /"|-?\d[\d.eE+-]*/g;
-  let marked = '';
-  let copied = 0;
-  for (let found = next.exec(json); found !== null; found = next.exec(json)) {
-    const [token] = found;
-    if (token === '"') next.lastIndex = endOfString(json, found.index);
-    else if (!fitsDouble(token)) {
-      numbers.set(marker + token, new ExactNumber(token));
-      marked += `${json.slice(copied, found.index)}"${marker}${token}"`;
-      copied = next.lastIndex;
-    }
-  }
-  return { marked: marked + json.slice(copied), numbers };
 }
 
 /** Whether a double preserves the value. It need not preserve the spelling: 1.50 prints as 1.5. */

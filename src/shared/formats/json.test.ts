@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { parseExactJson } from './json.ts';
+
+const id = '7587848875321573889';
+
+it('converts long numbers at any depth, and leaves strings with the same digits', () => {
+  const text = `{"${id}":"${id}","a":[1,{"b":-${id}},"\\"${id}",null],"c":${id}}`;
+  expect(parseExactJson(text, BigInt)).toEqual({
+    [id]: id,
+    a: [1, { b: -BigInt(id) }, `"${id}`, null],
+    c: BigInt(id),
+  });
+});
+
+it.each([`{${id}:1}`, `0${id}`])('rejects %s, which quoting the number would repair', (text) => {
+  expect(() => parseExactJson(text, BigInt)).toThrow(SyntaxError);
+});
