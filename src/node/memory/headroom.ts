@@ -29,13 +29,13 @@ export function followHeadroom(
   let leastSlackBytes = 0;
   const slackOf = (bytes: number): number => bytes - usedBytes().all;
   const poll = (): void => {
-    let bytes = readResidentBytes();
+    let bytes = readResidentBytes() ?? 0;
     if (bytes <= limits.trimShare * limitBytes) leastSlackBytes = 0;
     else {
       leastSlackBytes = Math.min(leastSlackBytes, slackOf(bytes));
       if (slackOf(bytes) > leastSlackBytes + limits.slackShare * limitBytes) {
         trimAllocator();
-        bytes = readResidentBytes();
+        bytes = readResidentBytes() ?? 0;
         leastSlackBytes = slackOf(bytes);
       }
     }
@@ -45,12 +45,18 @@ export function followHeadroom(
   return () => timer.close();
 }
 
-function readResidentBytes(): number {
+/** How much the process can grow at this moment. It is negative beyond the usable share, or if it is unknown. */
+export function measureHeadroom(limitBytes: number): number {
+  return limits.usableShare * limitBytes - (readResidentBytes() ?? limitBytes);
+}
+
+function readResidentBytes(): number | undefined {
   try {
-    const [, kibibytes = 0] = /^RssAnon:\s+(\d+)/m.exec(readFileSync(statusFile, 'latin1')) ?? [];
-    return 1024 * Number(kibibytes);
+    const status = process.platform === 'linux' ? readFileSync(statusFile, 'latin1') : '';
+    const [, kibibytes] = /^RssAnon:\s+(\d+)/m.exec(status) ?? [];
+    return kibibytes === undefined ? process.memoryUsage.rss() : 1024 * Number(kibibytes);
   } catch {
     // The process is out of file descriptors.
-    return 0;
+    return undefined;
   }
 }

@@ -69,6 +69,8 @@ export class MemoryPool {
   /** How much the process can still grow, where that is known. The pool lends no more than this. */
   headroomBytes = Number.POSITIVE_INFINITY;
   readonly bytes: number;
+  /** The memory limit of the whole process. */
+  readonly processBytes: number;
   readonly floors: Floors;
   /** The store's budget while clients leave it enough memory. */
   readonly storeMax: Footprint;
@@ -86,6 +88,7 @@ export class MemoryPool {
     const neededBytes = budget.clientBytes + 2 * storeBytesMin;
     this.longLivedBytes = Math.max(fittingBytes, neededBytes);
     this.bytes = budget.poolBytes + this.longLivedBytes - fittingBytes;
+    this.processBytes = budget.bytes;
     this.floors = budget.floors;
     this.storeMax = storeBudgetOf(budget, stateLimits);
     this.clientHeapBytesMax = Math.max(
@@ -113,6 +116,16 @@ export class MemoryPool {
   /** What the clients leave for the store and a second one next to it: that of a restore, or of a snapshot. */
   get storesBytesMax(): number {
     return Math.floor(this.longLivedBytes - this.used.clients / clientOvershoot);
+  }
+
+  /** The unused part of the floors. A store beyond its maximum, as `store-bytes-max` allows, forfeits that guarantee. */
+  get promisedBytes(): number {
+    const { used, floors } = this;
+    if (used.store > this.storeMax.bytes) return 0;
+    // The calls' floor counts in full, because a single response may be using all of it.
+    return (
+      floors.calls + Math.max(floors.log - used.log, 0) + Math.max(floors.pinned - used.pinned, 0)
+    );
   }
 
   /** The bytes that a consumer may use at present, including those that it has. */

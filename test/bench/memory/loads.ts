@@ -1,6 +1,7 @@
 import { until } from '../../support/poll.ts';
 import { restoreElsewhere, saveBackup } from './backups.ts';
 import { ClientProcess } from './client-process.ts';
+import { readGrowingRanges } from './etcd-ranges.ts';
 import { isStoreFull, KeySet } from './filled-store.ts';
 import { repeat } from './repeat.ts';
 import {
@@ -144,6 +145,13 @@ export const loads: Readonly<Record<string, Load>> = {
           burst(bench, 'get', huge, 1000),
         ),
       );
+    },
+  },
+  ranges: {
+    title: 'those 8 writers, a full fleet, and ever larger etcd ranges in gRPC and JSON',
+    run: async (bench) => {
+      const { keys } = await bench.store.fill('large');
+      return withFullFleet(bench, () => underWrites(bench, keys, readGrowingRanges(bench, keys)));
     },
   },
   member: {

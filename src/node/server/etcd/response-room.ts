@@ -2,12 +2,20 @@ import { overloaded } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import type { Tree } from '../../kv/tree/unshared-bytes.ts';
+import { measureHeadroom } from '../../memory/headroom.ts';
 import type { PinnedViews } from '../../memory/pinned-views.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import { releaseSoon, sizes } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import { messageLimits } from './method.ts';
+
+const limits = {
+  /** The parts of a huge response are joined once for JSON, whose text is then streamed. */
+  hugeCopiesMax: 2,
+  /** A response of up to this share of the node's memory may exceed what the pool lends. It covers the limit of 0.3.0. */
+  overdraftShare: 1 / 5,
+} as const;
 
 type Call = Pick<ServedCall, 'memory' | 'cancelled' | 'responseCopies'>;
 
@@ -45,7 +53,9 @@ export class ResponseRoom implements Disposable {
     const allBytes = this.#bytes + bytes;
     if (allBytes <= pacing.smallBytesMax) return undefined;
     if (allBytes > sizes.largeBytesMax || this.#huge !== undefined)
-      return this.#reserveHuge(this.#bytes * responseCopies + bytes);
+      return this.#reserveHuge(
+        this.#bytes * Math.min(responseCopies, limits.hugeCopiesMax) + bytes,
+      );
     this.#large ??= memory.forGrowingResponse().reserve(sizes.largeBytesMax);
     return this.#large.turn && this.#wait(this.#large);
   }
@@ -71,13 +81,20 @@ export class ResponseRoom implements Disposable {
       huge.bytes + pool.limitOf('calls') - pool.used.calls,
       2 * sizes.largeBytesMax,
     );
-    if (bytes > bytesMax) {
+    if (bytes > bytesMax && !this.#fitsProcess(bytes)) {
       queues.hugeResponses.rejections += 1;
-      const message = `the response needs more than the ${formatBytes(bytesMax)} of memory that are free`;
+      const message = `the response needs more than the ${formatBytes(Math.max(bytesMax, huge.bytes))} of memory that are free`;
       throw overloaded(message, `${this.#fix}, or raise memory-max`);
     }
     huge.resize(bytes);
     return undefined;
+  }
+
+  /** The pool assumes the worst case, so the process often has more. The encoded parts are resident already. */
+  #fitsProcess(bytes: number): boolean {
+    const { processBytes, promisedBytes } = this.#call.memory.node.pool;
+    if (this.#bytes > limits.overdraftShare * processBytes) return false;
+    return bytes - this.#bytes + promisedBytes <= measureHeadroom(processBytes);
   }
 
   /** What the response is made of stays alive meanwhile. */

@@ -34,8 +34,6 @@ export class UnfinishedResponse implements Disposable {
   readonly pieces: Buffer[] = [];
   readonly #memory: ResponseRoom;
   readonly #done = Promise.withResolvers<void>();
-  /** The pieces are copied at least once, into the response. */
-  readonly #copies: number;
   #bytes = 0;
 
   constructor(watchId: bigint, call: ServedCall) {
@@ -43,12 +41,12 @@ export class UnfinishedResponse implements Disposable {
     this.#memory = new ResponseRoom(call, {
       fix: 'watch without prev_kv, delete fewer keys at a time',
     });
-    this.#copies = Math.max(call.responseCopies, 2);
   }
 
   add(piece: Buffer): void {
     this.pieces.push(piece);
-    this.#bytes += this.#copies * piece.length;
+    // The pieces are copied into the response.
+    this.#bytes += 2 * piece.length;
   }
 
   /** What a watch of the stream must wait for before its next batch. */

@@ -35,6 +35,7 @@ const item = { key: 'k', value };
 const set = grpc(kvService.set, item);
 const get = grpc(kvService.get, { key: 'k' });
 const allKeys = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
+const allKeysInJson = json('range', { key: 'AA==', range_end: 'AA==' });
 const pipelinedSet = { operations: [{ operation: { set: item } }] };
 const compressed = frameOf(gzipSync(kvService.set.requestSerialize(item))).fill(1, 0, 1);
 
@@ -177,6 +178,7 @@ it('tells an import that finds no room halfway that some of its keys are set', a
 });
 
 it('answers ranges that are larger than its queues, as long as the pool has the memory', async () => {
+  exhaustProcess();
   const session = await connected();
   const range = () => call(session, grpc(kvMethods.range, allKeys));
   overwrite(20);
@@ -187,13 +189,33 @@ it('answers ranges that are larger than its queues, as long as the pool has the 
 });
 
 it('counts the copies of a range in JSON', async () => {
+  exhaustProcess();
+  const session = await connected();
   overwrite(20);
-  const all = json('range', { key: 'AA==', range_end: 'AA==' });
-  expect(await call(await connected(), all)).toBe('429');
+  expect(await call(session, allKeysInJson)).toBe('429');
   await untilAllFree();
 });
 
+it('answers ranges beyond what the pool lends while the process has the memory', async () => {
+  const session = await connected();
+  overwrite(40);
+  expect(await call(session, grpc(kvMethods.range, allKeys))).toBe('OK');
+  expect(await call(session, allKeysInJson)).toBe('OK');
+  await untilAllFree();
+});
+
+it('keeps the floors of the pool free, unless the store exceeds its budget', async () => {
+  const { pool } = server.memory;
+  Object.assign(pool.floors, { log: pool.processBytes });
+  const session = await connected();
+  overwrite(40);
+  expect(await call(session, allKeysInJson)).toBe('429');
+  pool.used.store = pool.storeMax.bytes + 1;
+  expect(await call(session, allKeysInJson)).toBe('OK');
+});
+
 it('counts the values that a sorted range copies, even if it returns only keys', async () => {
+  exhaustProcess();
   server.node.putAll(
     Array.from({ length: 20_000 }, (_, key) => [`${key}`, value.subarray(0, 1900)]),
   );
@@ -231,6 +253,13 @@ type QueueName = keyof typeof server.memory.queues;
 function fill(name: QueueName) {
   const queue = server.memory.queues[name];
   return queue.share({}).take(Math.ceil(queue.capacity));
+}
+
+/** Sets a memory limit that this process already exceeds. */
+function exhaustProcess(): void {
+  const { pool } = server.memory;
+  Object.assign(pool, { processBytes: 64 * 1024 * 1024 });
+  Object.assign(pool.floors, { log: 0, pinned: 0 });
 }
 
 function overwrite(keys: number): void {
