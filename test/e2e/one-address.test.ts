@@ -108,7 +108,7 @@ it('restores a snapshot through a follower', async () => {
 it('says what it cannot do, and blames no node for it', async () => {
   expect(await run('doctor')).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('not examined: the contents, certificates and rules of n2, n3'),
+    stdout: expect.stringContaining('not examined: the contents of n2, n3'),
   });
   expect((await run('node', 'reload', 'n3')).stderr).toContain('this call is for one node');
 });

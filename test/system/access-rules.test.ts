@@ -48,7 +48,7 @@ describe('a node with other access rules', () => {
     expect(new Set(await hashes()).size).toBe(1);
     await writeFile(fileOf('policy', 2), policy.replace('p, some, app/*, produce', '# none'));
     const { stdout: checks } = await untilRun('check', 8);
-    expect(checks).toContain('warning   access: other access rules on n2');
+    expect(checks).toContain('warning   access: other access rules decide on n2');
     const { stdout } = await run('doctor');
     expect(stdout).toContain('warning: other access rules decide on n2 than on n1, n3');
     expect(stdout).toContain('do:   mokv acl policy sync --from n1');

@@ -161,7 +161,7 @@ describe('audit-file', () => {
     });
     expect(await node.run(['check'])).toMatchObject({
       code: 8,
-      stdout: expect.stringMatching(/warning +audit: no audit log is written by n1/),
+      stdout: expect.stringMatching(/warning +audit: n1 does not write its audit log/),
     });
     expect(await node.end('SIGTERM')).toBe(0);
     expect(node.log).toMatch(/"lost":\d+,"msg":"audit records are lost"/);

@@ -198,7 +198,9 @@ describe('the operator of three nodes that gossip', () => {
       worst: {
         severity: 'critical',
         what: 'there is no leader: nothing can be written',
-        evidence: expect.stringContaining('1 of 2 voters vote, 2 are needed; silent: n2'),
+        evidence: expect.stringContaining('1 of 2 voters in contact, 2 needed; unreachable: n2'),
+        code: 'no-leader',
+        subjects: [],
         remedy: expect.stringMatching(
           /^start n2 again, with --bootstrap=false; .*mokv data recover$/,
         ),

@@ -38,6 +38,7 @@ describe('the operator of three nodes', () => {
     );
     expect(await json('check --voters 3 --max-lag 5 --max-contact 2s --cert-warn 14d')).toEqual({
       state: 'ok',
+      findings: [],
       checks: expect.arrayContaining([
         { name: 'voters', state: 'ok', text: '3 voters', value: 3 },
         { name: 'ready', state: 'ok', text: '3 nodes ready', value: 3 },

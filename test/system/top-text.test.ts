@@ -151,7 +151,7 @@ it('a lost leader shows in every form, and --check says 8', async () => {
   const check = await other?.run(['top', '--check', '-o', 'json']);
   expect(check).toMatchObject({ code: 8 });
   expect(JSON.parse(check?.stdout ?? '')).toMatchObject({ healthy: false });
-  expect(check?.stderr).toContain('one more failure stops the cluster');
+  expect(check?.stderr).toContain(`${leader}, a voter, is unreachable`);
 });
 
 it('a cluster that does not answer is unavailable', async () => {

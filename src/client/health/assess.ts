@@ -30,7 +30,6 @@ const rules = [
 export interface Assessment extends Facts {
   /** Worst first. */
   readonly findings: readonly Finding[];
-  /** The findings that make the cluster unhealthy. Backups do not: they fail only `mokv check`. */
   readonly problems: readonly Finding[];
 }
 
@@ -41,8 +40,12 @@ export function assess(observed: Observations): Assessment {
   const findings = rules
     .flatMap((rule) => [...rule(facts)])
     .sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
-  const problems = findings.filter((one) => one.severity !== 'notice' && one.check !== 'backup');
-  return { ...facts, findings, problems };
+  return { ...facts, findings, problems: findings.filter(isProblem) };
+}
+
+/** Whether it makes the cluster unhealthy. Backups do not: they fail only `mokv check`. */
+export function isProblem({ severity, check }: Finding): boolean {
+  return severity !== 'notice' && check !== 'backup';
 }
 
 /** The worst problem of a member. */

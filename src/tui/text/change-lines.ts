@@ -1,3 +1,5 @@
+import { isProblem } from '../../client/health/assess.ts';
+import type { Finding } from '../../client/health/finding.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { printable } from '../../terminal/terminal-text.ts';
@@ -40,7 +42,7 @@ function clusterSentences(
   after: ClusterState | undefined,
 ): readonly string[] {
   if (after === undefined) return [];
-  const { leaderId, term, quorum, alarms, nodes } = after;
+  const { leaderId, term, quorum, findings, nodes } = after;
   const known = new Map((before?.nodes ?? []).map((row) => [row.id, row]));
   return [
     ...(before?.leaderId === leaderId && before?.term === term
@@ -57,15 +59,16 @@ function clusterSentences(
     ...[...known.keys()]
       .filter((id) => !nodes.some((row) => row.id === id))
       .map((id) => `${id} is gone`),
-    ...missingIn(before?.alarms ?? [], alarms).map((alarm) => `alarm: ${alarm}`),
-    ...missingIn(alarms, before?.alarms ?? []).map((alarm) => `no more: ${alarm}`),
+    ...missingIn(before?.findings ?? [], findings).map(({ what }) => `alarm: ${what}`),
+    ...missingIn(findings, before?.findings ?? []).map(({ what }) => `no more: ${what}`),
   ];
 }
 
-/** An alarm that counts seconds or entries stays the same alarm. */
-function missingIn(known: readonly string[], alarms: readonly string[]): string[] {
-  const wordsOf = (alarm: string): string => alarm.replaceAll(/ \d[\d.,]*/g, ' ');
-  return alarms.filter((alarm) => !known.some((one) => wordsOf(one) === wordsOf(alarm)));
+/** A problem stays the same one when its text changes, for example because it counts seconds. */
+function missingIn(known: readonly Finding[], findings: readonly Finding[]): Finding[] {
+  const keyOf = ({ code, subjects, severity }: Finding): string =>
+    `${code} ${subjects} ${severity}`;
+  return findings.filter((one) => isProblem(one) && !known.map(keyOf).includes(keyOf(one)));
 }
 
 function nodeSentences(before: NodeRow | undefined, after: NodeRow): readonly string[] {

@@ -121,7 +121,17 @@ describe('changeLines', () => {
       ...state,
       cluster: {
         ...nothing,
-        latest: { value: { ...exampleCluster, alarms: [alarm] }, atMs: exampleNowMs },
+        latest: {
+          value: {
+            ...exampleCluster,
+            findings: exampleCluster.findings.map((one) => ({
+              ...one,
+              subjects: [alarm.slice(0, 2)],
+              what: alarm,
+            })),
+          },
+          atMs: exampleNowMs,
+        },
       },
     });
     const waiting = withAlarm('n2: waiting for 9 s');
@@ -138,7 +148,7 @@ describe('changeLines', () => {
       leaderId: 'n2',
       term: 8,
       commitIndex: 50_000,
-      alarms: [],
+      findings: [],
       quorum: { voters: 3, healthy: 3, needed: 2, canLose: 1, isKnown: true },
       nodes: [
         { ...first, raft: 'voter' } as const,

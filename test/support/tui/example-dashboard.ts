@@ -181,7 +181,16 @@ export const exampleCluster: ClusterState = {
   revision: 48_213,
   keys: 20_114,
   quorum: { voters: 3, healthy: 2, needed: 2, canLose: 0, isKnown: true },
-  findings: [],
+  findings: [
+    {
+      code: 'unreachable',
+      severity: 'warning',
+      subjects: ['n3'],
+      what: 'n3 does not answer',
+      evidence: '',
+      fix: '',
+    },
+  ],
   alarms: ['n3 does not answer'],
   nodes: exampleNodes,
   peers: examplePeers,
