@@ -206,9 +206,9 @@ function clusterSegments(cluster: ClusterState): readonly Segment[] {
   ];
 }
 
-function quorumTone({ canLose, healthy, voters }: Quorum): Tone {
+function quorumTone({ canLose, healthy, voters, isKnown }: Quorum): Tone {
   if (canLose < 0) return 'bad';
-  return healthy < voters ? 'warning' : 'good';
+  return healthy < voters || !isKnown ? 'warning' : 'good';
 }
 
 function loadSegments(state: DashboardState): readonly Segment[] {

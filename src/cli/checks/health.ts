@@ -5,6 +5,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { gatherView } from '../../client/administration/gather-view.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
+import { outOfReach } from '../../client/health/cluster-view.ts';
 import { describeState, ownState } from '../../client/health/states.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
@@ -107,6 +108,9 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
     });
   }
   if (assessment) for (const { what } of causesOf(assessment)) await printNote(run, what);
+  for (const id of assessment ? outOfReach(assessment) : []) {
+    await printNote(run, `${id} answers the leader, but not this client`);
+  }
   if (unwell.length === 0) return;
   const what = options.live ? 'not live' : 'not ready';
   const names = unwell.map(({ id }) => id).join(', ');

@@ -141,7 +141,7 @@ describe('statusScreen', () => {
     const status = mokv.v1.StatusResponse.create({ ...healthy, leaderContactMs: 10 });
     const leaderless = statusScreen(status, assessed(status));
     expect(leaderless.split('\n')[4]).toBe(
-      'quorum:      3 voters, needs 2, can lose 1 when all are in contact, which is unknown',
+      'quorum:      3 voters, needs 2, failure tolerance unknown',
     );
   });
 

@@ -60,7 +60,7 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
           healthy: z.int(),
           needed: z.int(),
           can_lose: z.int().describe('negative: the quorum is lost'),
-          known: z.boolean().describe('false: healthy and can_lose are lower bounds'),
+          known: z.boolean().describe('false: healthy and can_lose are estimates'),
         }),
         alarms: z.array(z.string()).describe('worst first'),
       })

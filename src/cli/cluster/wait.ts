@@ -158,16 +158,16 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
 async function checkNodes(client: KvClient, wanted: number, call: CallLimits): Promise<void> {
   const assessment = assess(await gatherView(client, call));
   const { status, members, problems } = assessment;
-  const hasLeader = status.role === 'leader';
+  // A member that ran out of time may be busy replaying. The next attempt gives it more. Timers can fire 1 ms early.
+  const isCutShort = Date.now() + 2 >= call.deadline;
   const alive = members.filter(
     (one) => isVoter(one) && countsAs('healthy', one.state) && one.gossip === 'alive',
   );
-  if (hasLeader && alive.length >= wanted) return;
+  if (status.role === 'leader' && !isCutShort && alive.length >= wanted) return;
   const summary = `${alive.length} of ${wanted} voters are alive: ${idsOf(alive).join(', ')}`;
   const causes = [...problems.filter(({ check }) => check === 'leader'), ...causesOf(assessment)];
   const message = [summary, ...new Set(causes.map(({ what }) => what))].join('; ');
-  // The next attempt gets more time if this one ran out of it.
-  const code = Date.now() >= call.deadline ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE';
+  const code = isCutShort ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE';
   throw new MokvError(code, message, { hint: "'mokv member list' shows the others" });
 }
 

@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { contactMsMax, countsAs } from '../../shared/cluster/member-state.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
-import { withOneDeadline } from '../connection/call-limits.ts';
+import { type CallLimits, withOneDeadline } from '../connection/call-limits.ts';
 import {
   bestStatus,
   type ClockOffset,
@@ -51,9 +51,11 @@ export async function gatherView(
   };
   const startedMs = Date.now();
   const first = record(await cluster.status(call), startedMs);
-  const within = (ms: number): CallOptions => ({
-    deadline: Math.min(call.deadline ?? Number.POSITIVE_INFINITY, Date.now() + scaled(ms, first)),
-    signal: call.signal,
+  const { deadline = Number.POSITIVE_INFINITY, signal } = call;
+  /** `share` of the remaining time leaves the rest for a second way to reach a node. */
+  const within = (ms: number, share = 1): CallLimits => ({
+    deadline: Date.now() + Math.min(scaled(ms, first), Math.floor(share * (deadline - Date.now()))),
+    signal,
   });
   /** Resolves with the error, if there is one. Without `id`, any node may answer. */
   const ask = async (id: string | undefined, answer: Promise<Status | undefined>) => {
@@ -63,7 +65,7 @@ export async function gatherView(
       if (node && node.nodeId === (id ?? node.nodeId)) record(node, sentMs);
       return undefined;
     } catch (error) {
-      if (!(error instanceof MokvError) || call.signal?.aborted) throw error;
+      if (!(error instanceof MokvError) || signal?.aborted) throw error;
       return error;
     }
   };
@@ -71,12 +73,14 @@ export async function gatherView(
   const nodeMs = first.leaderId === '' ? limits.essentialMs : limits.nodeMs;
   const askDirectly = async ({ id, addr }: mokv.v1.IRaftServer): Promise<void> => {
     if (!id || !addr || nodes.has(id) || failures.has(id)) return;
-    const failure = await ask(id, cluster.statusAt(addr, within(nodeMs)));
+    const failure = await ask(id, cluster.statusAt(addr, within(nodeMs, 0.5)));
     if (failure) failures.set(id, failure);
   };
   const askThroughLeader = async (id: string): Promise<void> => {
+    // A timeout says nothing about the member if the caller's deadline has cut it short.
+    const hasTime = Date.now() + scaled(contactMsMax, first) < deadline;
     const failure = await ask(id, cluster.relayedStatus(id, within(contactMsMax)));
-    if (failure?.code === 'DEADLINE_EXCEEDED') unresponsive.push(id);
+    if (hasTime && failure?.code === 'DEADLINE_EXCEEDED') unresponsive.push(id);
   };
 
   const [pool] = await Promise.all([

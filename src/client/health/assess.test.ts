@@ -14,6 +14,7 @@ import {
   viewOf,
 } from '../../../test/support/client/example-view.ts';
 import { assess } from './assess.ts';
+import { toleranceText } from './quorum.ts';
 
 /** What is wrong in a cluster of three that is well but for the change. */
 const table: readonly (readonly [name: string, change: Partial<Picture>, lines: string[]])[] = [
@@ -38,13 +39,13 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     ],
   ],
   [
-    'no leader, and a voter that fails in gossip, of which nobody knows more',
+    'no leader, and a voter that fails in gossip but answers this client',
     {
       status: { ...status, role: 'candidate', leaderId: '', peers: [] },
       pool: { ...pool, members: [member(1), member(2), member(3, { status: 'failed' })] },
     },
     [
-      'critical|there is no leader: nothing can be written|term 7, 3 of 3 voters in contact, 2 needed|mokv wait --leader',
+      'critical|there is no leader: nothing can be written|term 7, 3 of 3 voters in contact, 2 needed|check the network between the nodes: this client reaches n3, but n1 does not',
     ],
   ],
   [
@@ -65,7 +66,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       nodes: { ...nodes, n3: node(3, { blank: true }) },
     },
     [
-      'warning|n3, a voter, has lost its disk and does not vote|it started empty, and is 2 entries behind|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
+      'warning|n3, a voter, has lost its disk and does not vote|it started empty; a leader adds it again by itself if it joins through gossip|mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
       'warning|one more failure stops the cluster|2 of 3 voters can vote, 2 needed; not-voting: n3|fix n3 first, and stop no other voter until this passes: mokv wait --nodes 3',
     ],
   ],
@@ -77,7 +78,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     },
     [
       'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|start n3 again, with --bootstrap=false; if that is gone for good, stop a node that has its data, and there: mokv data recover',
-      'warning|n2, a voter, has lost its disk and does not vote|it started empty, and is 0 entries behind|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
+      'warning|n2, a voter, has lost its disk and does not vote|it started empty; a leader adds it again by itself if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
       'warning|n3, a voter, is unreachable|no answer at 10.0.0.3:8400|start n3 again, with --bootstrap=false; if its machine is gone for good: once there is a leader, mokv member remove n3',
     ],
   ],
@@ -89,8 +90,8 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     },
     [
       'critical|there is no leader: nothing can be written|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2, n3|start n2, n3 on the data-dir of before, not on an older copy; if that is gone for good, stop a node that has its data, and there: mokv data recover',
-      'warning|n2, a voter, has lost its disk and does not vote|it started empty, and is 0 entries behind|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
-      'warning|n3, a voter, has lost its disk and does not vote|it started empty, and is 0 entries behind|once there is a leader, mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
+      'warning|n2, a voter, has lost its disk and does not vote|it started empty; a leader adds it again by itself if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
+      'warning|n3, a voter, has lost its disk and does not vote|it started empty; a leader adds it again by itself if it joins through gossip|once there is a leader, mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
     ],
   ],
   [
@@ -358,4 +359,18 @@ it('reminds of a node that is drained, which is not unhealthy', () => {
       },
     ],
   ]);
+});
+
+it('ignores the alarm behind once the node has caught up', () => {
+  const alarms = [{ kind: 'behind', message: 'it is behind' }];
+  const codesWith = (behind: boolean) =>
+    assess(viewOf({ nodes: { ...nodes, n2: node(2, { alarms, behind }) } })).problems.map(
+      ({ code }) => code,
+    );
+  expect([codesWith(true), codesWith(false)]).toEqual([['behind'], []]);
+});
+
+it('claims no failure tolerance when all voters answer, but elect no leader', () => {
+  const view = viewOf({ status: { ...status, role: 'candidate', leaderId: '', peers: [] } });
+  expect(toleranceText(assess(view))).toBe('3 voters, needs 2, failure tolerance unknown');
 });

@@ -20,11 +20,17 @@ export function quorumText(voters: number): string {
   return `${count(voters, 'voter')}, needs ${needed}, can lose ${can_lose}`;
 }
 
+/** Only a leader knows whether the voters reach each other. Without one, this client can only see that too few run. */
+export function isToleranceKnown(facts: Facts): boolean {
+  if (facts.status.role === 'leader') return true;
+  return !isLeaderOutOfReach(facts) && facts.quorum.failureTolerance < 0;
+}
+
 /** How many more failures the cluster survives now. */
 export function toleranceText(facts: Facts): string {
   const { voters, healthy, needed, failureTolerance } = facts.quorum;
-  if (isLeaderOutOfReach(facts))
-    return `${quorumText(voters)} when all are in contact, which is unknown`;
+  if (!isToleranceKnown(facts))
+    return `${count(voters, 'voter')}, needs ${needed}, failure tolerance unknown`;
   if (healthy === voters) return quorumText(voters);
   const tolerance = failureTolerance < 0 ? 'quorum lost' : `can lose ${failureTolerance} more`;
   return `${healthyVotersText(facts.quorum)}, needs ${needed}, ${tolerance}`;

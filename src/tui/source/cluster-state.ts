@@ -1,11 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { type Assessment, assess, causeOf } from '../../client/health/assess.ts';
-import {
-  bestStatus,
-  type ClusterView,
-  isLeaderOutOfReach,
-} from '../../client/health/cluster-view.ts';
+import { bestStatus, type ClusterView } from '../../client/health/cluster-view.ts';
 import type { ReportedMember } from '../../client/health/members.ts';
+import { isToleranceKnown } from '../../client/health/quorum.ts';
 import { describeState } from '../../client/health/states.ts';
 import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { EventRow } from '../lists/events.ts';
@@ -44,7 +41,7 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
   const leader = status.role === 'leader' ? status : undefined;
   const { leaderContactMs } = results.first.value;
   const members = view.members.toSorted(byName);
-  const isKnown = !isLeaderOutOfReach(view);
+  const isKnown = isToleranceKnown(view);
   return {
     atMs: nowMs,
     clusterId: status.clusterId,

@@ -103,7 +103,7 @@ export interface Quorum {
   readonly needed: number;
   /** How many healthy voters may still fail; negative without a quorum. */
   readonly canLose: number;
-  /** False while the leader is out of reach. `healthy` and `canLose` are then lower bounds. */
+  /** If false, no leader confirms `healthy` and `canLose`, so they are estimates. */
   readonly isKnown: boolean;
 }
 

@@ -170,6 +170,8 @@ const examplePeers: readonly PeerRow[] = [
   },
 ];
 
+const what = 'n3 does not answer';
+
 export const exampleCluster: ClusterState = {
   clusterId: '3fa9c1d27b40e865',
   atMs: exampleNowMs,
@@ -181,17 +183,8 @@ export const exampleCluster: ClusterState = {
   revision: 48_213,
   keys: 20_114,
   quorum: { voters: 3, healthy: 2, needed: 2, canLose: 0, isKnown: true },
-  findings: [
-    {
-      code: 'unreachable',
-      severity: 'warning',
-      subjects: ['n3'],
-      what: 'n3 does not answer',
-      evidence: '',
-      fix: '',
-    },
-  ],
-  alarms: ['n3 does not answer'],
+  findings: [{ code: 'unreachable', severity: 'warning', what, evidence: '', fix: '' }],
+  alarms: [what],
   nodes: exampleNodes,
   peers: examplePeers,
   heard: {

@@ -4,6 +4,8 @@ import { type Facts, type Findings, idsOf } from '../finding.ts';
 export function* alarmFindings({ nodes, members }: Facts): Findings {
   const all = [...nodes]
     .flatMap(([id, { alarms }]) => alarms.map((alarm) => ({ id, ...alarm })))
+    // An alarm outlasts its cause by a few seconds, so that it is logged only once.
+    .filter(({ id, kind }) => kind !== 'behind' || nodes.get(id)?.behind !== false)
     // Any other alarm may be the cause of `behind`.
     .sort((a, b) => Number(a.kind === 'behind') - Number(b.kind === 'behind'));
   for (const group of Map.groupBy(all, ({ message, remedy }) => `${message}\n${remedy}`).values()) {

@@ -72,8 +72,7 @@ function explainState(facts: Facts, member: ReportedMember): Details | undefined
       return {
         what: `${id}, a voter, has lost its disk and does not vote`,
         brief: 'started empty',
-        evidence: `it started empty, and is ${entries} behind`,
-        // The leader does the same by itself for an empty voter that is in the gossip pool.
+        evidence: 'it started empty; a leader adds it again by itself if it joins through gossip',
         fix: `${remove} -y && mokv member add ${id} ${member.announced_addr ?? addr}`,
       };
     case 'behind':
@@ -136,7 +135,7 @@ function* toleranceFindings(facts: Facts): Findings {
 }
 
 function leaderFinding(facts: Facts): Finding {
-  const { status, pool, quorum } = facts;
+  const { status, pool } = facts;
   if (status.servers.length === 0) {
     const others = pool?.members.filter(({ name }) => name !== status.nodeId).length ?? 0;
     return {
@@ -167,7 +166,7 @@ function leaderFinding(facts: Facts): Finding {
     severity: 'critical',
     what: 'there is no leader: nothing can be written',
     evidence: `term ${status.term}, ${votersText(facts)}`,
-    fix: quorum.failureTolerance >= 0 ? 'mokv wait --leader' : restoreQuorum(facts),
+    fix: restoreLeader(facts),
     check: 'leader',
   };
 }
@@ -182,8 +181,15 @@ function votersText(facts: Facts): string {
   return `${healthyVotersText(facts.quorum)}, ${facts.quorum.needed} needed${states.join('')}`;
 }
 
-/** Empty voters cannot elect a leader: only voters that still have their data can. */
-function restoreQuorum(facts: Facts): string {
+function restoreLeader(facts: Facts): string {
+  if (facts.quorum.failureTolerance >= 0) {
+    const cutOff = facts.members.filter(
+      ({ id, gossip }) => gossip === 'failed' && facts.nodes.has(id),
+    );
+    if (cutOff.length === 0) return 'mokv wait --leader';
+    return `check the network between the nodes: this client reaches ${idsOf(cutOff).join(', ')}, but ${facts.pool?.nodeId} does not`;
+  }
+  // Empty voters cannot elect a leader: only voters that still have their data can.
   const missing = unhealthyVoters(facts);
   const down = idsOf(missing.filter(({ state }) => state === 'unreachable'));
   const start =

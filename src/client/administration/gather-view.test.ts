@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { nodes, viewOf } from '../../../test/support/client/example-view.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { assess } from '../health/assess.ts';
+import { gatherView } from './gather-view.ts';
+
+const view = viewOf({ nodes: { ...nodes, n3: { nodeId: 'n3', notReadyReason: 'replaying' } } });
+const timeOut = () => Promise.reject(new MokvError('DEADLINE_EXCEEDED', 'no answer'));
+
+it.each([
+  ['relays its status', async (id: string) => view.nodes.get(id), 60_000, 'replaying'],
+  ['is too old to relay it', async () => undefined, 60_000, 'healthy'],
+  ['gets no answer either', timeOut, 60_000, 'unreachable'],
+  ['has too little time to get an answer', timeOut, 700, 'healthy'],
+])(
+  'judges a member that this client cannot reach, if the leader %s',
+  async (_, relayedStatus, timeoutMs, state) => {
+    const cluster = {
+      status: async () => view.status,
+      leaderStatus: timeOut,
+      statusAt: timeOut,
+      relayedStatus,
+    };
+    const gathered = await gatherView({ cluster, gossip: { members: timeOut } }, { timeoutMs });
+    expect(assess(gathered).members[2]).toMatchObject({ id: 'n3', state });
+  },
+);
