@@ -23,6 +23,10 @@ export interface MessageType<Shape, Message> {
   decode(reader: StrictReader): Message;
 }
 
+const serverStream = streaming({ responseStream: true });
+const clientStream = streaming({ requestStream: true });
+const bidiStream = streaming({ requestStream: true, responseStream: true });
+
 /** api.KV, the client API of mökv. */
 export const kvService = {
   get: method('/api.KV/Get', api.GetRequest, api.GetResponse),
@@ -238,28 +242,8 @@ export function method<RequestShape, Request, ResponseShape, Response>(
   };
 }
 
-function serverStream<RequestShape, Request, ResponseShape, Response>(
-  path: string,
-  request: MessageType<RequestShape, Request>,
-  response: MessageType<ResponseShape, Response>,
-): Method<RequestShape, Request, ResponseShape, Response> {
-  return { ...method(path, request, response), responseStream: true };
-}
-
-function clientStream<RequestShape, Request, ResponseShape, Response>(
-  path: string,
-  request: MessageType<RequestShape, Request>,
-  response: MessageType<ResponseShape, Response>,
-): Method<RequestShape, Request, ResponseShape, Response> {
-  return { ...method(path, request, response), requestStream: true };
-}
-
-function bidiStream<RequestShape, Request, ResponseShape, Response>(
-  path: string,
-  request: MessageType<RequestShape, Request>,
-  response: MessageType<ResponseShape, Response>,
-): Method<RequestShape, Request, ResponseShape, Response> {
-  return { ...method(path, request, response), requestStream: true, responseStream: true };
+function streaming(sides: { requestStream?: true; responseStream?: true }): typeof method {
+  return (path, request, response) => ({ ...method(path, request, response), ...sides });
 }
 
 function encode<Shape>(type: MessageType<Shape, unknown>, message: Shape): Buffer {

@@ -1,6 +1,7 @@
-import { createHash, type Hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { type FileHandle, open, stat } from 'node:fs/promises';
+import { type FileHandle, stat } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { fileErrorOf } from '../shared/files/file-error.ts';
 import { replaceFiles } from '../shared/files/replace-files.ts';
@@ -70,7 +71,7 @@ export async function* snapshotBytes(
   };
   for await (const { summary, data, digest } of parts) {
     if (summary) {
-      origin = originOf(summary);
+      origin = new mokv.v1.SnapshotSummary(summary);
       yield hashed(snapshotHead(origin));
     } else if (origin === undefined) {
       throw incomplete('it does not begin with its summary');
@@ -137,7 +138,7 @@ export async function readSnapshotFile(
   progress: (bytes: number) => void = () => undefined,
 ): Promise<SnapshotContents> {
   const { headBytes, origin, fileBytes } = await headOf(path);
-  const whole = createHash('sha256').update(await readHead(path, headBytes));
+  const whole = createHash('sha256').update(await buffer(readRange(path, 0, headBytes)));
   const ofData = createHash('sha256');
   const records = new RecordCounter(path);
   for await (const piece of dataOf(path, headBytes, fileBytes)) {
@@ -146,7 +147,8 @@ export async function readSnapshotFile(
     ofData.update(piece);
     records.push(piece);
   }
-  await checkDigest(path, whole, fileBytes);
+  const digest = await buffer(readRange(path, fileBytes - limits.digestBytes, fileBytes));
+  if (!whole.digest().equals(digest)) throw damaged(path, 'its bytes do not have its SHA-256');
   return { origin, fileBytes, ...records.finish(origin.keys), digest: ofData.digest() };
 }
 
@@ -161,13 +163,9 @@ async function* dataOf(
   headBytes: number,
   fileBytes: number,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const end = fileBytes - limits.digestBytes - 1;
-  if (end < headBytes) throw damaged(path, 'it ends early');
-  try {
-    yield* createReadStream(path, { start: headBytes, end, highWaterMark: limits.readBytes });
-  } catch (error) {
-    throw fileErrorOf(error, 'read', path);
-  }
+  const end = fileBytes - limits.digestBytes;
+  if (end <= headBytes) throw damaged(path, 'it ends early');
+  yield* readRange(path, headBytes, end);
 }
 
 async function headOf(path: string): Promise<{
@@ -175,7 +173,7 @@ async function headOf(path: string): Promise<{
   readonly origin: SnapshotOrigin;
   readonly fileBytes: number;
 }> {
-  const head = await readHead(path, limits.headBytesMax);
+  const head = await buffer(readRange(path, 0, limits.headBytesMax));
   checkMagic(head, path);
   const lineEnd = head.indexOf('\n', magic.length);
   if (lineEnd === -1) throw damaged(path, 'its summary has no end');
@@ -194,26 +192,15 @@ export function checkMagic(head: Buffer, name: string): void {
   });
 }
 
-async function readHead(path: string, bytes: number): Promise<Buffer> {
-  const chunks: Buffer[] = [];
+/** `end` is exclusive. */
+async function* readRange(path: string, start: number, end: number): AsyncGenerator<Uint8Array> {
+  // An explicit start of 0 would seek, which fails on a pipe.
+  const range = { start: start || undefined, end: end - 1 };
   try {
-    for await (const piece of createReadStream(path, { end: bytes - 1 })) chunks.push(piece);
+    yield* createReadStream(path, { ...range, highWaterMark: limits.readBytes });
   } catch (error) {
     throw fileErrorOf(error, 'read', path);
   }
-  return Buffer.concat(chunks);
-}
-
-async function checkDigest(path: string, whole: Hash, fileBytes: number): Promise<void> {
-  const file = await open(path);
-  try {
-    const digest = Buffer.alloc(limits.digestBytes);
-    await file.read(digest, 0, digest.length, fileBytes - digest.length);
-    if (whole.digest().equals(digest)) return;
-  } finally {
-    await file.close();
-  }
-  throw damaged(path, 'its bytes do not have its SHA-256');
 }
 
 /** Counts the records and checks each of them. */
@@ -290,19 +277,6 @@ class RecordCounter {
     const bytes = (version.key?.length ?? 0) + versionSuffixBytes + record.length;
     countItem(this.#size, bytes, 0, Boolean(version.dropAtMs));
   }
-}
-
-function originOf(summary: mokv.v1.ISnapshotSummary): SnapshotOrigin {
-  const { index = 0, term = 0, revision = 0, keys = 0, timeMs = 0 } = summary;
-  return {
-    index: index ?? 0,
-    term: term ?? 0,
-    revision: revision ?? 0,
-    keys: keys ?? 0,
-    timeMs: timeMs ?? 0,
-    nodeId: summary.nodeId ?? '',
-    version: summary.version ?? '',
-  };
 }
 
 function parseOrigin(path: string, line: string): SnapshotOrigin {

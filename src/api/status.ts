@@ -88,12 +88,7 @@ export function isAnswerOfMokv(error: EndedCall): boolean {
   return errorInfoOf(error.metadata) !== undefined;
 }
 
-interface KnownErrorInfo {
-  readonly code: ErrorCode;
-  readonly metadata: Readonly<Record<string, string>>;
-}
-
-function errorInfoOf(metadata: StatusMetadata): KnownErrorInfo | undefined {
+function errorInfoOf(metadata: StatusMetadata): Pick<MokvError, 'code' | 'metadata'> | undefined {
   const [bytes] = metadata.get(statusDetails.key);
   if (!Buffer.isBuffer(bytes)) return undefined;
   try {

@@ -114,19 +114,6 @@ export async function issueCertificate(
   return issueFor(await generateKeys(), authority, issue);
 }
 
-/** Issues a certificate with the subject, names and purposes of another one, and with a new key. */
-export function reissueCertificate(
-  authority: Authority,
-  old: X509Certificate,
-  dates: Pick<Issue, 'validityMs' | 'now'>,
-): Promise<KeyedCertificate> {
-  return issueCertificate(authority, {
-    subject: old,
-    role: { type: 'like', der: old.raw },
-    ...dates,
-  });
-}
-
 async function issueFor(
   pair: webcrypto.CryptoKeyPair,
   authority: Authority,

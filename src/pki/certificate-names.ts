@@ -34,10 +34,8 @@ export function nodeIdOfPeerUri(uri: string): string | undefined {
  */
 export function nodeIdOfCertificate(certificate: X509Certificate): string | undefined {
   const names = parseSubjectAltNames(certificate.subjectAltName ?? '');
-  const nodes = names.flatMap(({ type, value }) =>
-    type === 'uri' ? [nodeIdOfPeerUri(value)] : [],
-  );
-  const named = nodes.filter((node) => node !== undefined);
+  const uris = names.filter(({ type }) => type === 'uri');
+  const named = uris.flatMap(({ value }) => nodeIdOfPeerUri(value) ?? []);
   return named.length === 1 ? named[0] : undefined;
 }
 

@@ -2,10 +2,10 @@ import type { X509Certificate } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
-import { fileErrorOf } from '../shared/files/file-error.ts';
+import { failedTo } from '../shared/files/file-error.ts';
 import { isPrivateKey } from '../shared/formats/pem.ts';
 import { notAfterOf, notBeforeOf, validityOf } from '../shared/net/certificate-validity.ts';
-import { backdateMs, type LoadedAuthority, reissueCertificate } from './authority.ts';
+import { backdateMs, issueCertificate, type LoadedAuthority } from './authority.ts';
 import { issuerOf } from './certificate-chain.ts';
 import {
   blocksOfFile,
@@ -78,7 +78,8 @@ async function renew(
   authority: LoadedAuthority,
   { validityMs = lifetimeOf(certificate, issuer), now }: RenewalRequest,
 ): Promise<Date> {
-  const issued = await reissueCertificate(authority, certificate, { validityMs, now });
+  const role = { type: 'like', der: certificate.raw } as const;
+  const issued = await issueCertificate(authority, { subject: certificate, role, validityMs, now });
   const chain = issuer?.raw.equals(authority.certificate.raw) ? intermediates.join('') : '';
   const pair = { ...issued, certificatePem: issued.certificatePem + chain };
   await writeKeyedCertificate(placeOf(path), pair, 'replace');
@@ -168,9 +169,7 @@ function placeOf(path: string) {
 async function certificateFilesIn(directory: string): Promise<string[]> {
   const paths: string[] = [];
   for (const folder of [directory, ...(await nodeFolders(directory))]) {
-    const names = await readdir(folder).catch((error: unknown) => {
-      throw fileErrorOf(error, 'read', folder);
-    });
+    const names = await readdir(folder).catch(failedTo('read', folder));
     for (const name of names.filter((one) => /(?<!-key)\.pem$/.test(one)).sort()) {
       const path = join(folder, name);
       const blocks = await blocksOfFile(path);

@@ -1,9 +1,13 @@
 import { rm } from 'node:fs/promises';
-import { basename } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { createAuthority } from './authority.ts';
 import { isSameAuthority } from './certificate-chain.ts';
-import { readAuthority, readBytes, writeKeyedCertificate } from './certificate-files.ts';
+import {
+  authorityBase,
+  readAuthority,
+  readBytes,
+  writeKeyedCertificate,
+} from './certificate-files.ts';
 import {
   authorityPaths,
   keyOwnerOf,
@@ -114,11 +118,7 @@ function publishAuthorities(
   directory: string,
   authorities: readonly Rotation['old'][],
 ): Promise<string[]> {
-  return publishFile(
-    directory,
-    basename(authorityPaths(directory).certificate),
-    authorities.join(''),
-  );
+  return publishFile(directory, `${authorityBase}.pem`, authorities.join(''));
 }
 
 async function copyKey(from: string, path: string): Promise<void> {

@@ -1,7 +1,7 @@
 import type { Stats } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { MokvError } from '../shared/errors.ts';
+import { MokvError, withHint } from '../shared/errors.ts';
 import { readSmallFile } from '../shared/files/small-file.ts';
 
 /** Who reads a file. */
@@ -70,7 +70,7 @@ async function explainDenial(error: unknown, path: string, reader: Reader): Prom
     stats === undefined
       ? `user ${reader.uid} may not enter a directory above it; this shows which: namei -l ${path}`
       : denialHint(await keyFileOf(path, stats), reader);
-  throw new MokvError(error.code, error.message, { hint, cause: error.cause });
+  throw withHint(error, hint);
 }
 
 /** What lets the reader in, and nobody else. */

@@ -101,3 +101,8 @@ export function withoutStack(code: ErrorCode, message: string, details?: ErrorDe
 export function ignoreMokvError(error: unknown): undefined {
   if (!(error instanceof MokvError)) throw error;
 }
+
+/** A copy of the error with another hint. It keeps the original cause, so that its errno code can still be read. */
+export function withHint({ code, message, metadata, cause }: MokvError, hint: string): MokvError {
+  return new MokvError(code, message, { hint, metadata, cause });
+}

@@ -42,20 +42,16 @@ export async function connectionFailure(
     : explain(await tryTls(endpoint, security), endpoint, security);
 }
 
-async function explainPlain(
-  answer: PlainOutcome,
-  endpoint: HostPort,
-): Promise<MokvError | undefined> {
+async function explainPlain(answer: Outcome, endpoint: HostPort): Promise<MokvError | undefined> {
   const where = formatHostPort(endpoint);
   switch (answer.type) {
     case 'failed':
       return networkError(answer.error, where);
-    case 'http2':
-      return undefined;
     case 'silent':
       return noAnswer(where);
     case 'closed':
-    case 'other':
+    case 'answered':
+      if (isHttp2(answer)) return undefined;
       if (await speaksTls(endpoint)) {
         const hint = `leave out ${optionNames.plainText}, and name your certificates`;
         return incompatibleError(where, 'it requires TLS', hint);
@@ -66,46 +62,48 @@ async function explainPlain(
   }
 }
 
-interface TlsFailure {
-  readonly type: 'failed';
-  readonly error: NodeJS.ErrnoException;
-  /** The certificate of the server, if the handshake came that far. */
-  readonly shown: Partial<PeerCertificate>;
-}
+type Outcome =
+  | { readonly type: 'failed'; readonly error: NodeJS.ErrnoException }
+  | { readonly type: 'answered'; readonly bytes: Buffer | undefined }
+  | { readonly type: 'closed' | 'silent' };
 
-type TlsOutcome =
-  | TlsFailure
-  | { readonly type: 'closed'; readonly afterHandshake: boolean }
-  | { readonly type: 'silent' }
-  | { readonly type: 'answered' };
-
-function tryTls(endpoint: HostPort, credentials: TlsSecurity): Promise<TlsOutcome> {
+/** Waits for `event`, or for whatever prevents it, and then closes the socket. */
+function probe(socket: Socket, event: 'data' | 'secureConnect'): Promise<Outcome> {
   return new Promise((resolve) => {
-    let secured = false;
-    let shown: TlsFailure['shown'] = {};
-    const socket: TLSSocket = connectTls(tlsOptions(endpoint, credentials));
-    const finish = (outcome: TlsOutcome): void => {
+    const finish = (outcome: Outcome): void => {
       socket.destroy();
       resolve(outcome);
     };
     socket.setTimeout(limits.diagnosisMs, () => finish({ type: 'silent' }));
-    // Node closes the socket when it refuses a certificate, and the certificate can no longer be read then.
-    socket.prependOnceListener('secure', () => {
-      shown = socket.getPeerCertificate();
-    });
-    socket.once('secureConnect', () => {
-      secured = true;
-    });
-    socket.once('data', () => finish({ type: 'answered' }));
-    socket.once('close', () => finish({ type: 'closed', afterHandshake: secured }));
-    // In TLS 1.3 a server refuses a client certificate after the client has finished its handshake.
+    socket.once(event, (bytes?: Buffer) => finish({ type: 'answered', bytes }));
+    socket.once('close', () => finish({ type: 'closed' }));
     socket.on('error', (error: NodeJS.ErrnoException) => {
-      const reset = error.code === 'ECONNRESET' || error.code === 'EPIPE';
-      finish(
-        reset ? { type: 'closed', afterHandshake: secured } : { type: 'failed', error, shown },
-      );
+      const isReset = error.code === 'ECONNRESET' || error.code === 'EPIPE';
+      finish(isReset ? { type: 'closed' } : { type: 'failed', error });
     });
   });
+}
+
+type TlsOutcome = Outcome & {
+  readonly afterHandshake: boolean;
+  /** The certificate of the server, if the handshake came that far. */
+  readonly shown: Partial<PeerCertificate>;
+};
+
+async function tryTls(endpoint: HostPort, credentials: TlsSecurity): Promise<TlsOutcome> {
+  let afterHandshake = false;
+  let shown: TlsOutcome['shown'] = {};
+  const socket: TLSSocket = connectTls(tlsOptions(endpoint, credentials));
+  // Node closes the socket when it refuses a certificate, and the certificate can no longer be read then.
+  socket.prependOnceListener('secure', () => {
+    shown = socket.getPeerCertificate();
+  });
+  socket.once('secureConnect', () => {
+    afterHandshake = true;
+  });
+  // In TLS 1.3 a server refuses a client certificate after the client has finished its handshake.
+  const outcome = await probe(socket, 'data');
+  return { ...outcome, afterHandshake, shown };
 }
 
 async function explain(
@@ -114,7 +112,7 @@ async function explain(
   credentials: TlsSecurity,
 ): Promise<MokvError | undefined> {
   const where = formatHostPort(endpoint);
-  if (mayLackTls(outcome) && (await tryPlainText(endpoint)).type === 'http2') {
+  if (mayLackTls(outcome) && isHttp2(await tryPlainText(endpoint))) {
     const hint = `if that is meant to be, give ${optionNames.plainText}`;
     return incompatibleError(where, 'it runs without TLS', hint);
   }
@@ -141,7 +139,7 @@ function mayLackTls(outcome: TlsOutcome): boolean {
 }
 
 function explainError(
-  { error, shown }: TlsFailure,
+  { error, shown }: Extract<TlsOutcome, { type: 'failed' }>,
   where: string,
   credentials: TlsSecurity,
 ): MokvError {
@@ -267,47 +265,21 @@ const http2Preface = Buffer.concat([
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
 ]);
 
-type PlainOutcome =
-  | { readonly type: 'failed'; readonly error: NodeJS.ErrnoException }
-  | { readonly type: 'http2' | 'other' | 'closed' | 'silent' };
-
 /** How a server answers to HTTP/2 in plain text. */
-function tryPlainText(endpoint: HostPort): Promise<PlainOutcome> {
-  return new Promise((resolve) => {
-    const socket = connect({ ...endpoint, noDelay: true });
-    const finish = (answer: PlainOutcome): void => {
-      socket.destroy();
-      resolve(answer);
-    };
-    socket.setTimeout(limits.diagnosisMs, () => finish({ type: 'silent' }));
-    socket.once('connect', () => socket.write(http2Preface));
-    socket.once('data', (bytes) => finish({ type: isSettings(bytes) ? 'http2' : 'other' }));
-    socket.once('close', () => finish({ type: 'closed' }));
-    socket.on('error', (error: NodeJS.ErrnoException) => {
-      const isReset = error.code === 'ECONNRESET' || error.code === 'EPIPE';
-      finish(isReset ? { type: 'closed' } : { type: 'failed', error });
-    });
-  });
+function tryPlainText(endpoint: HostPort): Promise<Outcome> {
+  const socket = connect({ ...endpoint, noDelay: true });
+  socket.once('connect', () => socket.write(http2Preface));
+  return probe(socket, 'data');
 }
 
 /** Whether a server answers a TLS client that has no certificate and accepts any. */
-function speaksTls({ host, port }: HostPort): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket: Socket = connectTls({ host, port, rejectUnauthorized: false });
-    const finish = (answer: boolean): void => {
-      socket.destroy();
-      resolve(answer);
-    };
-    socket.setTimeout(limits.diagnosisMs, () => finish(false));
-    socket.once('secureConnect', () => finish(true));
-    socket.once('close', () => finish(false));
-    socket.on('error', (error: NodeJS.ErrnoException) => {
-      finish(error.code?.startsWith('ERR_SSL_') === true && error.code.includes('ALERT'));
-    });
-  });
+async function speaksTls({ host, port }: HostPort): Promise<boolean> {
+  const socket = connectTls({ host, port, rejectUnauthorized: false });
+  const answer = await probe(socket, 'secureConnect');
+  return answer.type === 'failed' ? isAlert(answer.error.code ?? '') : answer.type === 'answered';
 }
 
 /** Every HTTP/2 server begins with a SETTINGS frame, whose header has the type 4. */
-function isSettings(bytes: Buffer): boolean {
-  return bytes[0] === 0 && bytes[3] === 4;
+function isHttp2(answer: Outcome): boolean {
+  return answer.type === 'answered' && answer.bytes?.[0] === 0 && answer.bytes[3] === 4;
 }

@@ -9,7 +9,7 @@ import {
   type SecureContext,
 } from 'node:tls';
 import { anyServerName } from '../../shared/cluster/names.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { MokvError, withHint } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFileSync } from '../../shared/files/small-file.ts';
 import {
@@ -20,7 +20,7 @@ import {
   tlsPemsOf,
 } from '../../shared/formats/pem.ts';
 import { decodeText } from '../../shared/formats/text.ts';
-import { timeDefectOf } from '../../shared/net/certificate-validity.ts';
+import { commonNameOf, timeDefectOf } from '../../shared/net/certificate-validity.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import { trustedPemOf } from '../../shared/net/trusted-authorities.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -87,7 +87,7 @@ export async function readSecurity(connection: ResolvedConnection): Promise<Clie
     return credentialsOf({ ca: of(cacert), cert: of(cert), key: of(key) }, files, serverName.value);
   } catch (error) {
     const isDefault = [cacert, cert, key].every(({ source }) => source === 'default');
-    throw isDefault && isMissingFile(error) ? noCredentials(error as MokvError, connection) : error;
+    throw isDefault && isMissingFile(error) ? noCredentials(error, connection) : error;
   }
 }
 
@@ -258,11 +258,7 @@ function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
 function mayFollow(old: X509Certificate, next: X509Certificate): boolean {
   if (wrongTimeOf(next) !== undefined && wrongTimeOf(old) === undefined) return false;
   // Request ids belong to a user: a write that is repeated as another one would be applied twice.
-  return userOf(next) === userOf(old);
-}
-
-function userOf({ subject }: X509Certificate): string | undefined {
-  return /^CN=(.*)$/m.exec(subject)?.[1];
+  return commonNameOf(next) === commonNameOf(old);
 }
 
 function wrongTimeOf(certificate: X509Certificate): string | undefined {
@@ -322,10 +318,6 @@ function readBytes(file: string, hint: string): Buffer {
   } catch (error) {
     throw error instanceof MokvError && error.code === 'CONFIG' ? withHint(error, hint) : error;
   }
-}
-
-function withHint({ code, message, cause }: MokvError, hint: string): MokvError {
-  return new MokvError(code, message, { hint, cause });
 }
 
 /**

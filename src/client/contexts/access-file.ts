@@ -1,9 +1,10 @@
-import { createHash } from 'node:crypto';
 import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import { isUserName } from '../../shared/cluster/names.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { isPlainObject } from '../../shared/formats/check-fields.ts';
+import { jsonOrNothing } from '../../shared/formats/json.ts';
 import { isHost, parseHostPort } from '../../shared/net/host-port.ts';
+import { sha256Of } from '../../shared/sha256.ts';
 import { accessPrefix } from '../../shared/text/secret-text.ts';
 
 /**
@@ -43,21 +44,15 @@ export function parseAccess(text: string, name: string): Access {
   if (second !== undefined) throw wrong('holds several access files', 'give one at a time');
   if (/^[2-9]\./.test(first)) throw wrong('is of a later release of mokv', 'upgrade this one');
   const [, body = '', checksum] = /^1\.([\w-]+)\.([0-9a-f]{8})/.exec(first) ?? [];
-  const access = checksum === checksumOf(body) ? decoded(body) : undefined;
+  const json = Buffer.from(body, 'base64url').toString();
+  // A JSON syntax error would quote the secret.
+  const access = checksum === checksumOf(body) ? jsonOrNothing(json) : undefined;
   if (isAccess(access)) return access;
   throw wrong('is cut off or damaged', 'copy all of it again, or ask for a new one');
 }
 
 function checksumOf(body: string): string {
-  return createHash('sha256').update(body).digest('hex').slice(0, 8);
-}
-
-function decoded(body: string): unknown {
-  try {
-    return JSON.parse(Buffer.from(body, 'base64url').toString());
-  } catch {
-    return undefined; // The error would quote the text.
-  }
+  return sha256Of(body).slice(0, 8);
 }
 
 function isAccess(value: unknown): value is Access {

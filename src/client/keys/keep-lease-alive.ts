@@ -1,13 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { CallOptions } from '../kv-api.ts';
 
 /** How often a lease is renewed within its time to live. */
 const keepsPerTtl = 3;
 
 /** Renews the lease; resolves with its time to live in milliseconds. */
-export type KeepLease = (call: {
-  readonly deadline?: number;
-  readonly signal: AbortSignal;
-}) => Promise<number>;
+export type KeepLease = (call: CallOptions) => Promise<number>;
 
 /**
  * Renews a lease until the signal aborts, then resolves. Rejects with NOT_FOUND when the lease has ended, or with the
@@ -18,7 +16,7 @@ export async function keepLeaseAlive(keep: KeepLease, signal: AbortSignal): Prom
   try {
     for (;;) {
       const sentAt = Date.now();
-      const ttlMs = await keep(deadline === undefined ? { signal } : { deadline, signal });
+      const ttlMs = await keep({ deadline, signal });
       deadline = sentAt + ttlMs;
       // The interval includes the renewal itself, which takes seconds on a slow disk.
       await delay(Math.max(sentAt + ttlMs / keepsPerTtl - Date.now(), 0), undefined, { signal });

@@ -92,7 +92,11 @@ export function touchRequest(
   ttlMs: number,
   { condition }: { readonly condition?: Condition<Bytes> | undefined },
 ): mokv.v1.ITouchRequest {
-  return { key, ttlMs: wireNumber(ttlMs), ...conditionField(condition) };
+  return {
+    key,
+    ttlMs: wireNumber(ttlMs),
+    ...(condition && { condition: conditionMessage(condition) }),
+  };
 }
 
 export function rangeField({ prefix, start, end }: KeyRange): mokv.v1.IKeyRange {
@@ -173,24 +177,10 @@ export function watchRequest(
 }
 
 function compareMessage({ key, relation, target }: Compare<Bytes>): mokv.v1.ICompare {
-  return { key, relation: relations[relation], ...targetField(target) };
-}
-
-function targetField(target: Compare<Bytes>['target']): mokv.v1.ICompare {
-  switch (target.type) {
-    case 'modRevision':
-      return { modRevision: target.number };
-    case 'createRevision':
-      return { createRevision: target.number };
-    case 'version':
-      return { version: target.number };
-    case 'value':
-      return { value: bytesOf(target.value) };
-  }
-}
-
-function conditionField(condition: Condition<Bytes> | undefined): { condition?: api.ICondition } {
-  return condition === undefined ? {} : { condition: conditionMessage(condition) };
+  const compare: mokv.v1.ICompare = { key, relation: relations[relation] };
+  if (target.type === 'value') compare.value = bytesOf(target.value);
+  else compare[target.type] = target.number;
+  return compare;
 }
 
 function conditionMessage(condition: Condition<Bytes>): api.ICondition {
@@ -350,13 +340,8 @@ export function leaseOf(lease: mokv.v1.ILease): LeaseInfo {
 }
 
 export function sessionOf(session: mokv.v1.ISession): SessionInfo {
-  return {
-    user: session.user ?? '',
-    client: session.client ?? '',
-    lastSequence: session.lastSequence ?? 0,
-    answers: session.answers ?? 0,
-    idleMs: session.idleMs ?? 0,
-  };
+  const { user, client, lastSequence, answers, idleMs } = new mokv.v1.Session(session);
+  return { user, client, lastSequence, answers, idleMs };
 }
 
 function previousOf(previous: api.IItem | null | undefined): Item | undefined {
@@ -392,8 +377,8 @@ function withFields(
 }
 
 export function eventOf({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchEvent {
-  const before = previous ? itemOf(previous) : undefined;
-  const { key = '', modRevision = 0 } = item ?? {};
+  const before = previousOf(previous);
+  const { key, modRevision } = item ?? {};
   if (type === mokv.v1.WatchEvent.Type.DELETE) {
     return {
       type: 'delete',

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { backoffMs } from '../../shared/async/backoff.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { checkedOptions, checkKey } from '../check-arguments.ts';
@@ -214,12 +214,8 @@ function keepLease(client: KvClient, id: number): KeptLease {
 async function revokeLease(client: KvClient, { id, keeping, lost }: KeptLease): Promise<void> {
   keeping.abort();
   if (lost.aborted) return;
-  try {
-    await client.revokeLease(id, { deadline: Date.now() + limits.releaseMs });
-  } catch (error) {
-    // The lease then ends when its time is over, as it does when this process dies.
-    if (!(error instanceof MokvError)) throw error;
-  }
+  // If this fails, the lease expires, as it does when this process dies.
+  await client.revokeLease(id, { timeoutMs: limits.releaseMs }).catch(ignoreMokvError);
 }
 
 /** Aborts after `ms`, or never if no timer can wait so long. Returns a function that stops the timer. */

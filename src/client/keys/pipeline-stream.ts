@@ -8,9 +8,15 @@ import { FailedCall } from '../connection/call-status.ts';
 import { isRefusedForCluster } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { OpenCall } from '../connection/open-call.ts';
-import { canResume, errorOfCall, readErrorOf, writeFailureOf } from '../routing/call-errors.ts';
+import {
+  canResume,
+  errorOfCall,
+  readErrorOf,
+  unknownOutcome,
+  writeFailureOf,
+} from '../routing/call-errors.ts';
 import type { KeyQueue } from './key-queue.ts';
-import { type PipelinedJob, unknownOutcome } from './pipelined-job.ts';
+import type { PipelinedJob } from './pipelined-job.ts';
 import type { Writes } from './writes.ts';
 
 const limits = {

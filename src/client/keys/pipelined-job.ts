@@ -1,8 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { MokvError } from '../../shared/errors.ts';
+import type { MokvError } from '../../shared/errors.ts';
 import { deadlineOf } from '../connection/call-limits.ts';
 import type { RequestId, RequestOptions } from '../kv-api.ts';
-import { writeHint } from '../routing/call-errors.ts';
+import { unknownOutcome } from '../routing/call-errors.ts';
 import type { QueuedJob } from './key-queue.ts';
 import { withRequestId } from './kv-messages.ts';
 import type { SentWrite, Writes } from './writes.ts';
@@ -112,12 +112,6 @@ export class PipelinedJob implements SentWrite, QueuedJob {
     this.#stopWaiting?.();
     return true;
   }
-}
-
-export function unknownOutcome(reason: string): MokvError {
-  return new MokvError('OUTCOME_UNKNOWN', `${reason}; the write may have been applied`, {
-    hint: writeHint,
-  });
 }
 
 /** A set of jobs. Unlike a Set, it makes no garbage when one is added and deleted. */

@@ -1,6 +1,6 @@
 import { errorOfStatus, isAnswerOfMokv, statusCodes as status } from '../../api/status.ts';
 import { absentMember, isVerdict } from '../../shared/cluster/leader-errors.ts';
-import { type ErrorCode, MokvError } from '../../shared/errors.ts';
+import { type ErrorCode, type ErrorDetails, MokvError } from '../../shared/errors.ts';
 import { FailedCall } from '../connection/call-status.ts';
 import { isOfOtherCluster } from '../connection/cluster-pin.ts';
 import type { CallOptions } from '../kv-api.ts';
@@ -35,8 +35,7 @@ export function readErrorOf(error: FailedCall): MokvError {
   });
 }
 
-export const writeHint =
-  'read the key before you write it again: somebody else may have written it since';
+const writeHint = 'read the key before you write it again: somebody else may have written it since';
 
 /** The error of a write that may have been sent: OUTCOME_UNKNOWN unless the failure proves that nothing was applied. */
 export function writeErrorOf(error: FailedCall): MokvError {
@@ -56,12 +55,12 @@ export function writeFailureOf(failure: MokvError): MokvError {
   if (provesNothingApplied(failure.code, 'answer') || failure.code === 'OUTCOME_UNKNOWN') {
     return failure;
   }
-  const { message, metadata } = failure;
-  return new MokvError('OUTCOME_UNKNOWN', `${message}; the write may have been applied`, {
-    hint: writeHint,
-    metadata,
-    cause: failure,
-  });
+  return unknownOutcome(failure.message, { metadata: failure.metadata, cause: failure });
+}
+
+export function unknownOutcome(reason: string, details?: ErrorDetails): MokvError {
+  const message = `${reason}; the write may have been applied`;
+  return new MokvError('OUTCOME_UNKNOWN', message, { hint: writeHint, ...details });
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { MokvError } from '../../shared/errors.ts';
 import type { FailedCall } from '../connection/call-status.ts';
-import type { Consistency } from '../kv-api.ts';
+import type { ReadOptions } from '../kv-api.ts';
 import {
   changeErrorOf,
   importErrorOf,
@@ -49,10 +49,6 @@ export const callKinds = {
   subjectChange: { prefers: 'leader', repeat: 'never', errorOf: subjectErrorOf },
 } as const satisfies Record<string, CallKind>;
 
-export function readKind({
-  consistency,
-}: {
-  readonly consistency?: Consistency | undefined;
-}): CallKind {
+export function readKind({ consistency }: Pick<ReadOptions, 'consistency'>): CallKind {
   return consistency === 'stale' ? callKinds.staleRead : callKinds.read;
 }

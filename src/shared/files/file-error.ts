@@ -36,6 +36,13 @@ export function errnoCodeOf(error: unknown): string | undefined {
 }
 
 /** Whether an error of `fileErrorOf` says that there is no such file. */
-export function isMissingFile(error: unknown): boolean {
+export function isMissingFile(error: unknown): error is MokvError {
   return error instanceof MokvError && errnoCodeOf(error.cause) === 'ENOENT';
+}
+
+/** For `catch`: throws the result of `fileErrorOf`. */
+export function failedTo(action: string, path: string): (error: unknown) => never {
+  return (error) => {
+    throw fileErrorOf(error, action, path);
+  };
 }

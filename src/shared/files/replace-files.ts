@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, link, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { errnoCodeOf, fileErrorOf } from './file-error.ts';
+import { errnoCodeOf, failedTo, fileErrorOf } from './file-error.ts';
 
 export const privateMode = 0o600;
 
@@ -33,11 +33,13 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
     for (const file of files) {
       const temporary = temporaryOf(file);
       unfinished.set(temporary, file);
-      await write(temporary, file).catch(failing(file.path));
+      await write(temporary, file).catch(failedTo('write', file.path));
     }
     for (const [temporary, { path, ifPresent }] of unfinished) {
       // A hard link never replaces an existing file, and leaves the temporary name.
-      await (ifPresent === 'refuse' ? link : rename)(temporary, path).catch(failing(path));
+      await (ifPresent === 'refuse' ? link : rename)(temporary, path).catch(
+        failedTo('write', path),
+      );
       if (ifPresent !== 'refuse') unfinished.delete(temporary);
     }
   } finally {
@@ -66,12 +68,6 @@ async function write(temporary: string, file: Replacement): Promise<void> {
   } finally {
     await handle.close();
   }
-}
-
-function failing(path: string): (error: unknown) => never {
-  return (error) => {
-    throw fileErrorOf(error, 'write', path);
-  };
 }
 
 /** Makes the bytes of a file, or the names in a directory, survive a power failure. */

@@ -83,3 +83,7 @@ export function isVerificationError(code: string): boolean {
     code,
   );
 }
+
+export function commonNameOf({ subject }: X509Certificate): string | undefined {
+  return /^CN=(.*)$/m.exec(subject)?.[1];
+}
