@@ -71,6 +71,13 @@ const refusals: readonly Refusal[] = [
     blames: 'acl-policy-file',
     says: 'nobody could do anything\nhint: the policy that was last in force is in',
   },
+  {
+    // The model's path starts with the policy's.
+    keys: { 'acl-model-file': 'policy.csv.model', 'acl-policy-file': 'policy.csv' },
+    spoil: writing('policy.csv.model', ''),
+    blames: 'acl-model-file',
+    says: 'is missing\nhint: start from the model.conf',
+  },
   { keys: { 'tls-crl-file': 'ca.pem' }, blames: 'tls-crl-file', says: 'holds no revocation list' },
   { keys: { 'audit-file': 'no/audit.log' }, blames: 'audit-file', says: 'no such file' },
   { keys: { 'backup-dir': 'ca.pem/backups' }, blames: 'backup-dir', says: 'is not a directory' },

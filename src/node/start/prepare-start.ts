@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { refuseWrongFile } from '../audit/open-audit.ts';
 import { blame } from '../config/blame.ts';
@@ -12,7 +12,8 @@ import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
 import { advertisedEndpoint } from '../gossip/addresses.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { policyCopyIn, readRules } from '../server/access/rule-files.ts';
+import { parseAclModel } from '../server/access/acl-model.ts';
+import { policyCopyIn, readRules, readText } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';
 import { refuseForeignData } from '../storage/node-file.ts';
@@ -84,7 +85,8 @@ async function checkFiles(
   await check(pairKeys, checkCertificates(config, log));
   await check(['gossip-key-file'], checkGossipKey(config));
   if (security === undefined) return;
-  await check(['acl-model-file', 'acl-policy-file'], checkRules(security, config.dataDir));
+  await check(['acl-model-file'], checkModel(security.acl.modelFile));
+  await check(['acl-policy-file'], checkPolicy(security, config.dataDir));
   await check(['tls-crl-file'], checkRevocations(security, missing));
 }
 
@@ -103,19 +105,21 @@ function withClusterHint(error: unknown, config: NodeConfig): unknown {
   const making = founders.includes(nodeName)
     ? `on one machine, 'mokv cert node ${founders.join(' ')}' makes a folder for each founder`
     : `where the key of the cluster's CA is, 'mokv cert node ${nodeName}' makes a folder`;
-  return new MokvError(error.code, error.message, {
-    hint: `${making}: this node needs ~/.mokv/nodes/${nodeName} from there as its cert-dir`,
-    cause: error.cause,
-  });
+  const hint = `${making}: this node needs ~/.mokv/nodes/${nodeName} from there as its cert-dir`;
+  return withHint(error, hint);
 }
 
-async function checkRules({ acl }: NodeSecurity, dataDir: string): Promise<void> {
+async function checkModel(file: string): Promise<void> {
+  parseAclModel(await readText(file), file);
+}
+
+/** Runs after `checkModel`, so any error concerns the policy. */
+async function checkPolicy({ acl }: NodeSecurity, dataDir: string): Promise<void> {
   await readRules(acl).catch(async (error: unknown) => {
     const copy = policyCopyIn(dataDir);
-    const isOfPolicy = error instanceof MokvError && error.message.includes(acl.policyFile);
-    if (!isOfPolicy || !(await exists(copy))) throw error;
+    if (!(error instanceof MokvError) || !(await exists(copy))) throw error;
     const hints = [`the policy that was last in force is in ${copy}`, error.hint ?? []].flat();
-    throw new MokvError(error.code, error.message, { hint: hints.join('; '), cause: error.cause });
+    throw withHint(error, hints.join('; '));
   });
 }
 
