@@ -6,7 +6,7 @@ import {
   snapshotBytes,
   writeSnapshotFile,
 } from '../../api/snapshot-file.ts';
-import { fileErrorOf } from '../../shared/files/file-error.ts';
+import { failedTo } from '../../shared/files/file-error.ts';
 import { onSpareThread } from '../runtime/spare-threads.ts';
 import type { Reserve } from '../storage/reserve.ts';
 
@@ -83,9 +83,9 @@ export class BackupDirectory {
   }
 
   async #list(): Promise<Found[]> {
-    const names = await onSpareThread(() => readdir(this.#path)).catch((error: unknown) => {
-      throw fileErrorOf(error, 'read', this.#path);
-    });
+    const names = await onSpareThread(() => readdir(this.#path)).catch(
+      failedTo('read', this.#path),
+    );
     return names.flatMap((name) => {
       const [, series, index, node = '', part] = namePattern.exec(name) ?? [];
       if (series !== this.#series) return [];
@@ -97,9 +97,7 @@ export class BackupDirectory {
     for (const { name } of files) {
       const path = join(this.#path, name);
       // In a shared directory another node may have been faster.
-      await onSpareThread(() => rm(path, { force: true })).catch((error: unknown) => {
-        throw fileErrorOf(error, 'remove', path);
-      });
+      await onSpareThread(() => rm(path, { force: true })).catch(failedTo('remove', path));
     }
   }
 }

@@ -8,8 +8,8 @@ import {
   mayServe,
 } from '../../pki/inspect-certificate.ts';
 import { anyServerName } from '../../shared/cluster/names.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { MokvError, withHint } from '../../shared/errors.ts';
+import { isMissingFile } from '../../shared/files/file-error.ts';
 import {
   endsSoon,
   notAfterOf,
@@ -93,11 +93,11 @@ function warningsOf(content: TlsContent, now: Date): string[] {
 
 /** A configuration without TLS files means plain text to mökv, and the default files to mokv. */
 function explainMissing(error: unknown): never {
-  if (!(error instanceof MokvError) || errnoCodeOf(error.cause) !== 'ENOENT') throw error;
-  throw new MokvError(error.code, error.message, {
-    hint: "'mokv cert init' makes the files of a first node; --insecure runs without TLS and access rules, as mökv does without certificates",
-    cause: error.cause,
-  });
+  if (!isMissingFile(error)) throw error;
+  throw withHint(
+    error,
+    "'mokv cert init' makes the files of a first node; --insecure runs without TLS and access rules, as mökv does without certificates",
+  );
 }
 
 interface Pair {

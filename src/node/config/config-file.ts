@@ -1,7 +1,7 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, visit } from 'yaml';
 import { MokvError } from '../../shared/errors.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
-import { decodeText } from '../../shared/formats/text.ts';
+import { decodeText, type TextPlace } from '../../shared/formats/text.ts';
 import { parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
@@ -52,10 +52,8 @@ export function parseConfigText(text: string, path: string): readonly ConfigEntr
   return entries;
 }
 
-interface Place {
+interface Place extends TextPlace {
   readonly path: string;
-  readonly line: number;
-  readonly col: number;
 }
 
 type PlaceOf = (offset: number | undefined) => Place;

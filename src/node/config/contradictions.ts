@@ -1,7 +1,8 @@
 import { MokvError } from '../../shared/errors.ts';
+import { type HostPort, isEveryAddress } from '../../shared/net/host-port.ts';
 import { type ConfigKeyName, securityKeys } from './config-keys.ts';
 import { type ConfigSources, describeSource, lineOf, locate, wrongValue } from './config-source.ts';
-import { type ConfigValues, isOfTls13, listenerConflict, type NodeConfig } from './node-config.ts';
+import { type ConfigValues, isOfTls13, type NodeConfig } from './node-config.ts';
 
 const tlsKeys = [
   ...securityKeys,
@@ -128,4 +129,25 @@ function refuseHalfPair(
   throw new MokvError('CONFIG', `${lineOf(sources, [given])}${given} is given without ${missing}`, {
     hint: 'give the certificate and the private key that was made with it',
   });
+}
+
+/** Returns two listeners that cannot be open at the same time, or undefined. */
+function listenerConflict(config: NodeConfig): Omit<Contradiction, 'hint'> | undefined {
+  const { bindAddress, rpcAddress, metricsAddress } = config;
+  if (collide(bindAddress, rpcAddress)) {
+    return {
+      keys: ['bind-addr', 'rpc-port'],
+      message: `bind-addr and rpc-port both take port ${rpcAddress.port}, and gossip uses TCP too`,
+    };
+  }
+  if (metricsAddress === undefined) return undefined;
+  const other = collide(metricsAddress, rpcAddress) ? 'rpc-port' : 'bind-addr';
+  if (other === 'bind-addr' && !collide(metricsAddress, bindAddress)) return undefined;
+  const message = `${other} and metrics-port both take port ${metricsAddress.port}`;
+  return { keys: [other, 'metrics-port'], message };
+}
+
+function collide(a: HostPort, b: HostPort): boolean {
+  const sameHost = a.host === b.host || isEveryAddress(a.host) || isEveryAddress(b.host);
+  return sameHost && a.port === b.port;
 }

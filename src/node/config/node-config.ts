@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { DEFAULT_CIPHERS } from 'node:tls';
-import { type HostPort, isEveryAddress } from '../../shared/net/host-port.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
 import type { StateLimits } from '../kv/state-limits.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { FoundMemory } from '../memory/find-memory.ts';
@@ -214,30 +214,4 @@ export function isOfTls13(cipher: string): boolean {
 /** The default of audit-file. */
 export function auditFileIn(dataDir: string): string {
   return join(dataDir, 'audit.log');
-}
-
-export interface ListenerConflict {
-  readonly keys: readonly ConfigKeyName[];
-  readonly message: string;
-}
-
-/** Returns two listeners that cannot be open at the same time, or undefined. */
-export function listenerConflict(config: NodeConfig): ListenerConflict | undefined {
-  const { bindAddress, rpcAddress, metricsAddress } = config;
-  if (collide(bindAddress, rpcAddress)) {
-    return {
-      keys: ['bind-addr', 'rpc-port'],
-      message: `bind-addr and rpc-port both take port ${rpcAddress.port}, and gossip uses TCP too`,
-    };
-  }
-  if (metricsAddress === undefined) return undefined;
-  const other = collide(metricsAddress, rpcAddress) ? 'rpc-port' : 'bind-addr';
-  if (other === 'bind-addr' && !collide(metricsAddress, bindAddress)) return undefined;
-  const message = `${other} and metrics-port both take port ${metricsAddress.port}`;
-  return { keys: [other, 'metrics-port'], message };
-}
-
-function collide(a: HostPort, b: HostPort): boolean {
-  const sameHost = a.host === b.host || isEveryAddress(a.host) || isEveryAddress(b.host);
-  return sameHost && a.port === b.port;
 }

@@ -28,7 +28,7 @@ describe('GossipAccess', () => {
     await open(access);
     expect(access.members()).toMatchObject([{ name: 'n1', status: 'alive' }]);
     const ended = new Promise<void>((resolve) => {
-      access.subscribe({ changed: () => undefined, ended: resolve });
+      access.subscribe({ received: () => undefined, ended: resolve });
     });
     access.close();
     await ended;
@@ -43,9 +43,9 @@ describe('GossipAccess', () => {
     const seen: PoolChange[] = [];
     one.subscribe(listening(seen));
     expect(await one.join([other, own, 'nowhere.invalid:1'])).toEqual([
-      { address: other, failure: undefined },
-      { address: own, failure: 'it is the address of this node' },
-      { address: 'nowhere.invalid:1', failure: 'the host name nowhere.invalid is unknown' },
+      { addr: other, failure: '' },
+      { addr: own, failure: 'it is the address of this node' },
+      { addr: 'nowhere.invalid:1', failure: 'the host name nowhere.invalid is unknown' },
     ]);
     await expect(one.join(['n2'])).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
     const named = { name: 'n2', address: other, status: 'alive' };
@@ -55,16 +55,16 @@ describe('GossipAccess', () => {
     expect(seen[1]).toEqual({ type: 'user', name: 'deploy', payload: Buffer.from('v2') });
     const answers: unknown[] = [];
     await new Promise<void>((ended) => {
-      one.query('load', Buffer.from('?'), { answered: (answer) => answers.push(answer), ended });
+      one.query('load', Buffer.from('?'), { received: (answer) => answers.push(answer), ended });
     });
     expect(answers).toHaveLength(2);
     expect(answers).toEqual(
       expect.arrayContaining([
-        { type: 'ack', from: 'n1' },
-        { type: 'ack', from: 'n2' },
+        { type: 'ack', name: 'n1' },
+        { type: 'ack', name: 'n2' },
       ]),
     );
-    const nothing = { answered: () => undefined, ended: () => undefined };
+    const nothing = { received: () => undefined, ended: () => undefined };
     expect(() => one.query('load', Buffer.alloc(2000), nothing)).toThrow(
       expect.objectContaining({ code: 'INVALID_ARGUMENT' }),
     );
@@ -107,7 +107,7 @@ describe('GossipAccess', () => {
     const keys = [key.toString('base64')];
     expect(await access.keys('list', Buffer.alloc(0))).toEqual([
       { name: 'n1', ok: true, message: '', keys, primaryKey: keys[0] },
-      { name: 'silent', ok: false, message: 'no answer in time', keys: [], primaryKey: '' },
+      { name: 'silent', ok: false, message: 'no answer in time' },
     ]);
     silent.close();
     await rm(directory, { recursive: true });
@@ -155,5 +155,5 @@ async function open(
 }
 
 function listening(changes: PoolChange[]) {
-  return { changed: (change: PoolChange) => changes.push(change), ended: () => undefined };
+  return { received: (change: PoolChange) => changes.push(change), ended: () => undefined };
 }

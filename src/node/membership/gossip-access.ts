@@ -1,3 +1,4 @@
+import type { mokv } from '../../api/gen/messages.js';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -7,13 +8,10 @@ import { endpointText } from '../gossip/transport/ip-address.ts';
 import { poll } from '../runtime/poll.ts';
 import type {
   GossipOperations,
-  JoinOutcome,
   PoolChange,
-  PoolKeyAnswer,
   PoolKeyOperation,
   PoolListener,
   PoolMember,
-  PoolQueryListener,
 } from '../server/administration/gossip-service.ts';
 import { gossipTags } from './reconcile-steps.ts';
 
@@ -32,7 +30,7 @@ interface Opened {
 export class GossipAccess implements GossipOperations {
   readonly id: string;
   readonly #onLeft: () => void;
-  readonly #listeners = new Set<PoolListener>();
+  readonly #listeners = new Set<PoolListener<PoolChange>>();
   readonly #eventListeners = new Set<(event: GossipEvent) => void>();
   #opened: Opened | undefined;
   #leaving: Promise<void> | undefined;
@@ -59,7 +57,7 @@ export class GossipAccess implements GossipOperations {
     if (this.#listeners.size === 0) return;
     const change = this.#changeOf(event);
     if (change === undefined) return;
-    for (const listener of this.#listeners) listener.changed(change);
+    for (const listener of this.#listeners) listener.received(change);
   }
 
   keyFingerprints(): string[] {
@@ -90,10 +88,10 @@ export class GossipAccess implements GossipOperations {
     });
   }
 
-  async join(addresses: readonly string[]): Promise<readonly JoinOutcome[]> {
-    const targets = addresses.map((address) => ({ address, target: parsed(address) }));
+  async join(addresses: readonly string[]): Promise<mokv.v1.IJoinResult[]> {
+    const targets = addresses.map((addr) => ({ addr, target: parsed(addr) }));
     return Promise.all(
-      targets.map(async ({ address, target }) => ({ address, failure: await this.#join(target) })),
+      targets.map(async ({ addr, target }) => ({ addr, failure: await this.#join(target) })),
     );
   }
 
@@ -119,7 +117,7 @@ export class GossipAccess implements GossipOperations {
     return this.#leaving;
   }
 
-  async keys(operation: PoolKeyOperation, key: Uint8Array): Promise<readonly PoolKeyAnswer[]> {
+  async keys(operation: PoolKeyOperation, key: Uint8Array): Promise<mokv.v1.IKeyAnswer[]> {
     const pool = this.#pool;
     if (pool.keyFingerprints.length === 0) {
       throw new MokvError('CONDITION_FAILED', 'gossip is not encrypted: there are no keys', {
@@ -131,11 +129,9 @@ export class GossipAccess implements GossipOperations {
     const names = new Set([...expected.map(({ name }) => name), ...answers.keys()]);
     return [...names].sort().map((name) => {
       const answer = answers.get(name);
-      if (answer === undefined) {
-        return { name, ok: false, message: 'no answer in time', keys: [], primaryKey: '' };
-      }
+      if (answer === undefined) return { name, ok: false, message: 'no answer in time' };
       const { result: ok, message, keys, primaryKey } = answer;
-      return { name, ok, message, keys, primaryKey };
+      return { name, ok, message, keys: [...keys], primaryKey };
     });
   }
 
@@ -148,7 +144,11 @@ export class GossipAccess implements GossipOperations {
     this.#pool.userEvent({ name, payload, coalesce: false });
   }
 
-  query(name: string, payload: Uint8Array, listener: PoolQueryListener): () => void {
+  query(
+    name: string,
+    payload: Uint8Array,
+    listener: PoolListener<mokv.v1.IQueryAnswer>,
+  ): () => void {
     // The first events come before the id of the query is known, because this node receives it, too.
     const early: GossipEvent[] = [];
     let handle = (event: GossipEvent): void => void early.push(event);
@@ -159,9 +159,9 @@ export class GossipAccess implements GossipOperations {
       const id = this.#pool.query({ name, payload, wantsAck: true });
       handle = (event) => {
         if (!('id' in event) || event.id !== id) return;
-        if (event.type === 'queryAck') listener.answered({ type: 'ack', from: event.from });
+        if (event.type === 'queryAck') listener.received({ type: 'ack', name: event.from });
         else if (event.type === 'queryResponse') {
-          listener.answered({ type: 'response', from: event.from, payload: event.payload });
+          listener.received({ type: 'response', name: event.from, payload: event.payload });
         } else if (event.type === 'queryFinished') {
           listener.ended();
           stop();
@@ -175,7 +175,7 @@ export class GossipAccess implements GossipOperations {
     return stop;
   }
 
-  subscribe(listener: PoolListener): () => void {
+  subscribe(listener: PoolListener<PoolChange>): () => void {
     this.#ready();
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -207,8 +207,8 @@ export class GossipAccess implements GossipOperations {
     });
   }
 
-  /** Returns why the join failed. One of the addresses of a host name is enough. */
-  async #join(target: HostPort): Promise<string | undefined> {
+  /** Returns why the join failed, or '' on success. One of the addresses of a host name is enough. */
+  async #join(target: HostPort): Promise<string> {
     const own = endpointText(this.#member(this.id));
     const events: GossipEvent[] = [];
     const onEvent = (event: GossipEvent): void => void events.push(event);
@@ -217,7 +217,7 @@ export class GossipAccess implements GossipOperations {
       const endpoints = (await this.#pool.join(target)).map(endpointText);
       if (endpoints.includes(own)) return 'it is the address of this node';
       const outcome = await poll(limits.joinMs, () => outcomeOf(events, endpoints));
-      return outcome === undefined ? 'no answer in time' : outcome.failure;
+      return outcome ?? 'no answer in time';
     } catch (error) {
       return messageOf(error);
     } finally {
@@ -256,19 +256,19 @@ function parsed(address: string): HostPort {
   });
 }
 
-/** Undefined while the join is under way. */
+/** Why the join failed: '' on success, undefined while it is in progress. */
 function outcomeOf(
   events: readonly GossipEvent[],
   endpoints: readonly string[],
-): { readonly failure: string | undefined } | undefined {
+): string | undefined {
   const failures = new Map<string, string>();
   for (const event of events) {
     if (event.type !== 'joined' && event.type !== 'joinFailed') continue;
     const endpoint = endpointText(event.endpoint);
     if (!endpoints.includes(endpoint)) continue;
-    if (event.type === 'joined') return { failure: undefined };
+    if (event.type === 'joined') return '';
     failures.set(endpoint, event.reason);
   }
   const isOver = failures.size === new Set(endpoints).size;
-  return isOver ? { failure: [...failures.values()].join('; ') } : undefined;
+  return isOver ? [...failures.values()].join('; ') : undefined;
 }

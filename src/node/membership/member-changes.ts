@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { absentMember, notLeader } from '../../shared/cluster/leader-errors.ts';
@@ -19,7 +20,6 @@ import {
   votersOf,
 } from '../raft/membership/configuration.ts';
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
-import type { Proposed } from '../raft/output.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
 import { errorOfRefusal } from '../replica/proposals.ts';
@@ -182,16 +182,7 @@ export class MemberChanges implements ClusterMembership {
       return attempt.type === 'changeInProgress' ? undefined : attempt;
     });
     if (answer?.type !== 'proposed') throw errorOfRefusal(answer ?? { type: 'changeInProgress' });
-    await this.#applied(answer);
-  }
-
-  #applied(proposed: Proposed): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#replica.awaitApplied(proposed, (error) => {
-        if (error === undefined) resolve();
-        else reject(error);
-      });
-    });
+    await promisify(this.#replica.awaitApplied).call(this.#replica, answer);
   }
 
   /** Resolves when the server has all entries that are committed now and, if it was blank, may vote. */

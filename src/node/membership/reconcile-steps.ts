@@ -1,5 +1,6 @@
 import type { Member } from '../gossip/core/output.ts';
 import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
+import type { NewMember } from '../server/administration/cluster-service.ts';
 
 /** The gossip tags of a node. mökv nodes have only the first of them. */
 export const gossipTags = {
@@ -37,21 +38,14 @@ export const gossipTags = {
 
 /** A difference between gossip and the Raft configuration that the leader corrects. */
 export type Step =
-  | ({ readonly type: 'add' } & Joining)
+  | ({ readonly type: 'add' } & NewMember)
   /**
    * A voter that has lost its disk is demoted, and promoted once it has caught up. It stays a member throughout, so no
    * leader raises the cluster version beyond what it supports.
    */
-  | ({ readonly type: 'readd' } & Joining)
+  | ({ readonly type: 'readd' } & NewMember)
   | { readonly type: 'move'; readonly id: string; readonly address: string }
   | { readonly type: 'remove'; readonly id: string };
-
-interface Joining {
-  readonly id: string;
-  readonly address: string;
-  /** Whether the node is to stay a non-voter. */
-  readonly nonVoter: boolean;
-}
 
 /** Returns the first step that is due. For this node itself, only a move is possible. */
 export function nextStep(

@@ -10,6 +10,7 @@ import { LoopDelay } from './loop-delay.ts';
 import { createMetrics } from './metrics.ts';
 import { type MetricsServer, startMetricsServer } from './metrics-server.ts';
 import type { ReadinessState } from './readiness.ts';
+import { stateMetrics } from './state-metrics.ts';
 
 describe('the metrics server', () => {
   const node = new FakeNode();
@@ -21,12 +22,13 @@ describe('the metrics server', () => {
     readiness = { type: 'ready' };
     failure = undefined;
     const metrics = createMetrics();
-    metrics.observe({
+    const state = stateMetrics({
       node,
       certificateExpiryMs: () => 1_800_000_000_000,
       crlExpiryMs: () => 1_700_000_000_000,
       rulesDigest: () => '00000000ffff0123',
     });
+    metrics.register(state);
     metrics.callEnded({ method: '/api.KV/Get', code: status.NOT_FOUND, durationMs: 2 });
     metrics.writeDurable(0.3);
     metrics.aclReloadFailed();

@@ -3,9 +3,7 @@ import { nameOfStatus } from '../../api/status.ts';
 import { commit, version } from '../../shared/version.ts';
 import { DurationHistogram } from './duration-histogram.ts';
 import { loopFigures, loopMetricName } from './loop-delay.ts';
-import { registerFamilies, type Sample } from './metric-families.ts';
-import { type ServingNode, servingMetrics } from './serving-metrics.ts';
-import { type ObservedNode, stateMetrics } from './state-metrics.ts';
+import { type MetricFamily, registerFamilies, type Sample } from './metric-families.ts';
 
 const limits = {
   syncSeconds: [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1, 5],
@@ -14,7 +12,7 @@ const limits = {
 const callsName = 'mokv_rpc_duration_seconds';
 const syncsName = 'mokv_log_sync_duration_seconds';
 
-interface EndedCall {
+export interface EndedCall {
   readonly method: string;
   readonly code: number;
   readonly durationMs: number;
@@ -33,10 +31,8 @@ export interface Metrics {
   electionWon(cause: ElectionCause): void;
   aclReloadFailed(): void;
   auditRecordLost(): void;
-  /** Adds metrics of the node's state, which is read at each scrape. May be called only once. */
-  observe(observed: ObservedNode): void;
-  /** Adds those of a node that has begun to listen, likewise. */
-  observeServing(serving: ServingNode): void;
+  /** Adds metrics that are read at each scrape. */
+  register(families: readonly MetricFamily[]): void;
 }
 
 export function createMetrics(): Metrics {
@@ -89,8 +85,7 @@ export function createMetrics(): Metrics {
     electionWon: (cause) => elections.inc({ cause }),
     aclReloadFailed: () => reloadFailures.inc(),
     auditRecordLost: () => lostRecords.inc(),
-    observe: (observed) => registerFamilies(registry, stateMetrics(observed)),
-    observeServing: (serving) => registerFamilies(registry, servingMetrics(serving)),
+    register: (families) => registerFamilies(registry, families),
   };
 }
 

@@ -1,9 +1,11 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
+import type { mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
 import { statusCodes } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { DurationHistogram } from './duration-histogram.ts';
 import { LoopDelay } from './loop-delay.ts';
+import type { EndedCall } from './metrics.ts';
 import { type Failure, type Outcome, outcomeOf } from './operation-outcome.ts';
 
 const limits = {
@@ -14,16 +16,6 @@ const limits = {
 
 export const operationKinds = ['get', 'set', 'delete', 'range', 'txn', 'watch', 'other'] as const;
 export type OperationKind = (typeof operationKinds)[number];
-
-export interface OperationBucket {
-  readonly kind: OperationKind;
-  readonly count: number;
-  /** Those that failed by the fault of the cluster. */
-  readonly errors: number;
-  readonly p50Us: number;
-  readonly p99Us: number;
-  readonly maxUs: number;
-}
 
 /** What a node did since it started. */
 export interface OperationTotals {
@@ -37,7 +29,7 @@ export interface StatisticsBucket extends NodeGauges {
   /** The start of the second in Unix time. */
   readonly second: number;
   /** Only contains the kinds of operations that occurred. */
-  readonly operations: readonly OperationBucket[];
+  readonly operations: mokv.v1.OperationStats[];
   readonly keysWritten: number;
   /** The longest delay of the event loop. */
   readonly loopDelayUs: number;
@@ -46,10 +38,7 @@ export interface StatisticsBucket extends NodeGauges {
   readonly cpuPermille: number;
 }
 
-interface Ended {
-  readonly method: string;
-  readonly code: number;
-  readonly durationMs: number;
+interface Ended extends EndedCall {
   readonly error: unknown;
   readonly isMonitoring?: boolean | undefined;
 }
@@ -196,6 +185,7 @@ class OperationCounter implements OperationTotals {
   readonly outcomes = { ok: 0, refused: 0, failed: 0 };
   readonly durations = new DurationHistogram();
   readonly #ofSecond: RecordableHistogram = createHistogram();
+  /** Operations that failed by the fault of the cluster. */
   #errors = 0;
 
   constructor(kind: OperationKind) {
@@ -213,7 +203,7 @@ class OperationCounter implements OperationTotals {
   }
 
   /** Returns what was counted since the last call. */
-  take(): OperationBucket[] {
+  take(): mokv.v1.OperationStats[] {
     const { count, max } = this.#ofSecond;
     if (count === 0) return [];
     const bucket = {

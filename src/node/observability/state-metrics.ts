@@ -3,17 +3,15 @@ import type { RoleName } from '../raft/output.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
+import type { NodeGauges } from './operation-statistics.ts';
 
 const limits = {
   /** This many digits of a digest are shown as a number. 48 bits fit exactly into a sample, which is a double. */
   hashDigits: 12,
 } as const;
 
-interface NodeState {
+interface NodeState extends NodeGauges {
   readonly raft: RaftStatus;
-  readonly appliedIndex: number;
-  readonly revision: number;
-  readonly keys: number;
   readonly storeBytes: number;
 }
 

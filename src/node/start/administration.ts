@@ -37,7 +37,7 @@ export class Administration implements NodeAdministration {
 
   async drain(drained: boolean): Promise<void> {
     const { config, journal, readiness } = this.#parts;
-    if (drained && this.#leadsOthers()) await this.#handOver();
+    if (drained && this.#leadsOthers()) await this.#parts.membership.transferLeadership(undefined);
     readiness.drain(drained);
     journal.record({ code: drained ? 'drained' : 'undrained', node: config.nodeName });
   }
@@ -87,12 +87,8 @@ export class Administration implements NodeAdministration {
     if (this.#handsOver || !this.isDrained || !this.#leadsOthers()) return;
     this.#handsOver = true;
     // Refused while a transfer is under way or nobody could take over; the next poll tries again.
-    await this.#handOver().catch(() => undefined);
+    await this.#parts.membership.transferLeadership(undefined).catch(() => undefined);
     this.#handsOver = false;
-  }
-
-  async #handOver(): Promise<void> {
-    await this.#parts.membership.transferLeadership(undefined);
   }
 
   #leadsOthers(): boolean {

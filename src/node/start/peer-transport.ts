@@ -7,7 +7,6 @@ import { checkFit } from '../memory/check-fit.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import type { Storage } from '../storage/storage.ts';
 import { peerSecurity } from '../tls/peer-tls.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { RaftTransport } from '../transport/raft-transport.ts';
@@ -29,10 +28,8 @@ export function startPeerTransport(
   shutdown: Shutdown,
   options: PeerTransportOptions,
 ): RaftTransport {
-  const { config, log, storage, replica, gossip, onFailure } = options;
+  const { config, log, storage, replica, gossip } = options;
   const { certificates, authorization, revocations } = options;
-  // This node cannot take the data of the cluster.
-  const onCannotJoin = (reason: unknown) => void gossip.withdraw().finally(() => onFailure(reason));
   // A cluster with an id has no nodes of mökv, and the core refuses their requests.
   const isGoMember = (id: string) =>
     !transport.speaksMokv(id) && replica().status().cluster === undefined;
@@ -52,20 +49,13 @@ export function startPeerTransport(
       if (options.isOutvoted()) throw outvotedNode(config.nodeName);
       return { sizeBytes: await storage.snapshotSize(meta), chunks: storage.readSnapshot(meta) };
     },
-    receiveSnapshot: (meta, sizeBytes, chunks) =>
-      receiveSnapshot(storage, meta, chunks, {
-        checkRoom: (heapBytes) => checkRoom(options, { bytes: sizeBytes, heapBytes }, onCannotJoin),
-        onWithoutKeys: (reason) => {
-          // A member that lags can still get a snapshot from a later mokv leader.
-          if (replica().status().lastIndex === 0) onCannotJoin(reason);
-        },
-      }),
+    receiveSnapshot: (meta, sizeBytes, chunks) => receiveSnapshot(options, meta, sizeBytes, chunks),
     willRefuse: (request) => replica().willRefuse(request),
     onMessage: (message) => {
       const isOfGo = message.type === 'appendEntries' && isGoMember(message.from);
       const reason = isOfGo ? checkGoEntries(message, log) : undefined;
       if (reason === undefined) replica().receive(message);
-      else onCannotJoin(reason);
+      else abandonJoin(options, reason);
     },
     onDisconnected: (id) => replica().peerDisconnected(id),
     onFailed: (to, rpcId) => replica().rpcFailed(to, rpcId),
@@ -77,40 +67,36 @@ export function startPeerTransport(
   return transport;
 }
 
+/** This node cannot take the data of the cluster. */
+function abandonJoin({ gossip, onFailure }: BaseParts, reason: unknown): void {
+  void gossip.withdraw().finally(() => onFailure(reason));
+}
+
 /** A node that cannot hold a snapshot even without its old store fails, and a new one leaves the cluster. */
-function checkRoom(
-  { config, replica, onFailure }: PeerTransportOptions,
-  snapshot: Footprint,
-  onCannotJoin: (reason: unknown) => void,
-): void {
+function checkRoom(options: PeerTransportOptions, snapshot: Footprint): void {
+  const { config, replica, onFailure } = options;
   try {
     checkFit(config.memory, snapshot);
   } catch (error) {
-    if (replica().status().lastIndex === 0) onCannotJoin(error);
+    if (replica().status().lastIndex === 0) abandonJoin(options, error);
     else onFailure(error);
     throw error;
   }
 }
 
-interface ReceiveOptions {
-  /** Throws if the node cannot hold a store that needs this much heap. */
-  checkRoom(heapBytes: number): void;
-  onWithoutKeys(reason: MokvError): void;
-}
-
 /** Stores a snapshot only if it can be loaded, because a node with a broken snapshot could not start. */
 async function receiveSnapshot(
-  storage: Storage,
+  options: PeerTransportOptions,
   meta: SnapshotMeta,
+  sizeBytes: number,
   chunks: AsyncIterable<Uint8Array>,
-  { checkRoom, onWithoutKeys }: ReceiveOptions,
 ): Promise<void> {
   const reader = new SnapshotReader(meta.index, 'verify');
-  const sink = await storage.createSnapshot(meta);
+  const sink = await options.storage.createSnapshot(meta);
   try {
     for await (const chunk of chunks) {
       reader.push(chunk);
-      checkRoom(reader.heapBytes);
+      checkRoom(options, { bytes: sizeBytes, heapBytes: reader.heapBytes });
       await sink.write(chunk);
     }
     reader.checkEnd();
@@ -122,7 +108,8 @@ async function receiveSnapshot(
     const isUnreadable = error instanceof MokvError && error.code === 'CORRUPT';
     if (!isUnreadable || reader.hasHeader || meta.cluster !== undefined) throw error;
     const reason = snapshotWithoutKeys(error);
-    onWithoutKeys(reason);
+    // A member that lags can still get a snapshot from a later mokv leader.
+    if (options.replica().status().lastIndex === 0) abandonJoin(options, reason);
     throw reason;
   }
 }

@@ -68,11 +68,7 @@ export interface LoadProgress {
 type NoteProgress = (progress: LoadProgress) => void;
 
 /** The storage with callbacks instead of promises, as the replica needs it. */
-export function replicaDisk(
-  storage: Storage,
-  pacer: Pacer,
-  note: NoteProgress = ignored,
-): ReplicaDisk {
+export function replicaDisk(storage: Storage, pacer: Pacer, note?: NoteProgress): ReplicaDisk {
   return {
     write: (write, done) => settle(storage.write(write), done),
     saveSnapshot: (meta, chunks, done, isUrgent) => {
@@ -82,7 +78,7 @@ export function replicaDisk(
     },
     loadSnapshot: (meta, done, reserve) => {
       const loading = loadStore(storage, meta, (progress) => {
-        note(progress);
+        note?.(progress);
         return promised((proceed) => reserve(progress.needed, proceed));
       });
       settle(loading, done);
@@ -94,7 +90,7 @@ export function replicaDisk(
 export async function loadStore(
   storage: Storage,
   meta: SnapshotMeta | undefined,
-  note: (progress: LoadProgress) => Promise<void> | void = ignored,
+  note?: (progress: LoadProgress) => Promise<void> | void,
 ): Promise<Store> {
   if (meta === undefined) return new Store();
   const bytesTotal = await storage.snapshotSize(meta);
@@ -108,7 +104,7 @@ export async function loadStore(
       bytes: footprint.bytes + bytesTotal - bytes,
       heapBytes: Math.max(footprint.heapBytes, reader.heapBytes),
     };
-    await note({ keys: reader.keys, bytes, bytesTotal, needed, heapBytesMin: reader.heapBytes });
+    await note?.({ keys: reader.keys, bytes, bytesTotal, needed, heapBytesMin: reader.heapBytes });
   }
   return reader.finish();
 }
@@ -128,8 +124,6 @@ export function loadFittingStore(
     note(progress);
   });
 }
-
-function ignored(): void {}
 
 /** The snapshot is durable when this resolves. When it rejects, no file is left. */
 export async function saveSnapshot(

@@ -2,7 +2,6 @@ import { backupMetrics } from '../backup/backup-metrics.ts';
 import { readRecord } from '../backup/backup-record.ts';
 import { Backups } from '../backup/backups.ts';
 import { watchRestoredNode } from '../membership/restored-node.ts';
-import { registerFamilies } from '../observability/metric-families.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import type { NodeParts } from './node-parts.ts';
 
@@ -11,7 +10,7 @@ export async function openBackups(parts: NodeParts): Promise<Backups | undefined
   const { backup: settings, dataDir } = parts.config;
   if (settings === undefined) return undefined;
   const backups = new Backups({ ...parts, settings, dataDir, record: await readRecord(dataDir) });
-  registerFamilies(parts.metrics.registry, backupMetrics(settings.everyMs, backups));
+  parts.metrics.register(backupMetrics(settings.everyMs, backups));
   return backups;
 }
 

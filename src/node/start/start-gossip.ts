@@ -90,7 +90,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
   shutdown.add(() => gossip.close());
   shutdown.add(followMemberMemory({ ...parts, pool, quota: parts.node.quota }));
   gossip.subscribe({
-    changed: (change) => recordPoolChange(journal, change),
+    received: (change) => recordPoolChange(journal, change),
     ended: () => undefined,
   });
   if (config.leaveOnTerminate) shutdown.add(() => gossip.leave());
@@ -128,16 +128,12 @@ async function startPod(
 /** Checks the gossip key before a cluster is bootstrapped: without it an encrypted node could not gossip. */
 export async function checkGossipKey({ gossipKeyFile }: NodeConfig): Promise<void> {
   if (gossipKeyFile === undefined) return;
-  try {
-    await readKeyFile(gossipKeyFile);
-  } catch (error) {
-    throw withKeyHint(error);
-  }
+  await readKeyFile(gossipKeyFile).catch(throwWithKeyHint);
 }
 
-function withKeyHint(error: unknown): unknown {
-  if (!(error instanceof MokvError) || error.hint !== undefined) return error;
-  return new MokvError(error.code, `gossip key: ${error.message}`, {
+function throwWithKeyHint(error: unknown): never {
+  if (!(error instanceof MokvError) || error.hint !== undefined) throw error;
+  throw new MokvError(error.code, `gossip key: ${error.message}`, {
     hint: 'copy the key file of another member; the first member of all has one made by: mokv cert init; among members that gossip in plain text, start with --insecure-gossip',
     cause: error,
   });

@@ -46,7 +46,6 @@ import { followRevocations } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import { Administration } from './administration.ts';
 import { NodeFailure } from './failure.ts';
-import { inspectionOf } from './inspection.ts';
 import { ChangeFeed, clientAddresses, localNodeOf } from './local-node.ts';
 import type { BaseParts, NodeParts, StartNodeOptions } from './node-parts.ts';
 import { startPeerTransport } from './peer-transport.ts';
@@ -162,9 +161,7 @@ async function startParts(
     administration,
     statistics,
     backups,
-    inspection: inspectionOf(replica),
     failure: failure.reason,
-    acceptPeer: (socket) => transport.accept(socket),
   });
   const pod = await startGossip(shutdown, parts);
   await startBackups(shutdown, backups, parts);

@@ -1,37 +1,24 @@
-import type { Socket } from 'node:net';
 import type { mokv } from '../../api/gen/messages.js';
 import { notAfterOf } from '../../shared/net/certificate-validity.ts';
-import type { AuditLog } from '../audit/audit-log.ts';
 import type { Backups } from '../backup/backups.ts';
-import type { NodeConfig } from '../config/node-config.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
-import type { Alarms } from '../observability/alarms.ts';
-import type { Journal } from '../observability/journal.ts';
-import type { NodeLogger } from '../observability/logger.ts';
-import { registerFamilies } from '../observability/metric-families.ts';
-import type { Metrics } from '../observability/metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
-import type { Readiness } from '../observability/readiness.ts';
 import { readUsage, usageMetrics } from '../observability/resource-usage.ts';
-import type { Logger } from '../runtime/logger.ts';
+import { servingMetrics } from '../observability/serving-metrics.ts';
+import { stateMetrics } from '../observability/state-metrics.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import { Authentication } from '../server/access/authentication.ts';
-import type { Authorization } from '../server/access/authorization.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
 import { ClusterUsers } from '../server/access/users/cluster-users.ts';
 import { accessRpcs } from '../server/administration/access-service.ts';
 import {
   administrationRpcs,
-  type ClusterMembership,
   clusterRpcs,
   type NodeAdministration,
 } from '../server/administration/cluster-service.ts';
-import { type GossipOperations, gossipRpcs } from '../server/administration/gossip-service.ts';
-import {
-  type LogInspection,
-  observationRpcs,
-} from '../server/administration/observation-service.ts';
+import { gossipRpcs } from '../server/administration/gossip-service.ts';
+import { observationRpcs } from '../server/administration/observation-service.ts';
 import { restoreStepRpc } from '../server/administration/restore-steps.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
@@ -44,48 +31,28 @@ import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grp
 import { healthRpcs } from '../server/grpc/health.ts';
 import { reflectionRpcs } from '../server/grpc/reflection.ts';
 import { listenRpc, type RpcListenerOptions } from '../server/grpc/rpc-listener.ts';
-import type { LocalNode } from '../server/local-node.ts';
 import { CallMemory } from '../server/memory/call-memory.ts';
 import { roundRpcs } from '../server/mokv/batches/forwarded-operations.ts';
 import { keysRpcs } from '../server/mokv/keys-service.ts';
 import { kvRpcs } from '../server/mokv/kv-service.ts';
 import { StoreService } from '../server/store/store-service.ts';
-import { registerTlsMetrics, tlsStatusOf } from '../tls/certificate-reports.ts';
-import type { Certificates } from '../tls/certificates.ts';
+import { tlsMetrics, tlsStatusOf } from '../tls/certificate-reports.ts';
 import { startTlsGrpcServer } from '../tls/client-tls.ts';
-import type { Revocations } from '../tls/revocations.ts';
+import { inspectionOf } from './inspection.ts';
+import type { NodeParts } from './node-parts.ts';
 
 const limits = {
   /** A stopping node closes a connection that has made no progress for this long. */
   drainIdleMs: 3000,
 } as const;
 
-export interface StartServicesOptions {
-  readonly config: NodeConfig;
-  readonly log: Logger;
-  readonly logger: NodeLogger;
-  readonly metrics: Metrics;
-  readonly authorization: Authorization;
-  readonly certificates: Certificates | undefined;
-  readonly revocations: Revocations | undefined;
-  readonly node: LocalNode;
-  readonly membership: ClusterMembership;
-  readonly gossip: GossipOperations;
-  readonly readiness: Readiness;
-  readonly inspection: LogInspection;
+export interface StartServicesOptions extends NodeParts {
   readonly administration: NodeAdministration;
-  readonly journal: Journal;
-  readonly alarms: Alarms;
-  readonly audit: AuditLog;
   readonly statistics: Statistics;
   readonly forwarding: Forwarding;
   readonly backups: Backups | undefined;
-  /** Functions that read files again when an operator reloads the node. */
-  readonly reloads: (() => Promise<void>)[];
   /** What extends and limits the time for calls in flight when the node stops. */
   readonly grace: Omit<Grace, 'idleMs'>;
-  /** Takes a Raft connection, whose first byte (1) has been read. */
-  acceptPeer(socket: Socket): void;
   /** Why the node has failed, in one line; undefined while it works. */
   failure(): string | undefined;
 }
@@ -112,7 +79,7 @@ export async function startServices(
   });
   shutdown.add(() => store.close());
   const usage = () => readUsage({ node, memory, store });
-  registerFamilies(options.metrics.registry, usageMetrics(usage));
+  options.metrics.register(usageMetrics(usage));
   const batches = { store, statistics: options.statistics };
   const gates = gatesOf(options, { ...access, memory });
   const served = {
@@ -135,7 +102,7 @@ export async function startServices(
         ownElectionTimeoutMs: config.electionTimeoutMs,
         auditFailure: () => options.audit.failure,
       }),
-      ...observationRpcs({ ...options, ...access }),
+      ...observationRpcs({ ...options, ...access, inspection: inspectionOf(options.replica) }),
       ...administrationRpcs(options.administration),
       ...snapshotRpcs(options),
       ...accessRpcs(node, authorization, users),
@@ -159,21 +126,16 @@ export async function startServices(
   await listen(shutdown, handlers, memory, options);
 }
 
-function observeNode({
-  node,
-  metrics,
-  certificates,
-  revocations,
-  authorization,
-}: StartServicesOptions): void {
-  if (certificates !== undefined) registerTlsMetrics(metrics.registry, certificates);
-  metrics.observe({
+function observeNode({ node, metrics, certificates, revocations, authorization }: NodeParts): void {
+  if (certificates !== undefined) metrics.register(tlsMetrics(certificates));
+  const state = stateMetrics({
     node,
     certificateExpiryMs:
       certificates && (() => notAfterOf(certificates.server.content.shown).getTime()),
     crlExpiryMs: revocations && (() => revocations.nextMs),
     rulesDigest: () => authorization.inForce.digest,
   });
+  metrics.register(state);
 }
 
 function startGrpc(
@@ -189,9 +151,7 @@ function startGrpc(
   return certificates === undefined ? { http: grpc.accept } : { tls: grpc.accept };
 }
 
-function revocationsOf({
-  revocations,
-}: StartServicesOptions): mokv.v1.IRevocationLists | undefined {
+function revocationsOf({ revocations }: NodeParts): mokv.v1.IRevocationLists | undefined {
   if (revocations === undefined) return undefined;
   const { digest, nextMs: dueMs = 0, refusal = '' } = revocations;
   return { digest, dueMs, refusal };
@@ -257,7 +217,7 @@ async function listen(
   { clients }: CallMemory,
   options: StartServicesOptions,
 ): Promise<void> {
-  const { config, log, metrics, acceptPeer } = options;
+  const { config, log, metrics, transport } = options;
   const listener = await listenRpc({
     ...config.rpcAddress,
     log,
@@ -267,10 +227,10 @@ async function listen(
     // The transport has its own deadline for the handshake.
     raft: (socket, established) => {
       established();
-      acceptPeer(socket);
+      transport.accept(socket);
     },
   });
   shutdown.add(() => listener.close());
-  metrics.observeServing({ ...options, listener });
+  metrics.register(servingMetrics({ ...options, listener }));
   log.info({ ...config.rpcAddress }, 'serving');
 }

@@ -1,9 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
-import type { Registry } from 'prom-client';
 import type { mokv } from '../../api/gen/messages.js';
 import type { Validity } from '../../shared/net/certificate-validity.ts';
 import { validityOf } from '../../shared/net/certificate-validity.ts';
-import { registerFamilies } from '../observability/metric-families.ts';
+import type { MetricFamily } from '../observability/metric-families.ts';
 import type { TlsStatus } from '../server/administration/cluster-service.ts';
 import type { Certificates } from './certificates.ts';
 
@@ -40,7 +39,7 @@ export function tlsStatusOf(certificates: Certificates | undefined): TlsStatus {
   };
 }
 
-export function registerTlsMetrics(registry: Registry, certificates: Certificates): void {
+export function tlsMetrics(certificates: Certificates): MetricFamily[] {
   const seconds = (readMs: (validity: Validity) => number) =>
     uses.flatMap((use) => {
       const { shown, authority } = certificates[use].content;
@@ -49,7 +48,7 @@ export function registerTlsMetrics(registry: Registry, certificates: Certificate
         { labels: { certificate: `${use}-ca` }, value: readMs(validityOf(authority)) / 1000 },
       ];
     });
-  registerFamilies(registry, [
+  return [
     {
       name: 'mokv_tls_expiry_timestamp_seconds',
       help: 'When a certificate in force ends, in Unix time. Of a chain, the one that ends first counts.',
@@ -69,5 +68,5 @@ export function registerTlsMetrics(registry: Registry, certificates: Certificate
           value: Number(certificates[use].refusal !== undefined),
         })),
     },
-  ]);
+  ];
 }

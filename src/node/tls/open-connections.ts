@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { chainAbove, firstToEnd, isSameAuthority, issuerOf } from '../../pki/certificate-chain.ts';
-import { notAfterOf } from '../../shared/net/certificate-validity.ts';
+import { commonNameOf, notAfterOf } from '../../shared/net/certificate-validity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { retireConnection } from '../runtime/retired-connection.ts';
 
@@ -50,7 +50,7 @@ export class OpenConnections {
   add(socket: Duplex, shown: Shown, authorities: readonly X509Certificate[], nowMs: number): void {
     if (socket.destroyed) return;
     this.#open.set(socket, {
-      name: nameOf(shown.certificate),
+      name: commonNameOf(shown.certificate) ?? '',
       shown,
       openedMs: nowMs,
       ...expiryOf(shown, authorities, nowMs),
@@ -106,17 +106,13 @@ function expiryOf(
   return { ending, retireAtMs: openedMs < earlyMs ? earlyMs : expiryMs };
 }
 
-function nameOf({ subject }: X509Certificate): string {
-  return /^CN=(.*)$/m.exec(subject)?.[1] ?? '';
-}
-
 function reasonToEnd(
   { name, ending, retireAtMs, issuer, authorities: before }: OpenConnection,
   authorities: readonly X509Certificate[],
   nowMs: number,
 ): string | undefined {
   if (nowMs >= retireAtMs) {
-    return `the certificate of ${quoted(nameOf(ending))} expires on ${notAfterOf(ending).toISOString()}`;
+    return `the certificate of ${quoted(commonNameOf(ending) ?? '')} expires on ${notAfterOf(ending).toISOString()}`;
   }
   if (authorities === before) return undefined;
   const isKept = (old: X509Certificate) => authorities.some((one) => isSameAuthority(one, old));

@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { isSameAuthority } from '../../pki/certificate-chain.ts';
 import { isRevokedBy, type RevocationList, readRevocationFile } from '../../pki/revocation-list.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { commonNameOf } from '../../shared/net/certificate-validity.ts';
 import { lacksRoot } from '../../shared/net/trusted-authorities.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -206,6 +207,6 @@ function revocationOf(certificate: X509Certificate): string {
   return `the certificate of ${nameOf(certificate)} has been revoked`;
 }
 
-function nameOf({ subject }: X509Certificate): string {
-  return quoted(/^CN=(.*)$/m.exec(subject)?.[1] ?? subject);
+function nameOf(certificate: X509Certificate): string {
+  return quoted(commonNameOf(certificate) ?? certificate.subject);
 }

@@ -1,3 +1,4 @@
+import type { mokv } from '../../../src/api/gen/messages.js';
 import type {
   ClusterMembership,
   NewMember,
@@ -6,12 +7,10 @@ import type {
 } from '../../../src/node/server/administration/cluster-service.ts';
 import type {
   GossipOperations,
-  JoinOutcome,
-  PoolKeyAnswer,
+  PoolChange,
   PoolKeyOperation,
   PoolListener,
   PoolMember,
-  PoolQueryListener,
 } from '../../../src/node/server/administration/gossip-service.ts';
 import type { LogInspection } from '../../../src/node/server/administration/observation-service.ts';
 import type { AuditedAct, AuditRecorder } from '../../../src/node/server/audit.ts';
@@ -78,7 +77,7 @@ export class FakeAudit implements AuditRecorder {
 export class FakeGossip implements GossipOperations {
   readonly id = 'n1';
   readonly changes: string[] = [];
-  readonly listeners = new Set<PoolListener>();
+  readonly listeners = new Set<PoolListener<PoolChange>>();
 
   keyFingerprints(): string[] {
     return ['0123456789abcdef'];
@@ -94,9 +93,9 @@ export class FakeGossip implements GossipOperations {
     return from === to ? 0 : 1.5;
   }
 
-  async join(addresses: readonly string[]): Promise<readonly JoinOutcome[]> {
+  async join(addresses: readonly string[]): Promise<mokv.v1.IJoinResult[]> {
     this.changes.push(`join ${addresses.join(' ')}`);
-    return addresses.map((address) => ({ address, failure: undefined }));
+    return addresses.map((addr) => ({ addr, failure: '' }));
   }
 
   forceLeave(name: string, prune: boolean): void {
@@ -107,7 +106,7 @@ export class FakeGossip implements GossipOperations {
     this.changes.push('leave');
   }
 
-  async keys(operation: PoolKeyOperation, key: Uint8Array): Promise<readonly PoolKeyAnswer[]> {
+  async keys(operation: PoolKeyOperation, key: Uint8Array): Promise<mokv.v1.IKeyAnswer[]> {
     this.changes.push(`${operation} ${key.length} bytes`);
     const keys = [Buffer.from(key).toString('base64')];
     return [{ name: 'n1', ok: true, message: '', keys, primaryKey: '' }];
@@ -117,15 +116,19 @@ export class FakeGossip implements GossipOperations {
     this.changes.push(`event ${name} ${payload.length}`);
   }
 
-  query(name: string, payload: Uint8Array, listener: PoolQueryListener): () => void {
-    listener.answered({ type: 'ack', from: this.id });
+  query(
+    name: string,
+    payload: Uint8Array,
+    listener: PoolListener<mokv.v1.IQueryAnswer>,
+  ): () => void {
+    listener.received({ type: 'ack', name: this.id });
     const answer = Buffer.from(`${name} ${Buffer.from(payload)}`);
-    listener.answered({ type: 'response', from: this.id, payload: answer });
+    listener.received({ type: 'response', name: this.id, payload: answer });
     setImmediate(() => listener.ended());
     return () => undefined;
   }
 
-  subscribe(listener: PoolListener): () => void {
+  subscribe(listener: PoolListener<PoolChange>): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }

@@ -4,7 +4,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { Exchange, ExchangeAnswer } from '../core/output.ts';
 import { ipOf } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';
-import { receiveFrame, StreamFramer } from './stream-framer.ts';
+import { receiveFrame } from './stream-framer.ts';
 import { decodeStream, encodeStream, type StreamMessage } from './stream-message.ts';
 
 interface DialOptions {
@@ -36,10 +36,8 @@ export async function dialExchange(
   signal.addEventListener('abort', abort);
   try {
     socket.write(encodeStream(request, keyring));
-    const framer = new StreamFramer({
-      isEncrypted: keyring !== undefined,
-    });
-    const answer = await decodeStream(await receiveFrame(socket, framer), keyring);
+    const isEncrypted = keyring !== undefined;
+    const answer = await decodeStream(await receiveFrame(socket, isEncrypted), keyring);
     return checkedAnswer(exchange, answer);
   } finally {
     clearTimeout(deadline);

@@ -154,9 +154,10 @@ export class StreamFramer {
  */
 export function receiveFrame(
   socket: Socket,
-  framer: StreamFramer,
+  isEncrypted: boolean,
   onBytes: (buffered: number) => void = () => undefined,
 ): Promise<Buffer> {
+  const framer = new StreamFramer({ isEncrypted });
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
   const take = (chunk: Buffer): void => {
     try {

@@ -4,7 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import type { AckResp, Endpoint, Ping, PushPull, User } from '../core/messages.ts';
 import { bytesOfIp } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';
-import { receiveFrame, StreamFramer } from './stream-framer.ts';
+import { receiveFrame } from './stream-framer.ts';
 import { decodeStream, encodeStream, type StreamMessage } from './stream-message.ts';
 
 export const limits = {
@@ -98,10 +98,8 @@ export class StreamServer {
 
   async #receive(socket: Socket): Promise<StreamMessage> {
     const { keyring } = this.#options;
-    const framer = new StreamFramer({
-      isEncrypted: keyring !== undefined,
-    });
-    const frame = await receiveFrame(socket, framer, (bytes) => this.#account(socket, bytes));
+    const isEncrypted = keyring !== undefined;
+    const frame = await receiveFrame(socket, isEncrypted, (bytes) => this.#account(socket, bytes));
     this.#account(socket, frame.length);
     return this.#inTurn(() => decodeStream(frame, keyring));
   }

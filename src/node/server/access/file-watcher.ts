@@ -1,4 +1,5 @@
-import { promises, statSync } from 'node:fs';
+import { type BigIntStats, promises, statSync } from 'node:fs';
+import { RepeatedTask } from '../../../shared/async/repeated-task.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
@@ -30,14 +31,9 @@ export function followFiles({ files, what, log, load }: FollowFilesOptions): Fol
       await load();
       log.info({ file }, `${what} reloaded`);
     });
-  const followChange = async (): Promise<void> => {
-    try {
-      await reload();
-    } catch (error) {
-      log.error({ reason: messageOf(error) }, `${what} not reloaded, the old one stays`);
-    }
-  };
-  const watcher = watchFiles(files, () => void followChange());
+  const logFailure = (error: unknown): void =>
+    log.error({ reason: messageOf(error) }, `${what} not reloaded, the old one stays`);
+  const watcher = watchFiles(files, () => void reload().catch(logFailure));
   return { reload, close: () => watcher.close() };
 }
 
@@ -58,8 +54,8 @@ export function watchFiles(
 ): FileWatcher {
   let current = files.map(stateNow).join();
   let settling = current;
-  let timer: NodeJS.Timeout;
-  const poll = async () => {
+  let closed = false;
+  const poll = async (): Promise<number> => {
     const states: string[] = [];
     for (const file of files) states.push(await withConfigurationFile(file, () => stateOf(file)));
     const seen = states.join();
@@ -68,17 +64,14 @@ export function watchFiles(
       changed();
     }
     settling = seen;
+    return pollMs;
   };
-  let closed = false;
-  const schedule = () => {
-    if (closed) return;
-    timer = setTimeout(() => void poll().then(schedule), pollMs).unref();
-  };
-  schedule();
+  const task = new RepeatedTask(poll, 0);
+  task.after(pollMs);
   return {
     close: () => {
       closed = true;
-      clearTimeout(timer);
+      task.close();
     },
   };
 }
@@ -97,11 +90,6 @@ async function stateOf(file: string): Promise<string> {
   return promises.stat(file, { bigint: true }).then(stateText, () => missing);
 }
 
-function stateText(found: {
-  readonly ino: bigint;
-  readonly mtimeNs: bigint;
-  readonly ctimeNs: bigint;
-  readonly size: bigint;
-}): string {
+function stateText(found: BigIntStats): string {
   return `${found.ino}:${found.mtimeNs}:${found.ctimeNs}:${found.size}`;
 }

@@ -13,10 +13,10 @@ type Origin = 'file' | 'cluster';
 export interface Explanation {
   readonly allowed: boolean;
   /** The roles of the user, also those that it has through other roles. */
-  readonly roles: readonly string[];
+  readonly roles: string[];
   /** The policy lines that match. */
-  readonly rules: readonly string[];
-  readonly origins: readonly Origin[];
+  readonly rules: string[];
+  readonly origins: Origin[];
   /** The most similar policy line if none matches. */
   readonly nearest: string | undefined;
 }

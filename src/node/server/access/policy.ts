@@ -236,7 +236,8 @@ class RuleIndex {
 
   constructor(rules: readonly Rule[]) {
     this.#rules = rules;
-    const [prefixes, keys] = partition(rules);
+    const prefixes = rules.filter((rule) => rule.object.endsWith('*'));
+    const keys = rules.filter((rule) => !rule.object.endsWith('*'));
     this.#byKey = Map.groupBy(keys, (rule) => rule.object);
     this.#byPrefix = Map.groupBy(prefixes, (rule) => rule.object.slice(0, -1));
     this.#prefixLengths = [...new Set(prefixes.map((rule) => rule.object.length - 1))].sort(
@@ -288,11 +289,6 @@ class RuleIndex {
       length > object.length ? [] : (this.#byPrefix.get(object.slice(0, length)) ?? []),
     );
   }
-}
-
-function partition(rules: readonly Rule[]): [prefixes: Rule[], keys: Rule[]] {
-  const prefixes = rules.filter((rule) => rule.object.endsWith('*'));
-  return [prefixes, rules.filter((rule) => !rule.object.endsWith('*'))];
 }
 
 /** Answers questions about ranges of keys from the rules of one user for one action. */

@@ -104,23 +104,12 @@ function usersWhoCan(policy: Policy, question: Omit<Question, 'user'>): mokv.v1.
 function explanation(policy: Policy, request: mokv.v1.ExplainRequest): mokv.v1.IExplainResponse {
   if (request.user === '') throw invalid('a user must be named');
   const question = { ...checked(request), user: withoutSecrets(request.user) };
-  const { allowed, roles, rules, origins, nearest } = explain(policy, question);
+  const { nearest = '', ...verdict } = explain(policy, question);
   const grant = policyLine(question.user, question.action, question.object);
-  return {
-    allowed,
-    roles: [...roles],
-    rules: [...rules],
-    nearest: nearest ?? '',
-    grant,
-    origins: [...origins],
-    grantCommand: grantCommand(policy, question) ?? '',
-  };
+  return { ...verdict, nearest, grant, grantCommand: grantCommand(policy, question) ?? '' };
 }
 
-function checked(request: {
-  readonly action: string;
-  readonly object: string;
-}): Omit<Question, 'user'> {
+function checked(request: mokv.v1.WhoCanRequest): Omit<Question, 'user'> {
   const { object } = request;
   const action = actionOf(request.action);
   if (action === undefined) {

@@ -99,8 +99,8 @@ describe('mokv.v1.Gossip', () => {
       return listeners.size === 1 ? [...listeners] : undefined;
     });
     const [member] = server.gossip.members();
-    if (member !== undefined) listener?.changed({ type: 'failed', member });
-    listener?.changed({ type: 'user', name: 'deploy', payload: Buffer.from('v2') });
+    if (member !== undefined) listener?.received({ type: 'failed', member });
+    listener?.received({ type: 'user', name: 'deploy', payload: Buffer.from('v2') });
     listener?.ended();
     const { code, response } = await reading;
     expect({ code, events: response }).toMatchObject({
@@ -142,7 +142,7 @@ describe('mokv.v1.Gossip', () => {
       return listeners.size === 1 ? [...listeners] : undefined;
     });
     for (let sent = 0; sent < 600; sent += 1) {
-      listener?.changed({ type: 'user', name: 'flood', payload: Buffer.alloc(512) });
+      listener?.received({ type: 'user', name: 'flood', payload: Buffer.alloc(512) });
     }
     await until(
       'the end of the subscription',

@@ -54,7 +54,9 @@ function observingRpcs(gossip: GossipOperations): Rpc[] {
         }
         streams += 1;
         try {
-          await sendEvents(gossip, stream);
+          await relay('events', stream, ({ received, ended }) =>
+            gossip.subscribe({ received: (change) => received(eventMessage(change)), ended }),
+          );
         } finally {
           streams -= 1;
         }
@@ -72,13 +74,7 @@ function changingRpcs(gossip: GossipOperations): Rpc[] {
       audit: { type: 'admin', objectOf: ({ addrs }) => ({ addresses: addrs }) },
       handle: async ({ addrs }) => {
         checkJoin(addrs);
-        const outcomes = await gossip.join(addrs);
-        return {
-          results: outcomes.map(({ address, failure }) => ({
-            addr: address,
-            failure: failure ?? '',
-          })),
-        };
+        return { results: await gossip.join(addrs) };
       },
     }),
     unary({
@@ -106,10 +102,9 @@ function changingRpcs(gossip: GossipOperations): Rpc[] {
         type: 'admin',
         objectOf: ({ operation, key }) => ({ operation, ...fingerprintOf(key) }),
       },
-      handle: async ({ operation, key }) => {
-        const answers = await gossip.keys(checkKeys(operation, key), key);
-        return { answers: answers.map((answer) => ({ ...answer, keys: [...answer.keys] })) };
-      },
+      handle: async ({ operation, key }) => ({
+        answers: await gossip.keys(checkKeys(operation, key), key),
+      }),
     }),
     unary({
       method: gossipService.sendEvent,
@@ -127,7 +122,7 @@ function changingRpcs(gossip: GossipOperations): Rpc[] {
       audit: { type: 'admin', objectOf: ({ name }) => ({ name }) },
       handle: ({ name, payload }, stream) => {
         if (name === '') throw new MokvError('INVALID_ARGUMENT', 'the query has no name');
-        return sendAnswers(gossip, { name, payload }, stream);
+        return relay('answers', stream, (listener) => gossip.query(name, payload, listener));
       },
     }),
   ];
@@ -138,40 +133,17 @@ function fingerprintOf(key: Uint8Array): { readonly key_sha256?: string } {
   return key.length === 0 ? {} : { key_sha256: sha256Of(key) };
 }
 
-/** Resolves when no more answers come or the caller disconnects. */
-async function sendAnswers(
-  gossip: GossipOperations,
-  { name, payload }: { readonly name: string; readonly payload: Uint8Array },
-  stream: ResponseStream<mokv.v1.IQueryAnswer>,
+/** Writes a subscription's messages to the stream, until the subscription ends or the caller disconnects. */
+async function relay<Message extends mokv.v1.IQueryAnswer | mokv.v1.IPoolEvent>(
+  what: 'answers' | 'events',
+  stream: ResponseStream<Message>,
+  subscribe: (listener: PoolListener<Message>) => () => void,
 ): Promise<void> {
   const over = Promise.withResolvers<void>();
-  const stop = gossip.query(name, payload, {
-    answered: (answer) => {
-      const content = answer.type === 'response' ? answer.payload : new Uint8Array();
-      const message = { name: answer.from, type: answer.type, payload: content };
-      if (stream.write(message, limits.eventBytes + content.length)) return;
-      over.reject(new MokvError('RESOURCE_EXHAUSTED', 'the caller does not read the answers'));
-    },
-    ended: () => over.resolve(),
-  });
-  try {
-    await Promise.race([stream.whenCancelled(), over.promise]);
-  } finally {
-    stop();
-  }
-}
-
-/** Resolves when the caller disconnects or the node stops. */
-async function sendEvents(
-  gossip: GossipOperations,
-  stream: ResponseStream<mokv.v1.IPoolEvent>,
-): Promise<void> {
-  const over = Promise.withResolvers<void>();
-  const stop = gossip.subscribe({
-    changed: (change) => {
-      const bytes = limits.eventBytes + (change.type === 'user' ? change.payload.length : 0);
-      if (stream.write(eventMessage(change), bytes)) return;
-      over.reject(new MokvError('RESOURCE_EXHAUSTED', 'the caller does not read the events'));
+  const stop = subscribe({
+    received: (message) => {
+      if (stream.write(message, limits.eventBytes + (message.payload?.length ?? 0))) return;
+      over.reject(new MokvError('RESOURCE_EXHAUSTED', `the caller does not read the ${what}`));
     },
     ended: () => over.resolve(),
   });
@@ -231,22 +203,26 @@ export interface GossipOperations {
   /** @throws NOT_FOUND if a name is no member's, UNAVAILABLE while there is no estimate. */
   rttMs(from: string, to: string): number;
   /** Resolves when each address has answered or failed. Rejects with INVALID_ARGUMENT if one is no address. */
-  join(addresses: readonly string[]): Promise<readonly JoinOutcome[]>;
+  join(addresses: readonly string[]): Promise<mokv.v1.IJoinResult[]>;
   /** @throws NOT_FOUND if the name is no member's, CONDITION_FAILED if the member is alive. */
   forceLeave(name: string, prune: boolean): void;
   /** Hands leadership over and leaves the pool and the cluster. The node stops shortly after this resolves. */
   leave(): Promise<void>;
   /** Resolves with the answer of each member. For a member that did not answer in time, `ok` is false. */
-  keys(operation: PoolKeyOperation, key: Uint8Array): Promise<readonly PoolKeyAnswer[]>;
+  keys(operation: PoolKeyOperation, key: Uint8Array): Promise<mokv.v1.IKeyAnswer[]>;
   /** @throws INVALID_ARGUMENT if name and payload need more than 512 bytes. */
   sendEvent(name: string, payload: Uint8Array): void;
   /**
    * Sends a query to all members. Reports their answers until `ended`, or until the returned function is called.
    * @throws INVALID_ARGUMENT if the query is too long, RESOURCE_EXHAUSTED if too many queries are under way.
    */
-  query(name: string, payload: Uint8Array, listener: PoolQueryListener): () => void;
+  query(
+    name: string,
+    payload: Uint8Array,
+    listener: PoolListener<mokv.v1.IQueryAnswer>,
+  ): () => void;
   /** Reports changes from now on until the returned function is called. `ended` is called when the node stops. */
-  subscribe(listener: PoolListener): () => void;
+  subscribe(listener: PoolListener<PoolChange>): () => void;
 }
 
 export interface PoolMember {
@@ -260,23 +236,9 @@ export interface PoolMember {
   readonly rttMs: number | undefined;
 }
 
-export interface JoinOutcome {
-  readonly address: string;
-  readonly failure: string | undefined;
-}
-
 export const poolKeyOperations = ['list', 'install', 'use', 'remove'] as const;
 
 export type PoolKeyOperation = (typeof poolKeyOperations)[number];
-
-export interface PoolKeyAnswer {
-  readonly name: string;
-  readonly ok: boolean;
-  readonly message: string;
-  /** Only filled for `list`, in base64. */
-  readonly keys: readonly string[];
-  readonly primaryKey: string;
-}
 
 export type PoolChange =
   | {
@@ -285,17 +247,7 @@ export type PoolChange =
     }
   | { readonly type: 'user'; readonly name: string; readonly payload: Uint8Array };
 
-export type PoolQueryAnswer =
-  /** The member has received the query. */
-  | { readonly type: 'ack'; readonly from: string }
-  | { readonly type: 'response'; readonly from: string; readonly payload: Uint8Array };
-
-export interface PoolQueryListener {
-  answered(answer: PoolQueryAnswer): void;
-  ended(): void;
-}
-
-export interface PoolListener {
-  changed(change: PoolChange): void;
+export interface PoolListener<Item> {
+  received(item: Item): void;
   ended(): void;
 }

@@ -111,10 +111,7 @@ function seconds(
     past: statistics.last(request.seconds),
     follow: request.follow,
     subscribe: (listener: (bucket: StatisticsBucket) => void) => statistics.follow(listener),
-    responseOf: (bucket: StatisticsBucket): mokv.v1.IStatsBucket => ({
-      ...bucket,
-      operations: [...bucket.operations],
-    }),
+    responseOf: (bucket: StatisticsBucket): mokv.v1.IStatsBucket => bucket,
     responseBytes: limits.bucketBytes,
   };
   return sendFeed(feed, stream);
@@ -237,9 +234,9 @@ async function sendFeed<Item, Response>(
   try {
     for (;;) {
       await send(waiting, feed, stream);
-      if (!feed.follow || stream.cancelled) return;
       // An item that has arrived just now would otherwise wait for the next one.
       if (waiting.length > 0) continue;
+      if (!feed.follow || stream.cancelled) return;
       const next = new Promise<void>((resolve) => {
         arrived = resolve;
       });
@@ -255,13 +252,11 @@ async function send<Item, Response>(
   { responseOf, responseBytes, past }: Feed<Item, Response>,
   stream: ResponseStream<Response>,
 ): Promise<void> {
-  for (const batch = waiting.splice(0); batch.length > 0; batch.push(...waiting.splice(0))) {
-    for (const item of batch.splice(0)) {
-      if (stream.cancelled) return;
-      if (!stream.write(responseOf(item), responseBytes)) await stream.drained();
-      if (waiting.length > Math.max(limits.waitingMax, past.length)) {
-        throw new MokvError('RESOURCE_EXHAUSTED', 'the caller does not read what it asked for');
-      }
+  for (const item of waiting.splice(0)) {
+    if (stream.cancelled) return;
+    if (!stream.write(responseOf(item), responseBytes)) await stream.drained();
+    if (waiting.length > Math.max(limits.waitingMax, past.length)) {
+      throw new MokvError('RESOURCE_EXHAUSTED', 'the caller does not read what it asked for');
     }
   }
 }
@@ -280,10 +275,4 @@ export interface LogInspection {
 }
 
 /** The metadata of a log entry, without its content. */
-export interface LogEntry {
-  readonly index: number;
-  readonly term: number;
-  readonly type: 'command' | 'noop' | 'barrier' | 'configuration' | 'cluster';
-  readonly bytes: number;
-  readonly commands: number;
-}
+export type LogEntry = Omit<mokv.v1.RaftLogEntry, 'committed'>;

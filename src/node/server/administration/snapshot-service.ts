@@ -16,7 +16,7 @@ import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
 import type { Held } from '../../memory/store-quota.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Slices } from '../../pacer/pacer.ts';
-import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
+import { clientStream, type Rpc, type ServedCall, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import { BackupReader, type BackupSummary, malformed, subjectsToRestore } from './backup-reader.ts';
 import { type RestoreStep, restoreStepOf } from './restore-steps.ts';
@@ -47,9 +47,7 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
       requires,
       audit: { type: 'admin' },
       handle: async (requests, call) => {
-        const restore = new Restore(node, restoreStepOf(node, call), (detail) => {
-          call.auditDetail = detail;
-        });
+        const restore = new Restore(node, call);
         const restored = await restoreSnapshot(restore, requests);
         const { keys, revision } = restored;
 
@@ -84,7 +82,7 @@ async function restoreSnapshot(
 class Restore {
   readonly #node: LocalNode;
   readonly #step: RestoreStep;
-  readonly #audit: (detail: Record<string, boolean>) => void;
+  readonly #call: ServedCall;
   readonly #id = byteStringOfText(randomUUID());
   readonly #backup = new BackupReader();
   readonly #slices: Slices;
@@ -102,15 +100,11 @@ class Restore {
   #discardsStore = false;
 
   /** `audit` hears at the start what the caller asks for, so that the record of a failure has it too. */
-  constructor(
-    node: LocalNode,
-    step: RestoreStep,
-    audit: (detail: Record<string, boolean>) => void,
-  ) {
+  constructor(node: LocalNode, call: ServedCall) {
     this.#node = node;
     this.#slices = node.pacer.slices('bulk');
-    this.#step = step;
-    this.#audit = audit;
+    this.#step = restoreStepOf(node, call);
+    this.#call = call;
   }
 
   async take({
@@ -147,11 +141,11 @@ class Restore {
     this.isDryRun = dryRun ?? false;
     this.withUsers = withUsers;
     this.#discardsStore = discardExisting ?? false;
-    this.#audit({
+    this.#call.auditDetail = {
       ...(dryRun && { dry_run: true }),
       ...(withUsers && { with_users: true }),
       ...(discardExisting && { discard_existing: true }),
-    });
+    };
     // A follower may not know yet the id, the version and the revision of its cluster.
     if (!dryRun || withUsers) await node.readBarrier();
     // A leader that is alone raises the version for a command that needs it.
