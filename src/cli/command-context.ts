@@ -42,6 +42,8 @@ export interface CommandContext {
   readonly clients?: ClientPool;
   /** Only in the dashboard, which has the terminal: puts a question to the user. */
   readonly ask?: (question: string) => Promise<string>;
+  /** Only in the dashboard: receives the message of each reported error. */
+  readonly onError?: (message: string) => void;
   /** Only in the REPL, and only where keys are paths relative to its current folder. */
   readonly folder?: CurrentFolder | undefined;
   /** Only when another command runs `top`. */

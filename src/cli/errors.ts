@@ -37,3 +37,8 @@ export function malformed(where: string, cause: unknown, hint?: string): MokvErr
   const own = cause instanceof MokvError ? cause.hint : undefined;
   return new MokvError('USAGE', `${where}: ${messageOf(cause)}`, { hint: own ?? hint, cause });
 }
+
+/** The error and the MokvErrors that caused it, outermost first. */
+export function errorChain(error: unknown): MokvError[] {
+  return error instanceof MokvError ? [error, ...errorChain(error.cause)] : [];
+}

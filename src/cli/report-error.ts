@@ -1,9 +1,11 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { jsonText } from '../shared/text/quoted.ts';
 import { withoutSecrets } from '../shared/text/secret-text.ts';
+import { devQuorumHint } from '../terminal/dashboard-host.ts';
 import { plain } from '../terminal/styled-text.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';
+import { errorChain, reworded } from './errors.ts';
 import { type CommandKind, exitCodeOf } from './exit-codes.ts';
 import { messageLines, write } from './output/output.ts';
 
@@ -18,14 +20,24 @@ export async function reportError(
   context: CommandContext,
   report: Report = { kind: 'client', json: false },
 ): Promise<number> {
-  const { text, exit } = errorReport(error, context.environment, report);
-  const { stderr } = context;
+  const { stderr, environment, dashboardHost, onError } = context;
+  const shown = dashboardHost?.type === 'dev' ? withDevHint(error) : error;
+  const { text, exit, hasHint } = errorReport(shown, environment, report);
+  onError?.(withoutSecrets(asMokvError(error).message));
   if (stderr.show === undefined || report.json) await write(stderr, text);
   else {
     const lines = text.trimEnd().split('\n');
-    await stderr.show(lines.map((line) => plain(line, line.startsWith('hint: ') ? 'dim' : 'bad')));
+    const hintAt = hasHint ? lines.length - 1 : -1;
+    await stderr.show(lines.map((line, at) => plain(line, at === hintAt ? 'dim' : 'bad')));
   }
   return exit;
+}
+
+/** A hint that a command has added stays, because it may say where unsaved text is. */
+function withDevHint(error: unknown): unknown {
+  const noLeader = errorChain(error).findLast(({ code }) => code === 'NO_LEADER');
+  const isInherited = noLeader && error instanceof MokvError && error.hint === noLeader.hint;
+  return isInherited ? reworded(error, { hint: devQuorumHint }) : error;
 }
 
 /** The lines that say why a command failed, and its exit code. */
@@ -33,7 +45,7 @@ export function errorReport(
   error: unknown,
   { debug, program }: Environment,
   { kind, json }: Report,
-): { readonly text: string; readonly exit: number } {
+): { readonly text: string; readonly exit: number; readonly hasHint: boolean } {
   const known = asMokvError(error);
   const { code, message, requestId } = known;
   const exit = exitCodeOf(code, kind);
@@ -44,7 +56,7 @@ export function errorReport(
   const lines = json
     ? `${jsonText({ error: { code, exit, message, hint, request_id } })}\n`
     : messageLines(message, hint, program);
-  return { text: withoutSecrets(stack + lines), exit };
+  return { text: withoutSecrets(stack + lines), exit, hasHint: hint !== undefined };
 }
 
 /** Any other error is a bug. */

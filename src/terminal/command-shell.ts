@@ -32,6 +32,8 @@ export interface LineTerminal {
   readonly hasFullKeys?: boolean;
   /** Called with each line of stdout and stderr. It may be wider than `columns`, and hold control characters. */
   readonly onLine: (line: Line) => void;
+  /** Called with the message of a failed command, which `onLine` also receives. */
+  readonly onError?: (message: string) => void;
   /** Called for each server that the picker has sent a call of the line to. */
   readonly onAttempt?: (attempt: AttemptTrace) => void;
   readonly ask?: (question: string) => Promise<string>;

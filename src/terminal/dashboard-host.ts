@@ -19,3 +19,6 @@ export type DashboardHost =
       /** Acts on the process of a node, or without a name on all nodes. Resolves with a description of the result. */
       control(verb: NodeVerb, name: string | undefined): Promise<string>;
     };
+
+/** The nodes of `dev --top` are never permanently lost, so the fix for a lost quorum is to start them. */
+export const devQuorumHint = 'U in a pane, or start here, starts the nodes that are down';

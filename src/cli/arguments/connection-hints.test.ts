@@ -9,6 +9,7 @@ import {
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { freePorts } from '../../shared/net/listen.ts';
 import { noClusterHint } from './connection-hints.ts';
 
 let home: string;
@@ -21,7 +22,8 @@ afterEach(() => rmSync(home, { recursive: true }));
 
 async function hintFor(refused: string, flags: AddressOptions = {}): Promise<string | undefined> {
   const { environment } = commandContext([], { environment: { home } });
-  const error = new MokvError('UNAVAILABLE', `cannot connect to ${refused}: connection refused`, {
+  const error = new MokvError('UNAVAILABLE', 'any wording', {
+    metadata: { refused },
     hint: unreachableHint,
   });
   return noClusterHint(error, await resolveConnection(environment, flags), environment);
@@ -65,4 +67,14 @@ it('repl -e does not blame a variable', async () => {
   const words = ['repl', '-e', '127.0.0.1:1', '--insecure', '-c', 'get a'];
   const { stderr } = await runCommand(words, { environment: { home } });
   expect(stderr).toContain(`connection refused\nhint: ${unreachableHint}\n`);
+});
+
+it.each([
+  ['get a', 2],
+  ['top --once --timeout 3s', 1],
+])('%s says where the refused endpoints came from', async (line, count) => {
+  const endpoints = (await freePorts(count)).map((port) => `127.0.0.1:${port}`).join();
+  const words = [...line.split(' '), '-e', endpoints, '--insecure'];
+  const { stderr } = await runCommand(words, { environment: { home } });
+  expect(stderr).toContain(`hint: ${unreachableHint} in --endpoints\n`);
 });

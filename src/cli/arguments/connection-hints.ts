@@ -6,6 +6,7 @@ import { isMissingFile } from '../../shared/files/file-error.ts';
 import { formatHostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { type Environment, variableNames } from '../environment.ts';
+import { errorChain } from '../errors.ts';
 
 /**
  * The fix for a command that found no cluster, which depends on where its settings came from. Returns undefined for
@@ -39,10 +40,10 @@ export function noClusterHint(
   return `${fix ?? error.hint}; to use the running 'mokv dev' instead: export ${variables.join(' ')}`;
 }
 
-/** It reads the message, because that is all that `mokv top` keeps of a failure. */
-function isRefused({ message }: MokvError, { endpoints }: ResolvedConnection): boolean {
-  const addresses = endpoints.value.map((one) => formatHostPort(parseEndpoint(one)));
-  return addresses.some((address) => message.includes(`${address}: connection refused`));
+/** Whether a configured endpoint refused the connection, and not just another member. */
+function isRefused(error: MokvError, { endpoints }: ResolvedConnection): boolean {
+  const refused = errorChain(error).flatMap(({ metadata }) => metadata.refused?.split(',') ?? []);
+  return endpoints.value.some((one) => refused.includes(formatHostPort(parseEndpoint(one))));
 }
 
 /** Where the path of a missing CA, certificate or key came from. */

@@ -1,11 +1,12 @@
 import type { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { reworded } from '../errors.ts';
 import { sortArguments } from './sort-arguments.ts';
 
 /** Adds the likely fix if a command was given too many arguments. `rest` are the words after its name. */
 export function withExcessHint(error: MokvError, name: string, rest: readonly string[]): MokvError {
-  if (!error.message.startsWith('too many arguments')) return error;
+  if (errnoCodeOf(error.cause) !== 'commander.excessArguments') return error;
   const hint = hintFor(name, rest);
   return hint === undefined ? error : reworded(error, { hint });
 }

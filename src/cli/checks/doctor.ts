@@ -10,6 +10,7 @@ import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { count } from '../../shared/text/quantity.ts';
+import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { answersOf, callEach } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
@@ -35,8 +36,12 @@ async function examine(run: Run): Promise<void> {
   const { findings, problems } = assessment;
   const healthy = problems.length === 0;
   const head = healthy ? [`healthy: ${toleranceText(assessment)}`] : [];
+  const isDevOutage = run.dashboardHost?.type === 'dev' && assessment.quorum.failureTolerance < 0;
+  const shown = findings.map((one) =>
+    isDevOutage && one.code === 'no-leader' ? { ...one, fix: devQuorumHint } : one,
+  );
   await printResult(run, {
-    lines: [...head, ...findings.flatMap(findingLines)],
+    lines: [...head, ...shown.flatMap(findingLines)],
     record: { healthy, findings: findings.map(findingRecord) },
   });
   if (healthy) return;

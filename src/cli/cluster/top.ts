@@ -172,10 +172,9 @@ const defaultColumns = 160;
 
 function unreachable(store: DashboardStore): MokvError {
   const { connection } = store.getState();
-  const reason = connection.type === 'stale' ? connection.reason : 'no answer in time';
-  return new MokvError('UNAVAILABLE', reason, {
-    hint: unreachableHint,
-  });
+  const stale = connection.type === 'stale' ? connection : undefined;
+  const reason = stale?.reason ?? 'no answer in time';
+  return new MokvError('UNAVAILABLE', reason, { hint: unreachableHint, cause: stale?.cause });
 }
 
 async function showScreen(

@@ -86,6 +86,7 @@ class ConsoleShell implements CommandShell {
           return Object.assign(noInput('there is no input in here'), { isTTY: true });
         },
         ask: async (question) => (await this.#terminal?.ask?.(question)) ?? '',
+        onError: (message) => this.#terminal?.onError?.(message),
       },
       connection,
       settings,

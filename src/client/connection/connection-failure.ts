@@ -177,7 +177,11 @@ function authorityHint(cacert: string): string {
 
 function networkError(error: NodeJS.ErrnoException, where: string): MokvError {
   if (error.code === 'ECONNREFUSED') {
-    return unavailable(where, 'connection refused', unreachableHint, error);
+    return new MokvError('UNAVAILABLE', `cannot connect to ${where}: connection refused`, {
+      hint: unreachableHint,
+      cause: error,
+      metadata: { refused: where },
+    });
   }
   if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') {
     return unavailable(where, 'the host name is not known', 'check the endpoint', error);

@@ -104,7 +104,9 @@ export class Route {
     if (first === undefined) return new MokvError('USAGE', 'there is no endpoint to connect to');
     if (others.length === 0) return first;
     const reasons = failures.map((failure) => failure.message).join('; ');
-    return new MokvError('UNAVAILABLE', reasons, { hint: first.hint, cause: first });
+    const refused = failures.flatMap(({ metadata }) => metadata.refused ?? []).join();
+    const metadata = refused ? { refused } : undefined;
+    return new MokvError('UNAVAILABLE', reasons, { hint: first.hint, cause: first, metadata });
   }
 
   get #answer(): MokvError | undefined {

@@ -1,5 +1,5 @@
 import type { LineTerminal } from '../../terminal/command-shell.ts';
-import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
+import { type Line, plain } from '../../terminal/styled-text.ts';
 import { commonStart } from '../../terminal/terminal-text.ts';
 import type { KeyAction } from '../input/key-action.ts';
 import {
@@ -87,9 +87,9 @@ export class CommandLine {
     if (this.#refuses()) return;
     // The leading space keeps the value out of the history file.
     if (retry !== undefined) await shell.history.add(` ${retry}`);
-    const output: Line[] = [];
-    const exitCode = await this.#inTurn(() => this.#runInShell(command, true, output));
-    if (exitCode !== 0) await reportFailure(this.#options, draft, reasonOf(output));
+    const errors: string[] = [];
+    const exitCode = await this.#inTurn(() => this.#runInShell(command, true, errors));
+    if (exitCode !== 0) await reportFailure(this.#options, draft, errors[0] ?? 'interrupted');
     else if (made !== undefined) store.dispatch({ type: 'keyShown', key: made });
   }
 
@@ -182,16 +182,15 @@ export class CommandLine {
       columns: consoleColumns(state),
       readOnlyHint: refusalOfCommands(state),
       signal,
-      onLine: (line) => void lines.push(state.setup.host === 'dev' ? withDevHint(line) : line),
+      onLine: (line) => void lines.push(line),
     };
   }
 
-  async #runInShell(line: string, hasFullKeys = false, output?: Line[]): Promise<number> {
+  async #runInShell(line: string, hasFullKeys = false, errors?: string[]): Promise<number> {
     const { store, shell, source } = this.#options;
     const waiting: Line[] = [];
     const flush = (): void => {
       if (waiting.length === 0) return;
-      output?.push(...waiting);
       store.dispatch({
         type: 'commandPrinted',
         lines: waiting.splice(0),
@@ -229,6 +228,7 @@ export class CommandLine {
         ...this.#terminal(waiting, signal),
         hasFullKeys,
         ask,
+        onError: (message) => errors?.push(message),
         onAttempt: (attempt) => route.add(attempt),
         lend: (work) => this.#control.lend(work).finally(() => route.restart()),
       });
@@ -242,19 +242,4 @@ export class CommandLine {
       source.refresh();
     }
   }
-}
-
-/** The nodes of `dev --top` are never lost for good, so the fix for a lost quorum is to start them. */
-function withDevHint(line: Line): Line {
-  const text = textOf(line);
-  if (!/\bfor good\b/.test(text) || !text.includes('mokv data recover')) return line;
-  const label = /^\s*(?:\w+: +)?/.exec(text)?.[0] ?? '';
-  return plain(`${label}U in a pane, or start here, starts the nodes that are down`, line[0]?.tone);
-}
-
-/** The error message among the lines of a failed command. */
-function reasonOf(output: readonly Line[]): string {
-  const texts = output.map(textOf);
-  const error = texts.find((text) => text.startsWith('mokv: ')) ?? texts.at(-1);
-  return error?.replace(/^mokv: /, '') ?? 'interrupted';
 }

@@ -6,7 +6,6 @@ import {
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { plain } from '../../terminal/styled-text.ts';
 
 const save = '\r\x1b[C\r';
 
@@ -21,9 +20,9 @@ it.each([
     {
       shell: {
         ...exampleShell([]),
-        run: async (line, { onLine }) => {
+        run: async (line, { onError }) => {
           lines.push(line);
-          onLine(plain('mokv: it went wrong', 'bad'));
+          onError?.('it went wrong');
           return 1;
         },
       },

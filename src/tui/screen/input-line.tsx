@@ -6,7 +6,7 @@ import { ThemeContext, useStyle } from './theme.ts';
 
 interface InputLineProps {
   readonly label: string;
-  readonly prompt: Pick<Prompt, 'text' | 'cursor' | 'hint'>;
+  readonly prompt: Pick<Prompt, 'text' | 'cursor' | 'hint' | 'isRefused'>;
   /** Stands in place of the hint while nothing is typed. */
   readonly placeholder?: string;
   readonly width: number;
@@ -15,7 +15,7 @@ interface InputLineProps {
 /** A line that is being typed. Of a long one it shows the part with the cursor. */
 export function InputLine({
   label,
-  prompt: { text, cursor, hint },
+  prompt: { text, cursor, hint, isRefused },
   placeholder = '',
   width,
 }: InputLineProps): ReactNode {
@@ -27,7 +27,6 @@ export function InputLine({
   const characters = [...text];
   const advice = [...(hint || (text === '' ? ` ${placeholder}` : ''))];
   const under = printableInput(characters[cursor] ?? advice.shift() ?? ' ', charset);
-  const isRefused = hint.startsWith('  !');
   const room = width - widthOf(name + under);
   const kept = characters
     .slice(Math.max(cursor - width, 0), cursor)

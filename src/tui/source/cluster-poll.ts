@@ -146,7 +146,8 @@ export class ClusterPoll {
     const { updates } = this.#context;
     if (failure?.type === 'failed') {
       const retryAtMs = Date.now() + waitMs;
-      updates.add({ type: 'disconnected', reason: failure.message, retryAtMs }, 'soon');
+      const { message: reason, cause } = failure;
+      updates.add({ type: 'disconnected', reason, cause, retryAtMs }, 'soon');
       this.#failures += 1;
     } else {
       updates.add({ type: 'connected' }, this.#failures > 0 ? 'soon' : 'later');

@@ -128,7 +128,7 @@ describe('the cluster', () => {
     client.failures.set('status', denied);
     start();
     const failure = await shows('the failure', ({ cluster }) => cluster.failure);
-    expect(failure).toEqual({ type: 'denied', message: 'ops may not observe the cluster' });
+    expect(failure).toMatchObject({ type: 'denied', message: 'ops may not observe the cluster' });
   });
 
   it('follows a node to its new address, and forgets one that was removed', async () => {

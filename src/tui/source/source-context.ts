@@ -46,7 +46,8 @@ export const retryLimits = {
 /** Describes an expected error, and throws any other. */
 export function failureOf(error: unknown): Failure {
   if (!(error instanceof MokvError)) throw error;
-  return { type: error.code === 'PERMISSION_DENIED' ? 'denied' : 'failed', message: error.message };
+  const type = error.code === 'PERMISSION_DENIED' ? 'denied' : 'failed';
+  return { type, message: error.message, cause: error };
 }
 
 /** Shows the error in a pane, until its next data come. */

@@ -7,6 +7,7 @@ import type {
   DashboardState,
   Detail,
   Dialog,
+  Disconnection,
   ListView,
   Notice,
   Prompt,
@@ -51,7 +52,7 @@ export type Update =
   | { readonly type: 'load'; readonly nodeId: string; readonly buckets: readonly LoadBucket[] }
   | { readonly type: 'failure'; readonly part: Part; readonly failure: Failure }
   | { readonly type: 'connected' }
-  | { readonly type: 'disconnected'; readonly reason: string; readonly retryAtMs: number };
+  | ({ readonly type: 'disconnected' } & Disconnection);
 
 export type UiAction =
   | { readonly type: 'resized'; readonly columns: number; readonly rows: number }
@@ -125,6 +126,7 @@ export type UiAction =
       readonly type: 'promptAdvised';
       readonly text: string;
       readonly hint?: string;
+      readonly isRefused?: boolean;
       readonly candidates?: readonly string[];
     }
   /** Closes the prompt; a filter stays. */
@@ -158,5 +160,5 @@ export function noticed(severity: Notice['severity'], text: string): UiAction {
 
 /** Says behind the text of a prompt why it is not accepted. */
 export function refusedText({ text }: Prompt, why: string): UiAction {
-  return { type: 'promptAdvised', text, hint: `  ! ${why}` };
+  return { type: 'promptAdvised', text, hint: `  ! ${why}`, isRefused: true };
 }

@@ -59,6 +59,7 @@ export interface Failure {
   /** `denied` means that the access rules refuse the call. */
   readonly type: 'denied' | 'failed';
   readonly message: string;
+  readonly cause?: unknown;
 }
 
 /**

@@ -11,8 +11,9 @@ export const promptReducers = {
   promptAdvised: (state, action) => {
     const { prompt } = state.ui;
     if (prompt?.text !== action.text) return state;
-    const { hint = prompt.hint, candidates = prompt.candidates } = action;
-    return withUi(state, { prompt: { ...prompt, hint, candidates } });
+    const { hint, isRefused = false, candidates = prompt.candidates } = action;
+    const advice = hint === undefined ? {} : { hint, isRefused };
+    return withUi(state, { prompt: { ...prompt, ...advice, candidates } });
   },
   promptAccepted: (state) => withUi(state, { prompt: undefined }),
   promptClaimed: (state, action) => {
@@ -56,10 +57,10 @@ function opened(state: DashboardState, purpose: Purpose, text: string): Dashboar
 
 function edited(
   state: DashboardState,
-  prompt: Prompt,
+  { purpose }: Prompt,
   { text, cursor }: { readonly text: string; readonly cursor: number },
 ): DashboardState {
-  const typed = withUi(state, { prompt: { ...prompt, text, cursor, hint: '', candidates: [] } });
-  if (prompt.purpose.type === 'find') return withSearch(typed, text);
-  return prompt.purpose.type === 'filter' ? withFilter(typed, text) : typed;
+  const typed = withUi(state, { prompt: { purpose, text, cursor, hint: '', candidates: [] } });
+  if (purpose.type === 'find') return withSearch(typed, text);
+  return purpose.type === 'filter' ? withFilter(typed, text) : typed;
 }

@@ -4,7 +4,7 @@ import type { Freshness, Update } from './actions.ts';
 import { entryId, shownEntries, shownPage } from './lists.ts';
 import type { ClusterState, LoadBucket, Part, Parts, Resource } from './model.ts';
 import { outageOf } from './staleness.ts';
-import { type DashboardState, withList, withUi } from './state.ts';
+import { type DashboardState, type Disconnection, withList, withUi } from './state.ts';
 import { subscriptionsOf } from './subscriptions.ts';
 
 const limits = {
@@ -176,12 +176,12 @@ function acceptsPage({ ui, keys }: DashboardState, { query }: KeysPage): boolean
 
 function stale(
   { connection, cluster, nowMs }: DashboardState,
-  { reason, retryAtMs }: Extract<Update, { type: 'disconnected' }>,
+  disconnection: Disconnection,
 ): DashboardState['connection'] {
   // Failed polls also update the cluster state, so its own time is not that of an answer.
   const answeredAtMs = cluster.latest?.value.heard.statusAtMs ?? nowMs;
   const sinceMs = connection.type === 'live' ? answeredAtMs : connection.sinceMs;
-  return { type: 'stale', sinceMs, retryAtMs, reason };
+  return { ...disconnection, type: 'stale', sinceMs };
 }
 
 /** Merges both lists, oldest first. Reports of the same event by several nodes become one event. */

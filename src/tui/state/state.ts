@@ -36,13 +36,15 @@ export interface Setup {
 type ConnectionState =
   | { readonly type: 'connecting'; readonly sinceMs: number }
   | { readonly type: 'live' }
-  /** The last state stays on the screen. `retryAtMs` is the time of the next attempt. */
-  | {
-      readonly type: 'stale';
-      readonly sinceMs: number;
-      readonly retryAtMs: number;
-      readonly reason: string;
-    };
+  /** The last state stays on the screen. */
+  | ({ readonly type: 'stale'; readonly sinceMs: number } & Disconnection);
+
+export interface Disconnection {
+  readonly reason: string;
+  readonly cause?: unknown;
+  /** The time of the next attempt. */
+  readonly retryAtMs: number;
+}
 
 export const views = [
   'nodes',
@@ -168,6 +170,7 @@ export interface Prompt {
   readonly cursor: number;
   /** Shown after the text: what may follow, or why the text is refused. */
   readonly hint: string;
+  readonly isRefused?: boolean;
   /** What Tab has found, when that is more than one word. */
   readonly candidates: readonly string[];
 }
