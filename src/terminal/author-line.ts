@@ -1,3 +1,4 @@
+import type { Author } from '../client/kv-api.ts';
 import { formatTime } from '../shared/text/quantity.ts';
 import { jsonText } from '../shared/text/quoted.ts';
 import { type Line, plain } from './styled-text.ts';
@@ -13,10 +14,4 @@ export function authorLine(author: Author | undefined): Line {
     ...(user ? plain(user, 'name') : plain('(expiry)', 'dim')),
     ...(note ? plain(`  ${jsonText(note)}`) : []),
   ];
-}
-
-interface Author {
-  readonly user: string;
-  readonly timeMs: number;
-  readonly note: string;
 }

@@ -8,10 +8,7 @@ export interface CommandShell {
   readonly history: { readonly entries: readonly string[]; add(line: string): Promise<void> };
   /** Runs one line at a time. @returns the exit code of the first command that fails. */
   run(line: string, terminal: LineTerminal): Promise<number>;
-  /** The words that may replace `typed`, which is the end of the line. */
-  complete(
-    line: string,
-  ): Promise<{ readonly candidates: readonly string[]; readonly typed: string }>;
+  complete(line: string): Promise<LineCompletion>;
   /** What may follow the line. */
   hint(line: string): Promise<string>;
   isInTransaction(): boolean;
@@ -39,4 +36,10 @@ export interface LineTerminal {
   readonly ask?: (question: string) => Promise<string>;
   /** Leaves the real terminal to a command that opens an editor. */
   readonly lend?: (work: () => Promise<number>) => Promise<number>;
+}
+
+/** The words that may replace `typed`, which is the end of the line. */
+export interface LineCompletion {
+  readonly candidates: readonly string[];
+  readonly typed: string;
 }

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import chalk from 'chalk';
 import { render, useApp, useStdout } from 'ink';
 import { type ReactNode, useEffect, useLayoutEffect, useMemo, useSyncExternalStore } from 'react';
@@ -38,14 +39,12 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
     // Ink would otherwise not be interactive where the environment says CI.
     interactive: true,
   });
-  const end = (): void => screen.unmount();
-  signal.addEventListener('abort', end, { once: true });
+  using _ = addAbortListener(signal, () => screen.unmount());
   try {
     await screen.waitUntilExit();
   } finally {
     chalk.level = level;
     stdout.off('resize', resize);
-    signal.removeEventListener('abort', end);
   }
 }
 

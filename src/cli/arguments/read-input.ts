@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { TextDecoder } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/files/file-error.ts';
+import { failedTo, fileErrorOf } from '../../shared/files/file-error.ts';
 import {
   decodeLines,
   decodeText,
@@ -143,7 +143,7 @@ async function* bytesOf(
   try {
     yield* chunksOf(stream, context.signal);
   } catch (error) {
-    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', nameOf(file));
+    throw fileErrorOf(error, 'read', nameOf(file));
   }
 }
 
@@ -283,9 +283,7 @@ export async function withSpooledStdin<Result>(
   try {
     const file = createWriteStream(path, { mode: 0o600 });
     await pipeline(stdin, (chunks) => withHeadChecked(chunks, checkHead), file, { signal }).catch(
-      (error) => {
-        throw error instanceof MokvError ? error : fileErrorOf(error, 'write', path);
-      },
+      failedTo('write', path),
     );
     return await use(path);
   } finally {

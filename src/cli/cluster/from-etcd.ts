@@ -74,7 +74,7 @@ async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefine
     const progress = createProgress(run, { label: 'copying', unit: 'keys', total: etcd.keys });
     let leases = 0;
     const { revision, keys, keysBefore } = await restore(run, target, async function* () {
-      progress.reset();
+      progress.set(0);
       const backup = new EtcdBackup(etcd);
       yield* backup.data(progress.add);
       leases = backup.leases;

@@ -45,7 +45,7 @@ export const command = defineCommand({
   flags,
   formats: listFormats,
   timeout: '15s',
-  schema: ({ z, revisionSchema }) => {
+  schema: ({ z, revisionSchema, listSchemas }) => {
     const node = z.object({
       id: z.string(),
       index: z.number().describe('of the log'),
@@ -54,13 +54,9 @@ export const command = defineCommand({
       contents_hash: z.string().nullable().describe('SHA-256 of keys and values under --contents'),
       contents_index: z.number().nullable().describe('at which the contents were hashed'),
     });
-    return {
-      json: z.object({
-        equal: z.boolean().describe('all that answered are the same'),
-        nodes: z.array(node),
-      }),
-      ndjson: node,
-    };
+    return listSchemas('nodes', node, {
+      equal: z.boolean().describe('all that answered are the same'),
+    });
   },
   action: printHashes,
 });
@@ -87,7 +83,6 @@ async function printHashes(run: Run<typeof flags>): Promise<void> {
         hash.appliedHash,
         hash.contentsHash || '-',
       ],
-      name: ({ nodeId }) => nodeId,
       record: hashRecord,
       document: (nodes) => ({ equal: verdict === undefined, nodes }),
     });

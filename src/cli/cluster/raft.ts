@@ -87,7 +87,6 @@ async function tailRaftLog(run: Run<typeof tailFlags>, id?: string): Promise<voi
       `${entry.commands}`,
       entry.committed ? '' : 'not committed',
     ],
-    name: ({ index }) => `${index}`,
     record: entryRecord,
     document: (records) => ({ first_index: firstIndex, entries: records }),
     footer: `the log begins at ${firstIndex}`,
@@ -110,7 +109,6 @@ async function printConfiguration(run: Run): Promise<void> {
     items: servers,
     columns: ['NODE', 'SUFFRAGE', 'ADDR'],
     cells: ({ id, voter, addr }) => [id ?? '', voter ? 'voter' : 'non-voter', addr ?? ''],
-    name: ({ id }) => id ?? '',
     record: ({ id, addr, voter }) => ({ id, addr, voter }),
     document: (records) => ({
       configuration_index: configurationIndex,
@@ -200,7 +198,7 @@ function infoSchema({ z, addressedSchema }: SchemaParts) {
   });
 }
 
-function tailSchema({ z }: SchemaParts) {
+function tailSchema({ z, listSchemas }: SchemaParts) {
   const entry = z.object({
     index: z.number(),
     term: z.number(),
@@ -209,24 +207,16 @@ function tailSchema({ z }: SchemaParts) {
     commands: z.number(),
     committed: z.boolean(),
   });
-  return {
-    json: z.object({
-      first_index: z.number().describe('that the log still holds'),
-      entries: z.array(entry),
-    }),
-    ndjson: entry,
-  };
+  return listSchemas('entries', entry, {
+    first_index: z.number().describe('that the log still holds'),
+  });
 }
 
-function configSchema({ z, addressedSchema, quorumSchema }: SchemaParts) {
+function configSchema({ z, addressedSchema, quorumSchema, listSchemas }: SchemaParts) {
   const server = addressedSchema.extend({ voter: z.boolean() });
-  return {
-    json: z.object({
-      configuration_index: z.number(),
-      leader: z.string(),
-      quorum: quorumSchema,
-      servers: z.array(server),
-    }),
-    ndjson: server,
-  };
+  return listSchemas('servers', server, {
+    configuration_index: z.number(),
+    leader: z.string(),
+    quorum: quorumSchema,
+  });
 }

@@ -51,17 +51,14 @@ async function saveWithProgress<Result>(
   take: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
 ): Promise<{ readonly origin: SnapshotOrigin; readonly result: Result }> {
   let started: { readonly origin: SnapshotOrigin; readonly progress: Progress } | undefined;
-  let known = 0;
   const onRecords = (origin: SnapshotOrigin, records: number): void => {
     const task = { label: 'saving', unit: 'keys', total: origin.keys } as const;
     // A save that starts over has another origin.
     if (started?.origin !== origin) {
       started?.progress.end();
       started = { origin, progress: createProgress(run, task) };
-      known = 0;
     }
-    started.progress.add(records - known);
-    known = records;
+    started.progress.set(records);
   };
   try {
     const result = await source((parts) => take(snapshotBytes(parts, onRecords)));

@@ -20,7 +20,6 @@ async function printServers(run: Run): Promise<void> {
     items: servers,
     columns: ['ID', 'ADDR', 'LEADER'],
     cells: ({ id, address, isLeader }) => [id, address, isLeader ? 'leader' : ''],
-    name: ({ id }) => id,
     record: ({ id, address, isLeader }) => ({ id, addr: address, leader: isLeader }),
     document: (records) => ({ servers: records }),
   });

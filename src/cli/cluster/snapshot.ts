@@ -193,7 +193,7 @@ async function restore(
   const task = { label, unit: 'bytes', total: contents.fileBytes } as const;
   const progress = createProgress(run, task);
   async function* read(): AsyncGenerator<Uint8Array, void, undefined> {
-    progress.reset();
+    progress.set(0);
     for await (const data of snapshotData(path)) {
       progress.add(data.length);
       yield data;

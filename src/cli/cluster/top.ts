@@ -227,8 +227,7 @@ export function topMode(
   { environment, isTerminal }: Terminal,
 ): TopMode {
   if (once || check) return 'once';
-  const isJson = output === 'json' || output === 'ndjson';
-  if (batch || count !== undefined || isJson) return 'batch';
+  if (batch || count !== undefined || isJson(output)) return 'batch';
   if (environment.screenReader === 'true') return 'changes';
   return environment.term === 'dumb' || !isTerminal() ? 'batch' : 'screen';
 }

@@ -117,7 +117,7 @@ export function keysNotFound(
   keys: readonly string[],
   ofFolder?: string,
 ): MokvError {
-  const names = `${keys.length === 1 ? 'key' : 'keys'} ${samplesText(keys, keys.length)}`;
+  const names = `${keys.length === 1 ? 'key' : 'keys'} ${samplesText(keys)}`;
   const hint = ofFolder ?? keys.map((key) => patternHint(place, command, key)).find(Boolean);
   return new MokvError('NOT_FOUND', `${names} not found`, { hint });
 }
@@ -148,7 +148,7 @@ export function isAttended({ stdin, stderr }: CommandContext): boolean {
 export const samplesMax = 3;
 
 /** Names the first of `total` keys. */
-export function samplesText(keys: readonly string[], total: number): string {
+export function samplesText(keys: readonly string[], total: number = keys.length): string {
   const shown = keys.slice(0, samplesMax).map(quoted);
   return (total > shown.length ? [...shown, '…'] : shown).join(', ');
 }
@@ -166,8 +166,13 @@ export class KeyTally {
   /** Returns a note such as `2 keys ("a", "b") left out`; undefined if there is none. */
   note(what: string): string | undefined {
     if (this.count === 0) return undefined;
-    return `${count(this.count, 'key')} (${samplesText(this.#samples, this.count)}) ${what}`;
+    return `${keysText(this.#samples, this.count)} ${what}`;
   }
+}
+
+/** For example `5 keys ("a", "b", "c", …)`. */
+export function keysText(keys: readonly string[], total: number = keys.length): string {
+  return `${count(total, 'key')} (${samplesText(keys, total)})`;
 }
 
 /**

@@ -1,10 +1,10 @@
-import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { writeNewFile } from '../../pki/private-file.ts';
+import { whenAborted } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
@@ -14,7 +14,7 @@ import { ReportedExit } from '../exit-codes.ts';
 import { printData, write } from '../output/output.ts';
 import { withStatusLine } from '../output/progress.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
-import { announce, credentialFiles, endpointsOf, exportsText, withdraw } from './dev/connection.ts';
+import { announce, endpointsOf, exportsText, withdraw } from './dev/connection.ts';
 import { DevNodes } from './dev/dev-nodes.ts';
 import {
   configFileOf,
@@ -25,6 +25,7 @@ import {
 } from './dev/prepare-cluster.ts';
 import { untilReady, whileAllRun } from './dev/wait-until-ready.ts';
 import { openDashboard, openRepl, requireTerminal } from './foreground.ts';
+import { rootFilesIn } from './root-files.ts';
 
 const limits = { nodesMax: 7 } as const;
 
@@ -151,7 +152,7 @@ async function printCluster(
   { place, nodes, processes, isFound }: RunningCluster,
 ): Promise<void> {
   const { directory, isTemporary } = place;
-  const { cacert, cert, key } = credentialFiles(directory);
+  const { cacert, cert, key } = rootFilesIn(directory);
   const endpoints = endpointsOf(nodes).join(',');
   const text = exportsText(directory, nodes);
   const started = nodes.map((node) => ({ ...node, pid: processes.get(node.name)?.pid }));
@@ -187,7 +188,7 @@ async function runForeground(
     {
       endpoints: endpointsOf(nodes).join(','),
       serverName: 'localhost',
-      ...credentialFiles(directory),
+      ...rootFilesIn(directory),
     },
   );
   const context = { ...run, environment };
@@ -211,7 +212,6 @@ async function untilOver(
   processes: DevNodes['processes'],
 ): Promise<void> {
   const { signal, stderr } = context;
-  const signalled = signal.aborted ? undefined : once(signal, 'abort');
   const reports = [...processes].map(async ([name, child]) => {
     const { description } = await child.exited;
     if (signal.aborted) return;
@@ -221,7 +221,7 @@ async function untilOver(
   const allEnded = Promise.all(reports).then(() => {
     if (!signal.aborted) throw new MokvError('UNAVAILABLE', 'all nodes have ended');
   });
-  await Promise.race([signalled, allEnded]);
+  await Promise.race([whenAborted(signal), allEnded]);
 }
 
 function programOf({ environment }: CommandContext): string {

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
@@ -18,9 +19,7 @@ export async function runEmbeddedNode(
   foreground: Foreground,
 ): Promise<void> {
   const child = new ChildNode({ flags });
-  const stop = (): void => void child.stop();
-  run.signal.addEventListener('abort', stop, { once: true });
-  if (run.signal.aborted) stop();
+  addAbortListener(run.signal, () => void child.stop());
   const [result] = await Promise.allSettled([runForeground(run, child, foreground)]);
   const { isClean, description, reason } = await withStatusLine(run, 'stopping the node', () =>
     child.stop(),

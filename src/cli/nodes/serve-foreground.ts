@@ -3,6 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { type CommandContext, type LocalRun, withOptions } from '../command-context.ts';
+import { orFailure } from '../errors.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
 import type { NodeFlags } from './child-node.ts';
 import { runEmbeddedNode } from './embedded-node.ts';
@@ -55,11 +56,7 @@ async function withCredentials(
 
 async function areCredentialsRejected(context: CommandContext): Promise<boolean> {
   const run = withOptions(context, { timeout: limits.probeMs });
-  try {
-    await withClient(run, (client, call) => client.cluster.status(call));
-    return false;
-  } catch (error) {
-    if (!(error instanceof MokvError)) throw error;
-    return isIncompatible(error) || ['CONFIG', 'USAGE', 'UNAUTHENTICATED'].includes(error.code);
-  }
+  const answer = await orFailure(withClient(run, (client, call) => client.cluster.status(call)));
+  if (!(answer instanceof MokvError)) return false;
+  return isIncompatible(answer) || ['CONFIG', 'USAGE', 'UNAUTHENTICATED'].includes(answer.code);
 }

@@ -1,4 +1,3 @@
-import { hostname } from 'node:os';
 import {
   configFileKey,
   configKeyNames,
@@ -7,16 +6,15 @@ import {
   isSwitch,
 } from '../../node/config/config-keys.ts';
 import type { ConfigInput } from '../../node/config/config-source.ts';
-import { type LoadedConfig, loadConfig } from '../../node/config/load-config.ts';
 import { reloadNode } from '../../node/start/reload-node.ts';
 import { flag } from '../arguments/flags.ts';
-import { type CommandContext, defineCommand, type LocalRun } from '../command-context.ts';
-import { configVariables, workingDirectory } from '../environment.ts';
+import { defineCommand, type LocalRun } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import type { NodeFlags } from './child-node.ts';
 import { logFileOf, reportFailure, reportStart, stopRequested } from './serve/attached.ts';
 import { checkConfig } from './serve/check-config.ts';
 import { leaveThreadsAtExit } from './serve/leave-threads.ts';
+import { loadNodeConfig } from './serve/node-config.ts';
 import { runNode, unlessStopped } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
 
@@ -92,7 +90,7 @@ async function serve(run: LocalRun<typeof serveFlags>): Promise<void> {
   const flags = Object.fromEntries(
     configFlags.map((one) => [one.name(), values[one.attributeName()]]),
   );
-  if (run.options.checkConfig) return checkConfig(run, await load(run, flags));
+  if (run.options.checkConfig) return checkConfig(run, await loadNodeConfig(run, flags));
   const { repl, top, attached } = run.options;
   if (repl || top) {
     const { serveWithDashboard, serveWithRepl } = await import('./serve-foreground.ts');
@@ -115,26 +113,18 @@ async function serveUntilStopped(
   // Listens before the first file is read, so that no change of a file goes unnoticed.
   const sighup = new SighupHandler();
   leaveThreadsAtExit();
-  const loaded = await unlessStopped(run.signal, load(run, flags));
+  const loaded = await unlessStopped(run.signal, loadNodeConfig(run, flags));
   const { attached } = run.options;
   const logFile = attached === undefined ? undefined : logFileOf(loaded, attached);
   const exit = await runNode(run, loaded, {
     logFile,
     onStarted: (node, logger) => {
-      sighup.follow(() => reloadNode({ loaded, load: () => load(run, flags), node, logger }));
+      sighup.follow(() =>
+        reloadNode({ loaded, load: () => loadNodeConfig(run, flags), node, logger }),
+      );
       if (logFile !== undefined) void reportStart({ loaded, logFile, node, logger });
     },
     onFailed: attached === undefined ? undefined : reportFailure,
   });
   if (exit !== 0) throw new ReportedExit(exit);
-}
-
-function load({ environment }: CommandContext, flags: ConfigInput['flags']): Promise<LoadedConfig> {
-  return loadConfig({
-    flags,
-    env: configVariables(),
-    home: environment.home,
-    cwd: workingDirectory(),
-    hostname: hostname(),
-  });
 }

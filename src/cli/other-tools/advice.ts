@@ -1,6 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { commandIndex, flagLength, namesHost, withFlags } from '../arguments/argv.ts';
 import { type CommandContext, findCommand } from '../command-context.ts';
+import { orFailure } from '../errors.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 import type { Translation } from './foreign-command.ts';
 import { translateFlags, translateValues } from './foreign-flags.ts';
@@ -21,12 +22,7 @@ const tools = ['redis-cli', 'valkey-cli', 'etcdctl', 'consul', 'kubectl'];
  * that shows the same line for mokv; otherwise the given one.
  */
 export async function withAdvice(context: CommandContext, error: MokvError): Promise<MokvError> {
-  try {
-    return (await adviceFor(context, error.message)) ?? error;
-  } catch (refusal) {
-    if (refusal instanceof MokvError) return refusal;
-    throw refusal;
-  }
+  return (await orFailure(adviceFor(context, error.message))) ?? error;
 }
 
 async function adviceFor(context: CommandContext, message: string): Promise<MokvError | undefined> {

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { escapeBytes, escapeLine } from '../../terminal/escape-control.ts';
@@ -15,18 +16,7 @@ export function write(stream: OutputStream, chunk: string | Uint8Array): Promise
  * Resolves when the stream accepts more data, so that a slow reader slows the command down.
  */
 export async function writeRaw(stream: OutputStream, chunk: string | Uint8Array): Promise<void> {
-  if (chunk.length === 0 || stream.write(chunk)) return;
-  await new Promise<void>((resolve, reject) => {
-    const onDrain = (): void => {
-      stream.off('error', onError);
-      resolve();
-    };
-    const onError = (error: Error): void => {
-      stream.off('drain', onDrain);
-      reject(error);
-    };
-    stream.once('drain', onDrain).once('error', onError);
-  });
+  if (chunk.length > 0 && !stream.write(chunk)) await once(stream, 'drain');
 }
 
 /** Writes lines that may hold what came from outside. */
@@ -109,8 +99,8 @@ interface Listing<Item> {
   readonly columns: readonly string[];
   /** The cells of a row. printListing escapes control characters. */
   readonly cells: (item: Item) => readonly string[];
-  /** The line of `-o name`. */
-  readonly name: (item: Item) => string;
+  /** The line of `-o name`; by default the first cell. */
+  readonly name?: (item: Item) => string;
   /** The line of `-o ndjson`. */
   readonly record: (item: Item) => object;
   /** The document of `-o json`, around the records. */
@@ -128,7 +118,7 @@ export async function printListing<Item>(
 }
 
 async function render<Item>(listing: Listing<Item>, format: OutputFormat): Promise<string> {
-  const { items } = listing;
+  const { items, name = (item) => listing.cells(item)[0] ?? '' } = listing;
   const cellsOf = (item: Item): string[] => listing.cells(item).map(escapeLine);
   switch (format) {
     case 'json':
@@ -141,7 +131,7 @@ async function render<Item>(listing: Listing<Item>, format: OutputFormat): Promi
       return `${formatTable(listing.columns, items.map(cellsOf))}${footer}`;
     }
     case 'name':
-      return items.map((item) => `${escapeLine(listing.name(item))}\n`).join('');
+      return items.map((item) => `${escapeLine(name(item))}\n`).join('');
     default:
       return items.map((item) => `${cellsOf(item).join('\t')}\n`).join('');
   }

@@ -23,8 +23,8 @@ export interface ProgressTask {
 export interface Progress {
   /** Reports progress since the last call. */
   add(amount: number): void;
-  /** Counts from zero again, for a task that starts over. */
-  reset(): void;
+  /** Replaces the amount done, for work that restarts or reports a running total. */
+  set(done: number): void;
   /** Removes the line. Call it in `finally`, before anything else is printed. */
   end(): void;
 }
@@ -43,22 +43,21 @@ export function createProgress(
   task: ProgressTask,
 ): Progress {
   if (!showsProgress(screen, screen.options))
-    return { add: () => undefined, reset: () => undefined, end: () => undefined };
+    return { add: () => undefined, set: () => undefined, end: () => undefined };
   const { stderr } = screen;
   const startedAt = performance.now();
   let done = 0;
   let drawnAt = startedAt;
+  const set = (amount: number): void => {
+    done = amount;
+    const now = performance.now();
+    if (now - drawnAt < limits.redrawMs) return;
+    drawnAt = now;
+    drawLine(stderr, progressText(task, { done, elapsedMs: now - startedAt }));
+  };
   return {
-    add: (amount) => {
-      done += amount;
-      const now = performance.now();
-      if (now - drawnAt < limits.redrawMs) return;
-      drawnAt = now;
-      drawLine(stderr, progressText(task, { done, elapsedMs: now - startedAt }));
-    },
-    reset: () => {
-      done = 0;
-    },
+    add: (amount) => set(done + amount),
+    set,
     end: () => {
       if (drawnAt > startedAt) stderr.write(clearLine);
     },

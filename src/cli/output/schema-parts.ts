@@ -54,6 +54,8 @@ const stateSchema = z.string().describe('such as "healthy", "replaying" or "unre
 
 const keySchema = z.string();
 
+const errorSchema = z.object({ code: z.string(), message: z.string() });
+
 /** A value: `value` if it is UTF-8, else `value_b64`. */
 const valueShape = {
   value: z.string().optional().describe('the value, when it is UTF-8'),
@@ -75,23 +77,20 @@ const metaShape = {
   note: z.string().optional().describe('why it was changed'),
 };
 
+/** A key as `mokv export` prints it and `mokv import` reads it. */
+const exportedKeySchema = z.object({ key: keySchema, ...valueShape, ...metaShape });
+
 const rawKeyShape = {
   key_b64: z.string().optional().describe('the bytes of a key that is not UTF-8'),
 };
 
 /** A key with its value and, under --meta, its metadata. */
-const keyValueSchema = z.object({
-  key: keySchema,
-  ...valueShape,
-  ...metaShape,
+const keyValueSchema = exportedKeySchema.extend({
   age_ms: z
     .number()
     .optional()
     .describe('of a stale read: milliseconds since the server last heard from a leader'),
 });
-
-/** A key as `mokv export` prints it and `mokv import` reads it. */
-const exportedKeySchema = z.object({ key: keySchema, ...valueShape, ...metaShape });
 
 /** A change of a key. */
 const changeSchema = z.object({
@@ -112,10 +111,7 @@ const operationResultShape = {
   ...metaShape,
   created: z.boolean().optional().describe('of a set: the key did not exist before'),
   deleted: z.number().optional().describe('of a deletion: how many keys there were'),
-  error: z
-    .object({ code: z.string(), message: z.string() })
-    .optional()
-    .describe('why it was not done; the codes are those of errors'),
+  error: errorSchema.optional().describe('why it was not done; the codes are those of errors'),
 };
 
 /**
@@ -125,18 +121,15 @@ const operationResultShape = {
 function nodesSchemas(shape: zod.ZodRawShape) {
   const node = z.object({
     id: z.string(),
-    error: z
-      .object({ code: z.string(), message: z.string() })
-      .nullable()
-      .describe('null: it answered'),
+    error: errorSchema.nullable().describe('null: it answered'),
     ...shape,
   });
   return listSchemas('nodes', node);
 }
 
-/** A list: one document that has the items under this name, or a line for each item. */
-function listSchemas(name: string, item: zod.ZodType) {
-  return { json: z.object({ [name]: z.array(item) }), ndjson: item };
+/** A list: one document that has the items under this name after the `head` fields, or a line for each item. */
+function listSchemas(name: string, item: zod.ZodType, head: zod.ZodRawShape = {}) {
+  return { json: z.object({ ...head, [name]: z.array(item) }), ndjson: item };
 }
 
 /** What the `schema` of a command receives. */

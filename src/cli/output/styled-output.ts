@@ -1,3 +1,4 @@
+import type { ChalkInstance } from 'chalk';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { type Line, type Span, type Style, styles } from '../../terminal/styled-text.ts';
 import type { LocalRun } from '../command-context.ts';
@@ -16,10 +17,15 @@ export async function writeStyledLines(
   const screen = screenOf(stdout, options);
   if (screen) return screen.show(escaped);
   const paint = await paintFor(colorLevel(options, environment, stdout));
+  await writeRaw(stdout, paintLines(escaped, paint));
+}
+
+export function paintLines(lines: readonly Line[], paint: ChalkInstance): string {
   const painted = ({ text, tone }: Span): string => {
     const { color, bold, dimColor }: Style = styles[tone];
-    const style = color ?? (bold ? 'bold' : dimColor && 'dim');
-    return style ? paint[style](text) : text;
+    const colored = color === undefined ? text : paint[color](text);
+    if (bold) return paint.bold(colored);
+    return dimColor ? paint.dim(colored) : colored;
   };
-  await writeRaw(stdout, escaped.map((line) => `${line.map(painted).join('')}\n`).join(''));
+  return lines.map((line) => `${line.map(painted).join('')}\n`).join('');
 }

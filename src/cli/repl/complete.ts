@@ -1,3 +1,5 @@
+import { within } from '../../shared/async/within.ts';
+import type { LineCompletion } from '../../terminal/command-shell.ts';
 import { quoteWord, splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
 import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
 import { completeWords } from '../completion/complete-words.ts';
@@ -9,12 +11,6 @@ import { settingChoices, settingNames } from './settings.ts';
 import { transactionMarks } from './transaction.ts';
 
 const limits = { candidatesMs: 150 } as const;
-
-/** Candidates for the end of a line, and that end as it was typed. */
-interface LineCompletion {
-  readonly candidates: readonly string[];
-  readonly typed: string;
-}
 
 /**
  * Completes the last word of a line as the shell scripts do. Without candidates when the cluster
@@ -132,13 +128,6 @@ async function commandCandidates(
   if (!isValue || !current.startsWith('@') || words.includes('--'))
     return candidates.map(({ word }) => word);
   return (await filesStartingWith(current.slice(1))).map((path) => `@${path}`);
-}
-
-/** Resolves with undefined when the time is over. The work goes on. */
-export function within<Value>(waitMs: number, work: Promise<Value>): Promise<Value | undefined> {
-  const late = Promise.withResolvers<undefined>();
-  const timer = setTimeout(late.resolve, waitMs, undefined);
-  return Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
 }
 
 /** The words that may follow in a setting: the rest of its name, or its values. */

@@ -1,8 +1,7 @@
 import { appendFile, chmod } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf, isMissingFile } from '../../shared/files/file-error.ts';
+import { failedTo, ignoreMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import { hasSecret } from '../../shared/text/secret-text.ts';
 import { joinLines, splitText, splitTyped } from '../../terminal/shell-words.ts';
@@ -32,12 +31,8 @@ export class History {
   static async open(path: string | undefined): Promise<History> {
     if (path === undefined) return new History(undefined, []);
     await makePrivateDirectory(dirname(path));
-    try {
-      const entries = (await readEntries(path)).reverse();
-      return new History(path, entries.slice(0, limits.entriesMax));
-    } catch (error) {
-      throw error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
-    }
+    const entries = await readEntries(path).catch(failedTo('read', path));
+    return new History(path, entries.reverse().slice(0, limits.entriesMax));
   }
 
   /** The newest entry comes first. */
@@ -52,11 +47,9 @@ export class History {
     this.#entries.unshift(entry);
     this.#entries.splice(limits.entriesMax);
     if (this.#path === undefined || !mayBeSaved(entry)) return;
-    try {
-      await appendFile(this.#path, `${entry}\n`, { mode: 0o600 });
-    } catch (error) {
-      throw fileErrorOf(error, 'write', this.#path);
-    }
+    await appendFile(this.#path, `${entry}\n`, { mode: 0o600 }).catch(
+      failedTo('write', this.#path),
+    );
   }
 }
 
@@ -73,14 +66,11 @@ export function historyPath(environment: Environment): string | undefined {
  * removes secrets that older versions of mokv have saved.
  */
 async function readEntries(path: string): Promise<string[]> {
-  let text: string;
-  try {
-    text = await readSmallText(path, { bytesMax: limits.fileBytesMax });
-    await chmod(path, 0o600);
-  } catch (error) {
-    if (isMissingFile(error)) return [];
-    throw error;
-  }
+  const text = await readSmallText(path, { bytesMax: limits.fileBytesMax }).catch(
+    ignoreMissingFile,
+  );
+  if (text === undefined) return [];
+  await chmod(path, 0o600);
   const saved = text.split('\n').filter((line) => line !== '');
   const entries = saved.filter(mayBeSaved);
   if (entries.length === saved.length && saved.length <= 2 * limits.entriesMax) return entries;

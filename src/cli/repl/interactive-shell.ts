@@ -1,10 +1,11 @@
 import { Readable } from 'node:stream';
 import type { ChalkInstance } from 'chalk';
+import { within } from '../../shared/async/within.ts';
 import { bracketedPaste, PastedText } from '../../terminal/paste.ts';
 import { splitTyped } from '../../terminal/shell-words.ts';
 import type { OutputStream } from '../command-context.ts';
 import { errorReport } from '../report-error.ts';
-import { completeLine, within } from './complete.ts';
+import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import type { History } from './history.ts';
 import { runTyped } from './interpreter.ts';

@@ -1,5 +1,6 @@
-import { cursorTo, moveCursor } from 'node:readline';
+import { cursorTo, type Key, moveCursor } from 'node:readline';
 import { type REPLServer, start } from 'node:repl';
+import type { LineCompletion } from '../../terminal/command-shell.ts';
 import type { OutputStream } from '../command-context.ts';
 import type { TerminalInput } from './terminal-input.ts';
 
@@ -9,9 +10,7 @@ interface LineEditorEvents {
   interrupt(): void;
   /** Called for Ctrl-D on an empty line, and at the end of the input. */
   close(): void;
-  complete(
-    line: string,
-  ): Promise<{ readonly candidates: readonly string[]; readonly typed: string }>;
+  complete(line: string): Promise<LineCompletion>;
   /** Called after each key when the cursor is at the end of the line. */
   hint(line: string): Promise<string>;
 }
@@ -54,10 +53,6 @@ export class LineEditor {
     this.#server.on('close', () => events.close());
     input.prependListener('keypress', () => this.#clearHint());
     input.on('keypress', (text: string | undefined, key: Key) => this.#onKey(text, key));
-  }
-
-  get line(): string {
-    return this.#server.line;
   }
 
   set history(entries: readonly string[]) {
@@ -146,12 +141,6 @@ export class LineEditor {
 }
 
 type Completed = (error: Error | null, result: [string[], string]) => void;
-
-interface Key {
-  readonly name?: string;
-  readonly ctrl?: boolean;
-  readonly meta?: boolean;
-}
 
 function isSearchKey({ ctrl, name }: Key): boolean {
   return Boolean(ctrl) && (name === 'r' || name === 's');

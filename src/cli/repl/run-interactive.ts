@@ -1,4 +1,5 @@
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { contextFilePath } from '../../client/contexts/context-file.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
@@ -38,8 +39,13 @@ export async function runInteractive(
     await reportError(error, context);
   };
 
+  /** The REPL also works without its settings and history files. */
+  const reportExpected = async (error: unknown): Promise<undefined> => {
+    if (!(error instanceof MokvError)) throw error;
+    await report(error);
+  };
   const settingsFile = settingsPath(environment);
-  const settings = await orReport(readSettings(settingsFile), report, defaultSettings);
+  const settings = (await readSettings(settingsFile).catch(reportExpected)) ?? defaultSettings();
   const session = new Session({
     context,
     connection,
@@ -50,8 +56,8 @@ export async function runInteractive(
     saveSettings: () => writeSettings(settingsFile, settings),
     clearScreen: () => shell.clearScreen(),
   });
-  const withoutFile = () => History.open(undefined);
-  const history = await orReport(History.open(historyPath(environment)), report, withoutFile);
+  const saved = await History.open(historyPath(environment)).catch(reportExpected);
+  const history = saved ?? (await History.open(undefined));
   // runShell has checked that stdin is a terminal.
   const input = outer.stdin as Keyboard;
   const output = outer.stdout;
@@ -73,23 +79,8 @@ export async function runInteractive(
   }
 }
 
-/** Reports a bad file of the shell and goes on without it. */
-async function orReport<Value>(
-  value: Promise<Value>,
-  report: (error: unknown) => Promise<void>,
-  instead: () => Value | Promise<Value>,
-): Promise<Value> {
-  try {
-    return await value;
-  } catch (error) {
-    if (!(error instanceof MokvError)) throw error;
-    await report(error);
-    return instead();
-  }
-}
-
 /** The file of the settings; undefined without a home directory. */
-function settingsPath({ configHome, home }: Environment): string | undefined {
-  const directory = configHome ?? (home === undefined ? undefined : join(home, '.config'));
-  return directory === undefined ? undefined : join(directory, 'mokv', 'replrc');
+function settingsPath(environment: Environment): string | undefined {
+  const contexts = contextFilePath(environment);
+  return contexts && join(dirname(contexts), 'replrc');
 }

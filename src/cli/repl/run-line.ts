@@ -4,7 +4,7 @@ import {
   type ResolvedConnection,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import type { CommandShell, LineTerminal } from '../../terminal/command-shell.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { splitTyped } from '../../terminal/shell-words.ts';
@@ -191,12 +191,8 @@ function connectAhead(context: CommandContext): () => Promise<unknown> {
 
 /** A history that cannot be read is no reason to show no dashboard; `mokv repl` says what is wrong with it. */
 async function openHistory({ environment }: CommandContext): Promise<History> {
-  try {
-    return await History.open(historyPath(environment));
-  } catch (error) {
-    if (!(error instanceof MokvError)) throw error;
-    return History.open(undefined);
-  }
+  const saved = await History.open(historyPath(environment)).catch(ignoreMokvError);
+  return saved ?? History.open(undefined);
 }
 
 /** Counts as a terminal, so that tables are aligned and a command says what it has done. */

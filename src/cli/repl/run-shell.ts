@@ -1,4 +1,5 @@
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import { whenAborted } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -41,10 +42,7 @@ async function* untilAborted(
   chunks: AsyncIterable<string | Uint8Array>,
   signal: AbortSignal,
 ): AsyncGenerator<string | Uint8Array, void, void> {
-  const aborted = new Promise<undefined>((resolve) => {
-    if (signal.aborted) resolve(undefined);
-    signal.addEventListener('abort', () => resolve(undefined), { once: true });
-  });
+  const aborted = whenAborted(signal);
   const source = chunks[Symbol.asyncIterator]();
   for (;;) {
     const next = await Promise.race([source.next(), aborted]);

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { isMissingFile } from '../../shared/files/file-error.ts';
+import { ignoreMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { decodeText } from '../../shared/formats/text.ts';
 import { splitText, wordsOf } from '../../terminal/shell-words.ts';
@@ -28,12 +28,8 @@ export async function readSettings(path: string | undefined): Promise<Settings> 
 
 async function textOf(path: string | undefined): Promise<string> {
   if (path === undefined) return '';
-  try {
-    return decodeText((await readSmallFile(path)).bytes, path);
-  } catch (error) {
-    if (isMissingFile(error)) return '';
-    throw error;
-  }
+  const file = await readSmallFile(path).catch(ignoreMissingFile);
+  return file ? decodeText(file.bytes, path) : '';
 }
 
 /** Saves the settings for the next session. */

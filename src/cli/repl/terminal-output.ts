@@ -1,8 +1,8 @@
 import { Writable } from 'node:stream';
 import type { ChalkInstance } from 'chalk';
-import { type Line, type Span, type Style, styles } from '../../terminal/styled-text.ts';
 import type { OutputStream } from '../command-context.ts';
 import { writeRaw } from '../output/output.ts';
+import { paintLines } from '../output/styled-output.ts';
 
 const limits = {
   /** More output is printed as it comes. */
@@ -81,8 +81,7 @@ class WatchedStream extends Writable {
     super();
     this.#target = target;
     this.#pass = pass;
-    const textOf = (line: Line) => `${line.map((span) => painted(span, paint)).join('')}\n`;
-    this.show = target.isTTY ? (lines) => writeRaw(this, lines.map(textOf).join('')) : undefined;
+    this.show = target.isTTY ? (lines) => writeRaw(this, paintLines(lines, paint)) : undefined;
   }
 
   get isTTY(): boolean {
@@ -98,11 +97,4 @@ class WatchedStream extends Writable {
     if (this.#target.write(this.#pass(chunk))) done();
     else this.#target.once('drain', done);
   }
-}
-
-function painted({ text, tone }: Span, paint: ChalkInstance): string {
-  const { color, bold, dimColor }: Style = styles[tone];
-  const colored = color === undefined ? text : paint[color](text);
-  if (bold) return paint.bold(colored);
-  return dimColor ? paint.dim(colored) : colored;
 }

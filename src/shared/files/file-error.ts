@@ -46,3 +46,8 @@ export function failedTo(action: string, path: string): (error: unknown) => neve
     throw fileErrorOf(error, action, path);
   };
 }
+
+/** For `catch`: turns a missing file into undefined, and rethrows other errors. */
+export function ignoreMissingFile(error: unknown): undefined {
+  if (!isMissingFile(error)) throw error;
+}

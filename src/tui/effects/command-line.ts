@@ -1,3 +1,4 @@
+import { serialQueue } from '../../shared/async/serial-queue.ts';
 import type { LineTerminal } from '../../terminal/command-shell.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { commonStart } from '../../terminal/terminal-text.ts';
@@ -26,8 +27,7 @@ export class CommandLine {
   readonly #options: ScreenOptions;
   readonly #control: TerminalControl;
   readonly #carryOut: (actions: readonly KeyAction[]) => void;
-  /** Settles when the last line that was entered has run. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #enqueue = serialQueue();
   #running: AbortController | undefined;
   /** Cancels the command that finds out what a change would cost. */
   #costing: AbortController | undefined;
@@ -171,9 +171,7 @@ export class CommandLine {
   #inTurn(run: () => Promise<number>): Promise<number> {
     // The dialog that asked for the cost is closed. Without a leader, its command would hold up this line.
     this.#costing?.abort('SIGINT');
-    const ran = this.#queue.then(run);
-    this.#queue = Promise.allSettled([ran]);
-    return ran;
+    return this.#enqueue(run);
   }
 
   #terminal(lines: Line[], signal: AbortSignal): LineTerminal {

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { setTimeout as delay } from 'node:timers/promises';
+import { within } from '../../shared/async/within.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Effect, KeyAction } from '../input/key-action.ts';
 import type { TypeAhead } from '../input/type-ahead.ts';
@@ -109,6 +109,6 @@ async function stopProcess(): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   process.once('SIGCONT', resolve);
   process.kill(0, 'SIGTSTP');
-  await Promise.race([promise, delay(limits.notStoppedMs)]);
+  await within(limits.notStoppedMs, promise);
   process.off('SIGCONT', resolve);
 }

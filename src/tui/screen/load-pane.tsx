@@ -1,16 +1,18 @@
 import { Box, Text } from 'ink';
 import { type ReactNode, use } from 'react';
-import { formatAge, formatCount, formatMicros, formatShare } from '../../shared/text/quantity.ts';
+import { formatAge, formatCount, formatShare } from '../../shared/text/quantity.ts';
 import { plain, type Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import { paneStatus } from '../header.ts';
 import { type Column, numberColumn, textColumn } from '../lists/table.ts';
 import { type List, plainList } from '../state/lists.ts';
 import {
+  formatLatency,
   formatRate,
   type KindSummary,
   type LoadSummary,
   loadSummary,
+  type Throughput,
 } from '../state/load-summary.ts';
 import { hasViewFocus } from '../state/selectors.ts';
 import { type DashboardState, viewTitle } from '../state/state.ts';
@@ -78,9 +80,12 @@ export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPanePr
   const { p50Us, p99Us, errorShare } = summary.all;
   const seconds = summary.counts.length;
   const foot = [
-    ...plain(` p50 ${latency(p50Us)}  p99 ${latency(p99Us)} `, 'dim'),
+    ...plain(` p50 ${formatLatency(p50Us)}  p99 ${formatLatency(p99Us)} `, 'dim'),
     ...plain(` errors ${formatShare(errorShare)} `, errorShare > 0 ? 'bad' : 'dim'),
-    ...plain(kinds ? ` longest event loop delay ${latency(summary.loopDelayUs)} ` : '', 'dim'),
+    ...plain(
+      kinds ? ` longest event loop delay ${formatLatency(summary.loopDelayUs)} ` : '',
+      'dim',
+    ),
   ];
   const remarks = [scope, seconds < 180 ? `${seconds}s` : formatAge(seconds * 1000)];
   return (
@@ -101,7 +106,7 @@ function kindColumns(charset: Charset, width: number): readonly Column<KindSumma
       name,
       hideOrder,
       (row) => (row.kind === 'watch' ? 0 : row[field]),
-      latency,
+      formatLatency,
     );
   return [
     textColumn('KIND', 0, ({ kind }) => kind),
@@ -133,22 +138,14 @@ const chartTones: readonly Tone[] = ['name', 'string', 'literal'];
 /** The charts of written keys, of read requests, and of the p99 of all operations. */
 function chartsOf({ keysWritten, reads, p99sUs, all }: LoadSummary): readonly Chart[] {
   return [
-    {
-      name: 'write/s',
-      values: keysWritten.counts,
-      now: keysWritten.perSecond,
-      format: formatCount,
-      keep: 'mean',
-    },
-    {
-      name: 'read/s',
-      values: reads.counts,
-      now: reads.perSecond,
-      format: formatCount,
-      keep: 'mean',
-    },
-    { name: 'p99', values: p99sUs, now: all.p99Us, format: latency, keep: 'peak' },
+    rateChart('write/s', keysWritten),
+    rateChart('read/s', reads),
+    { name: 'p99', values: p99sUs, now: all.p99Us, format: formatLatency, keep: 'peak' },
   ];
+}
+
+function rateChart(name: string, { counts, perSecond }: Throughput): Chart {
+  return { name, values: counts, now: perSecond, format: formatCount, keep: 'mean' };
 }
 
 /** The scale stands at the left below the name, the present value at the right. */
@@ -177,9 +174,4 @@ function Charts({
       </Box>
     );
   });
-}
-
-/** 0 means that nothing was measured. */
-function latency(us: number): string {
-  return us === 0 ? '-' : formatMicros(us);
 }

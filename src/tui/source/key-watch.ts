@@ -49,9 +49,8 @@ export class KeyWatch {
 
   /** @returns how many milliseconds to wait before the next attempt. */
   async follow(signal: AbortSignal): Promise<number> {
-    const range = this.#range;
     this.#isInTouch = true;
-    const messages = this.#context.client.watch(range, {
+    const messages = this.#context.client.watch(this.#range, {
       initial: true,
       signal,
       onOutOfTouch: (reason) => {
@@ -68,7 +67,7 @@ export class KeyWatch {
       for await (const message of messages) {
         this.#failures = 0;
         this.#onMessage(message);
-        if (message.type === 'initialEnd') await this.#readEarlier(range, message.revision, signal);
+        if (message.type === 'initialEnd') await this.#readEarlier(message.revision, signal);
       }
       return this.#context.intervalMs();
     } catch (error) {
@@ -136,21 +135,20 @@ export class KeyWatch {
   }
 
   /** The watch waits meanwhile, and goes on after `until`. */
-  async #readEarlier(range: KeyRange, until: number, signal: AbortSignal): Promise<void> {
+  async #readEarlier(until: number, signal: AbortSignal): Promise<void> {
     const item = this.#item;
     const bytes = item ? item.version * (item.value.sizeBytes + limits.eventBytes) : 0;
     const isReplayed =
-      bytes <= limits.replayBytesMax &&
-      (await this.#replay(range, until, signal).catch(ignoreCompacted));
+      bytes <= limits.replayBytesMax && (await this.#replay(until, signal).catch(ignoreCompacted));
     if (!isReplayed) await this.#stepBack('linearizable', signal).catch(ignoreCompacted);
     this.#publish('soon');
   }
 
   /** Finds deletions too. The oldest changes come first, so nothing is listed unless all have come. */
-  async #replay(range: KeyRange, until: number, signal: AbortSignal): Promise<boolean> {
+  async #replay(until: number, signal: AbortSignal): Promise<boolean> {
     const events: WatchEvent[] = [];
     let bytes = 0;
-    for await (const message of this.#context.client.history(range, { signal })) {
+    for await (const message of this.#context.client.history(this.#range, { signal })) {
       if (message.type === 'start') continue;
       if (message.revision > until) break;
       for (const event of message.events) {

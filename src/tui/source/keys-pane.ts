@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
@@ -95,8 +96,7 @@ export class KeysPane {
     this.#turn = new AbortController();
     const { signal } = this.#turn;
     // With `AbortSignal.any`, the pane's signal would keep something of every reading.
-    const end = (): void => this.refresh();
-    paneSignal.addEventListener('abort', end);
+    using _ = addAbortListener(paneSignal, () => this.refresh());
     const startedMs = performance.now();
     try {
       const page = await this.#show(
@@ -117,8 +117,6 @@ export class KeysPane {
         signal,
       );
       await this.#context.polling.pause(waitMs, signal);
-    } finally {
-      paneSignal.removeEventListener('abort', end);
     }
     return 0;
   }

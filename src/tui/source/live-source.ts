@@ -1,3 +1,4 @@
+import { whenAborted } from '../../shared/async/abort.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
 import { searchOf } from '../lists/keys.ts';
 import { consistencyOf, outageOf } from '../state/staleness.ts';
@@ -36,7 +37,6 @@ type Job = (signal: AbortSignal) => Promise<number>;
  */
 export class LiveSource {
   readonly #store: DashboardStore;
-  readonly #client: SourceClient;
   readonly #subscriptionsOf: (state: DashboardState) => Subscriptions;
   readonly #context: SourceContext;
   readonly #poll: ClusterPoll;
@@ -49,7 +49,7 @@ export class LiveSource {
   #isFrozen = false;
   #clusterId = '';
   #outage: ReturnType<typeof outageOf>;
-  #fail: (error: unknown) => void = () => undefined;
+  readonly #failure = Promise.withResolvers<never>();
 
   constructor(options: {
     readonly client: SourceClient;
@@ -57,7 +57,6 @@ export class LiveSource {
     readonly subscriptionsOf: (state: DashboardState) => Subscriptions;
   }) {
     this.#store = options.store;
-    this.#client = options.client;
     this.#subscriptionsOf = options.subscriptionsOf;
     this.#context = {
       client: options.client,
@@ -74,18 +73,13 @@ export class LiveSource {
   /** Runs until the signal aborts. Rejects only for unexpected errors. */
   async run(signal: AbortSignal): Promise<void> {
     const { updates } = this.#context;
-    const ended = new Promise<void>((resolve, reject) => {
-      this.#fail = reject;
-      signal.addEventListener('abort', () => resolve(), { once: true });
-      if (signal.aborted) resolve();
-    });
     const unsubscribe = this.#store.subscribe(() => this.#follow());
     updates.start();
     this.#repeat((own) => this.#poll.pollConnected(own), this.#controller.signal);
     this.#repeat((own) => this.#poll.pollPool(own), this.#controller.signal);
     this.#applySubscriptions();
     try {
-      await ended;
+      await Promise.race([whenAborted(signal), this.#failure.promise]);
     } finally {
       unsubscribe();
       updates.stop();
@@ -106,12 +100,12 @@ export class LiveSource {
   async nodeAt(address: string): Promise<{ nodeId: string; role: string } | undefined> {
     if (this.#store.getState().cluster.failure?.type === 'denied') return undefined;
     const deadline = Date.now() + limits.roleMs;
-    return this.#client.cluster.statusAt(address, { deadline }).catch(() => undefined);
+    return this.#context.client.cluster.statusAt(address, { deadline }).catch(() => undefined);
   }
 
   /** The whole value, to copy or edit it. */
   async readValue(key: string): Promise<{ value: Uint8Array; revision: number }> {
-    const item = await this.#client.get(key, {
+    const item = await this.#context.client.get(key, {
       consistency: consistencyOf(this.#store.getState()),
     });
     return { value: item.value, revision: item.modRevision };
@@ -121,7 +115,7 @@ export class LiveSource {
   async exists(key: string): Promise<boolean> {
     const consistency = consistencyOf(this.#store.getState());
     const range = { start: key, end: `${key}\0` };
-    const result = await this.#client.count(range, { consistency }).catch(() => undefined);
+    const result = await this.#context.client.count(range, { consistency }).catch(() => undefined);
     return (result?.count ?? 0) > 0;
   }
 
@@ -204,7 +198,7 @@ export class LiveSource {
   }
 
   #repeat(job: Job, signal: AbortSignal): void {
-    this.#context.polling.repeat(() => job(signal), signal).catch((error) => this.#fail(error));
+    this.#context.polling.repeat(() => job(signal), signal).catch(this.#failure.reject);
   }
 }
 

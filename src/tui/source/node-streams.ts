@@ -1,4 +1,4 @@
-import type { mokv } from '../../api/gen/messages.js';
+import { mokv } from '../../api/gen/messages.js';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import { eventOf } from '../lists/events.ts';
 import {
@@ -105,15 +105,8 @@ function bucketOf(bucket: mokv.v1.StatsBucket): LoadBucket {
 }
 
 function loadOf(operation: mokv.v1.IOperationStats): OperationLoad | undefined {
-  const { count, errors, p50Us, p99Us, maxUs } = operation;
+  const { count, errors, p50Us, p99Us, maxUs } = new mokv.v1.OperationStats(operation);
   const kind = operationKinds.find((one: OperationKind) => one === operation.kind);
   if (kind === undefined || !count) return undefined;
-  return {
-    kind,
-    count,
-    errors: errors ?? 0,
-    p50Us: p50Us ?? 0,
-    p99Us: p99Us ?? 0,
-    maxUs: maxUs ?? 0,
-  };
+  return { kind, count, errors, p50Us, p99Us, maxUs };
 }

@@ -1,4 +1,4 @@
-import { formatCount } from '../../shared/text/quantity.ts';
+import { formatCount, formatMicros } from '../../shared/text/quantity.ts';
 import {
   type LoadBucket,
   type OperationKind,
@@ -184,4 +184,9 @@ function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): nu
 /** A few requests in the averaged seconds must not read as none. */
 export function formatRate(perSecond: number): string {
   return perSecond > 0 && perSecond < 1 ? '<1' : formatCount(perSecond);
+}
+
+/** Zero means that nothing was measured. */
+export function formatLatency(us: number): string {
+  return us === 0 ? '-' : formatMicros(us);
 }

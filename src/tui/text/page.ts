@@ -1,5 +1,5 @@
 import { findingRecord } from '../../client/health/assess.ts';
-import { formatCount, formatMicros, formatShare } from '../../shared/text/quantity.ts';
+import { formatCount, formatShare } from '../../shared/text/quantity.ts';
 import { textOf } from '../../terminal/styled-text.ts';
 import { clip, printable } from '../../terminal/terminal-text.ts';
 import { failureText, pageHeader } from '../header.ts';
@@ -7,7 +7,7 @@ import { eventColumns } from '../lists/events.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import { nodeColumns } from '../lists/nodes.ts';
 import { type Column, cellGap, fitTable, joinCells } from '../lists/table.ts';
-import { loadSummary, type Rates } from '../state/load-summary.ts';
+import { formatLatency, loadSummary, type Rates } from '../state/load-summary.ts';
 import type { ClusterState, Resource } from '../state/model.ts';
 import { isHealthy, shownCluster, shownEvents } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -67,9 +67,7 @@ function loadLines(state: DashboardState): readonly string[] {
 
 function ratesText({ perSecond, p50Us, p99Us, maxUs, errorShare }: Rates): string {
   const rate = `${formatCount(perSecond)}/s`.padEnd(8);
-  const [p50, p99, max] = [p50Us, p99Us, maxUs].map((us) =>
-    (us === 0 ? '-' : formatMicros(us)).padEnd(7),
-  );
+  const [p50, p99, max] = [p50Us, p99Us, maxUs].map((us) => formatLatency(us).padEnd(7));
   return `${rate}p50 ${p50} p99 ${p99} max ${max} errors ${formatShare(errorShare)}`;
 }
 

@@ -1,7 +1,9 @@
+import { addAbortListener } from 'node:events';
+import { within } from '../../shared/async/within.ts';
 import { scaled } from '../../shared/cluster/election-timeout.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { Polling } from '../source/polling.ts';
-import type { DashboardState } from '../state/state.ts';
+import { type DashboardState, nothing } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 import { changeLines } from './change-lines.ts';
 import { snapshotRecord, snapshotText } from './page.ts';
@@ -81,10 +83,7 @@ export async function printBatch(
 /** Prints the state and then only its changes until the signal aborts, for a screen reader. */
 export async function printChanges(options: TextOptions): Promise<void> {
   const { store, signal, print } = options;
-  let reported: DashboardState = {
-    ...store.getState(),
-    cluster: { latest: undefined, failure: undefined },
-  };
+  let reported: DashboardState = { ...store.getState(), cluster: nothing };
   while (!signal.aborted) {
     const state = store.getState();
     for (const line of changeLines(reported, state)) await print(`${line}\n`);
@@ -97,25 +96,18 @@ export async function printChanges(options: TextOptions): Promise<void> {
  * Resolves with true when the state meets the condition; with false after the time or at the
  * signal.
  */
-function whenState(
+async function whenState(
   { store, signal }: Pick<TextOptions, 'store' | 'signal'>,
   timeoutMs: number,
   isThere: (state: DashboardState) => boolean,
 ): Promise<boolean> {
-  if (isThere(store.getState())) return Promise.resolve(true);
-  if (signal.aborted) return Promise.resolve(false);
-  return new Promise((resolve) => {
-    const finish = (found: boolean): void => {
-      clearTimeout(timer);
-      unsubscribe();
-      signal.removeEventListener('abort', abort);
-      resolve(found);
-    };
-    const abort = (): void => finish(false);
-    const timer = Number.isFinite(timeoutMs) ? setTimeout(abort, timeoutMs) : undefined;
-    const unsubscribe = store.subscribe(() => {
-      if (isThere(store.getState())) finish(true);
-    });
-    signal.addEventListener('abort', abort, { once: true });
+  if (isThere(store.getState())) return true;
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  using _ = addAbortListener(signal, () => resolve(false));
+  const unsubscribe = store.subscribe(() => {
+    if (isThere(store.getState())) resolve(true);
   });
+  const found = await (Number.isFinite(timeoutMs) ? within(timeoutMs, promise) : promise);
+  unsubscribe();
+  return found ?? false;
 }

@@ -25,17 +25,17 @@ interface StatColumn {
 const columns: readonly StatColumn[] = [
   { name: 'TIME', width: 8, text: ({ nowMs }) => formatTimeOfDay(nowMs) },
   { name: 'LEADER', width: 8, text: (state) => shownCluster(state)?.leaderId ?? 'none' },
-  { name: 'TERM', width: 5, text: (state) => numberText(shownCluster(state)?.term) },
-  { name: 'COMMIT', width: 9, text: (state) => numberText(shownCluster(state)?.commitIndex) },
+  { name: 'TERM', width: 5, text: (state) => cell(shownCluster(state)?.term) },
+  { name: 'COMMIT', width: 9, text: (state) => cell(shownCluster(state)?.commitIndex) },
   { name: 'QUORUM', width: 6, text: quorumText },
   { name: 'LAG', width: 6, text: lagText },
-  { name: 'KEYS', width: 6, text: (state) => countText(shownCluster(state)?.keys) },
+  { name: 'KEYS', width: 6, text: (state) => cell(shownCluster(state)?.keys, formatCount) },
   { name: 'MEM', width: 5, text: memoryText },
   { name: 'SET/s', width: 6, text: (state) => rateText(state, 'set') },
   { name: 'GET/s', width: 6, text: (state) => rateText(state, 'get') },
-  { name: 'OPS/s', width: 6, text: (state) => countText(loadOf(state)?.all.perSecond) },
-  { name: 'P99', width: 6, text: latencyText },
-  { name: 'ERRORS', width: 6, text: errorsText },
+  { name: 'OPS/s', width: 6, text: (state) => cell(loadOf(state)?.all.perSecond, formatCount) },
+  { name: 'P99', width: 6, text: (state) => cell(loadOf(state)?.all.p99Us, formatMicros) },
+  { name: 'ERRORS', width: 6, text: (state) => cell(loadOf(state)?.all.errorShare, formatShare) },
 ];
 
 export function statHeader(): string {
@@ -83,23 +83,9 @@ function loadOf(state: DashboardState) {
 }
 
 function rateText(state: DashboardState, kind: 'set' | 'get'): string {
-  return countText(loadOf(state)?.kinds.find((one) => one.kind === kind)?.perSecond);
+  return cell(loadOf(state)?.kinds.find((one) => one.kind === kind)?.perSecond, formatCount);
 }
 
-function latencyText(state: DashboardState): string {
-  const load = loadOf(state);
-  return load === undefined ? '-' : formatMicros(load.all.p99Us);
-}
-
-function errorsText(state: DashboardState): string {
-  const load = loadOf(state);
-  return load === undefined ? '-' : formatShare(load.all.errorShare);
-}
-
-function numberText(number: number | undefined): string {
-  return number === undefined ? '-' : `${number}`;
-}
-
-function countText(number: number | undefined): string {
-  return number === undefined ? '-' : formatCount(number);
+function cell(number: number | undefined, format: (number: number) => string = String): string {
+  return number === undefined ? '-' : format(number);
 }

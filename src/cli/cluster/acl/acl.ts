@@ -170,7 +170,6 @@ async function listWhoCan(run: Run, action: string, object = ''): Promise<void> 
     items: users.map((user, index) => ({ user, origin: origins[index] ?? 'file' })),
     columns: ['USER', 'RULES IN'],
     cells: ({ user, origin }) => (isTable ? [user, origin] : [user]),
-    name: ({ user }) => user,
     record: (one) => one,
     document: (records) => ({ users: records }),
   });

@@ -20,12 +20,9 @@ export const command: GroupDeclaration = {
       exitCodes: [0, 2, 5, 6],
       formats: ['plain', 'table', 'json', 'ndjson'],
       schema: (parts) => {
-        const { z } = parts;
-        const member = poolMemberSchema(parts);
-        return {
-          json: z.object({ node: z.string(), encrypted: z.boolean(), members: z.array(member) }),
-          ndjson: member,
-        };
+        const { z, listSchemas } = parts;
+        const head = { node: z.string(), encrypted: z.boolean() };
+        return listSchemas('members', poolMemberSchema(parts), head);
       },
       action: listPool,
     }),
@@ -76,7 +73,6 @@ async function listPool(run: Run): Promise<void> {
     items: [...pool.members].sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1)),
     columns: poolColumns,
     cells: poolCells,
-    name: ({ name }) => name ?? '',
     record: poolRecord,
     document: (members) => ({ node: nodeId, encrypted, members }),
   });

@@ -1,6 +1,5 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { formatRtt } from '../../../shared/text/quantity.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
 export const poolColumns = ['NAME', 'STATUS', 'ADDR', 'RTT', 'TAGS'] as const;
@@ -9,7 +8,7 @@ export function poolCells(member: mokv.v1.IPoolMember): string[] {
   const { name, status, addr, rttMs, tags } = member;
   const pairs = Object.entries(tags ?? {}).map(([tag, value]) => `${tag}=${value}`);
   const rtt = rttMs == null ? '-' : formatRtt(rttMs);
-  return [name ?? '', status ?? '', addr ?? '', rtt, pairs.sort().join(',')].map(escapeLine);
+  return [name ?? '', status ?? '', addr ?? '', rtt, pairs.sort().join(',')];
 }
 
 export function poolRecord(member: mokv.v1.IPoolMember) {

@@ -154,7 +154,6 @@ async function listSubjects(run: Run, kind: Kind): Promise<void> {
       ...(isUser ? [credentialsText(one)] : []),
       rightsOf(one).join(', ') || '-',
     ],
-    name: ({ name }) => name,
     record: (one) => one,
     document: (records) => ({ [`${kind}s`]: records }),
   });

@@ -106,7 +106,6 @@ async function listTokens(run: Run, user?: string): Promise<void> {
       expiryText(one.expires_ms),
       one.note,
     ],
-    name: ({ id }) => id,
     record: (one) => one,
     document: (records) => ({ tokens: records }),
   });

@@ -130,7 +130,7 @@ async function cutsOf(
   if (cutKey !== undefined) {
     const rule = ruleOf(cutKey);
     cuts.push({
-      note: `the oldest versions of ${samplesText(cutKeys, cutKeys.length)} are not kept`,
+      note: `the oldest versions of ${samplesText(cutKeys)} are not kept`,
       hint: rule && keepMoreHint(place, rule),
     });
   }

@@ -176,5 +176,5 @@ async function changedKeys(client: KvClient, part: Changes, call: CallOptions): 
   const keys = part
     .filter((change) => (now.get(change.key)?.modRevision ?? 0) !== plannedRevision(change))
     .map(({ key }) => key);
-  return `${samplesText(keys, keys.length) || 'a key'} ${keys.length > 1 ? 'were' : 'was'}`;
+  return `${samplesText(keys) || 'a key'} ${keys.length > 1 ? 'were' : 'was'}`;
 }

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/files/file-error.ts';
+import { failedTo } from '../../../shared/files/file-error.ts';
 import { type JsonRecord, jsonRecordsIn, readJsonRecords } from '../../arguments/json-records.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -90,11 +90,7 @@ function checkFlags(format: FileFormat | 'export' | 'directory', options: FileOp
 }
 
 async function isDirectory(path: string): Promise<boolean> {
-  try {
-    return (await stat(path)).isDirectory();
-  } catch (error) {
-    throw fileErrorOf(error, 'read', path);
-  }
+  return (await stat(path).catch(failedTo('read', path))).isDirectory();
 }
 
 async function readExport(

@@ -5,7 +5,7 @@ import { jsonText } from '../../../shared/text/quoted.ts';
 // An empty key that only stands for a folder has no place in YAML or .env. An export lists such keys in comments at its
 // top, which other parsers ignore and `apply` reads back.
 
-type Leaf = Pick<Item, 'key' | 'value'>;
+export type Leaf = Pick<Item, 'key' | 'value'>;
 
 /** Consul stores a folder as an empty key that ends in a slash. */
 export function isFolderKey({ key, value }: Leaf, prefix: string): boolean {

@@ -2,7 +2,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
-import { KeyTally } from '../key-selection.ts';
+import { KeyTally, keysText } from '../key-selection.ts';
 import { isExportedTyped, yamlPathOf } from './yaml-tree.ts';
 
 /** How a key differs from the file after `export -o yaml`. */
@@ -131,10 +131,8 @@ export class FileContent {
   /** Summarizes which of these keys an export would not print as the file has them. */
   roundTripNotes(keys: readonly string[]): string[] {
     return [...this.#losses].flatMap(([loss, affected]) => {
-      const tally = new KeyTally();
-      for (const key of keys) if (affected.has(key)) tally.add(key);
-      const note = tally.note(losses[loss]);
-      return note === undefined ? [] : `export -o yaml will print ${note}`;
+      const some = keys.filter((key) => affected.has(key));
+      return some.length === 0 ? [] : `export -o yaml will print ${keysText(some)} ${losses[loss]}`;
     });
   }
 }

@@ -46,15 +46,15 @@ export function findInheritedKeys(
 }
 
 function inheritedInList(stored: Items, desired: Items): string[] {
-  const identities = countBy(stored, identityOf);
-  const contents = countBy(stored, contentOf);
+  const identities = Map.groupBy(stored.values(), identityOf);
+  const contents = new Set([...stored.values()].map(contentOf));
   const isSameItem = (before: Fields, after: Fields): boolean => {
     const changed = [...after].filter(([name, value]) => !isEqual(before.get(name), value));
     if (changed.length === 0) return true;
     // It has moved here from another position.
     if (contents.has(contentOf(after))) return false;
     const identity = identityOf(before);
-    if (identity !== '' && identity === identityOf(after) && identities.get(identity) === 1)
+    if (identity !== '' && identity === identityOf(after) && identities.get(identity)?.length === 1)
       return true;
     // Without an identity, only an item that merely gains fields is recognizably the same.
     return changed.length < after.size && changed.every(([name]) => !before.has(name));
@@ -79,13 +79,6 @@ function groupItems(lists: ReadonlySet<string>, values: Values): Map<string, Ite
     }
   }
   return grouped;
-}
-
-function countBy(items: Items, describe: (fields: Fields) => string): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const text of [...items.values()].map(describe))
-    counts.set(text, (counts.get(text) ?? 0) + 1);
-  return counts;
 }
 
 /** Empty if the item has no identifying field. */

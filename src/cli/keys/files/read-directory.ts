@@ -1,7 +1,6 @@
 import { opendir, realpath, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/files/file-error.ts';
+import { failedTo, fileErrorOf } from '../../../shared/files/file-error.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
@@ -37,7 +36,7 @@ export async function readDirectory(
     }
     for (const name of names) content.set(name, (await readSmallFile(join(directory, name))).bytes);
   } catch (error) {
-    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
+    throw fileErrorOf(error, 'read', path);
   }
 }
 
@@ -47,9 +46,7 @@ async function* walk(
   folder: string,
 ): AsyncGenerator<{ readonly name: string; readonly isFile: boolean }, void, void> {
   const path = join(root, folder);
-  const entries = await opendir(path, { bufferSize: 1024 }).catch((error: unknown) => {
-    throw fileErrorOf(error, 'read', path);
-  });
+  const entries = await opendir(path, { bufferSize: 1024 }).catch(failedTo('read', path));
   for await (const entry of entries) {
     if (entry.name.startsWith('.')) continue;
     if (entry.isDirectory()) yield* walk(root, `${folder}${entry.name}/`);

@@ -1,7 +1,7 @@
 import type { Item } from '../../../client/kv-api.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
-import { KeyTally } from '../key-selection.ts';
+import { keysText } from '../key-selection.ts';
 
 /** Whether a prefix lacks a separator such as `/` or `:` at its end, so that `app` also selects `apple`. */
 export function endsInName(prefix: string): boolean {
@@ -22,11 +22,10 @@ export async function warnOfKeys(
   run: LocalRun,
   items: readonly Item[],
   what: string,
+  hint?: string,
 ): Promise<void> {
-  const tally = new KeyTally();
-  for (const { key } of items) tally.add(key);
-  const note = tally.note(what);
-  if (note !== undefined) await printWarning(run, note);
+  const keys = items.map(({ key }) => key);
+  if (keys.length > 0) await printWarning(run, `${keysText(keys)} ${what}`, hint);
 }
 
 export function expiring(items: readonly Item[]): Item[] {

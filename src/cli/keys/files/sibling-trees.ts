@@ -1,8 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { samplesText } from '../key-selection.ts';
+import { keysText } from '../key-selection.ts';
 import { keyToPaste, type Place } from '../key-to-paste.ts';
 import { endsInName } from './read-tree.ts';
 
@@ -58,10 +57,9 @@ export function siblingError(
   const { prefix, affected, intended } = reach;
   const known = [...intended, ...affected];
   const tree = treesOfPrefix(prefix).find((one) => known.some((key) => key.startsWith(one)));
-  const which = `${count(keys.length, 'key')} (${samplesText(keys, keys.length)})`;
   return new MokvError(
     'USAGE',
-    `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${which}`,
+    `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${keysText(keys)}`,
     {
       hint: `if you mean a tree, use --prefix ${keyToPaste(place, tree ?? `${prefix}/`, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`,
     },

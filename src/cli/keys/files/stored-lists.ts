@@ -4,13 +4,13 @@ import { MokvError } from '../../../shared/errors.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { hasCode, orFailure } from '../../errors.ts';
-import { printWarning } from '../../output/output.ts';
-import { KeyTally, samplesText } from '../key-selection.ts';
+import { samplesText } from '../key-selection.ts';
 import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
 import { isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { findInheritedKeys, listsAround } from './list-items.ts';
 import type { Values } from './plan.ts';
+import { warnOfKeys } from './read-tree.ts';
 
 export const replaceListsFlag = flag(
   '--replace-lists',
@@ -70,7 +70,7 @@ export function mixedItemsError(
   const values = new Map(listedItems(stored).map(({ key, value }) => [key, value]));
   const inherited = findInheritedKeys(lists, desired, values);
   if (inherited.length === 0) return undefined;
-  const keys = samplesText(inherited, inherited.length);
+  const keys = samplesText(inherited);
   return new MokvError(
     'USAGE',
     `a changed list item would inherit fields of the item it replaces: ${keys}`,
@@ -90,9 +90,7 @@ export async function checkLeftovers(
 ): Promise<MokvError | undefined> {
   const mixed = mixedItemsError(lists, values, stored);
   if (mixed) return mixed;
-  const left = new KeyTally();
-  for (const { key } of listedItems(stored)) if (!values.has(key)) left.add(key);
-  const note = left.note('left over from an earlier version of a list');
-  if (note !== undefined) await printWarning(run, note, hint);
+  const left = listedItems(stored).filter(({ key }) => !values.has(key));
+  await warnOfKeys(run, left, 'left over from an earlier version of a list', hint);
   return undefined;
 }

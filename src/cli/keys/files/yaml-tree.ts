@@ -1,8 +1,7 @@
 import { isUtf8 } from 'node:buffer';
-import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
-import { emptyKeyComments, foldersOf, isFolderKey } from './empty-keys.ts';
+import { emptyKeyComments, foldersOf, isFolderKey, type Leaf } from './empty-keys.ts';
 
 const limits = {
   /** Parsers recurse, so what lies deeper keeps its slashes in one name. */
@@ -11,7 +10,6 @@ const limits = {
   nameCharsMax: 1000,
 } as const;
 
-type Leaf = Pick<Item, 'key' | 'value'>;
 type Folder = Map<string, Folder | Leaf>;
 
 /**

@@ -139,7 +139,6 @@ async function list(run: Run): Promise<void> {
       formatTtl(remainingMs),
       `${keysCount}`,
     ],
-    name: ({ id }) => `${id}`,
     record: recordOf,
     document: (leases) => ({ leases }),
   });

@@ -30,7 +30,7 @@ export async function accountForLeases(
   if (log.leased && log.leased.completeFrom <= target.revision)
     return { steps: marked, warnings: [] };
   const keys = marked.filter(isDeleted).map(({ key }) => key);
-  const message = `the leases of revision ${target.revision} are forgotten, so this deletes ${samplesText(keys, keys.length)} even if they had one then`;
+  const message = `the leases of revision ${target.revision} are forgotten, so this deletes ${samplesText(keys)} even if they had one then`;
   return { steps: marked, warnings: keys.length > 0 ? [{ message }] : [] };
 }
 

@@ -1,14 +1,13 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
-import { count } from '../../../shared/text/quantity.ts';
 import { onlyKey, underPrefix } from '../../arguments/key-argument.ts';
 import { hasCode } from '../../errors.ts';
 import type { KeyChange } from '../changes/change-output.ts';
 import { sharedStart } from '../files/line-differences.ts';
 import type { Plan } from '../files/plan.ts';
 import { readItems } from '../files/read-items.ts';
-import { samplesText } from '../key-selection.ts';
+import { keysText } from '../key-selection.ts';
 import { commandFor, includes, type Reversal, type Scope, type Warning } from './reversal.ts';
 import { haveOneValue, isPermanent } from './revert-plan.ts';
 import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
@@ -74,7 +73,7 @@ async function remainderOfUndo(
   const fix = isComplete ? 'undo the whole rename' : 'first restore the old names';
   throw new MokvError(
     'CONDITION_FAILED',
-    `revision ${revision} looks like a rename of ${keysText(lost)}, and this would remove the new names without restoring the old ones`,
+    `revision ${revision} looks like a rename of ${changedKeysText(lost)}, and this would remove the new names without restoring the old ones`,
     {
       hint: `add --force to do that, or ${fix}: ${command}`,
     },
@@ -83,7 +82,7 @@ async function remainderOfUndo(
 
 function restWarning(rest: readonly KeyChange[], isComplete: boolean, command: string): Warning {
   return {
-    message: `the same command also changed ${isComplete ? '' : 'at least '}${keysText(rest)}, which this does not revert`,
+    message: `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which this does not revert`,
     hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}`,
   };
 }
@@ -108,7 +107,7 @@ async function renamesSince(
     if (first === undefined) continue;
     const flags = `--undo ${first.revision}${first.author?.changeset ? ' --whole' : ''}`;
     warnings.push({
-      message: `revision ${first.revision} looks like a rename of ${keysText(lost)}, and this deletes the new names without restoring the old ones`,
+      message: `revision ${first.revision} looks like a rename of ${changedKeysText(lost)}, and this deletes the new names without restoring the old ones`,
       hint: `to restore them: ${commandFor('revert', { ...scopeOf(lost), folder: scope.folder }, flags)}`,
     });
   }
@@ -192,7 +191,6 @@ function scopeOf(changes: readonly KeyChange[]): Scope {
   return { range: underPrefix(tree ?? 'PREFIX') };
 }
 
-function keysText(changes: readonly KeyChange[]): string {
-  const keys = changes.map(({ key }) => key);
-  return `${count(keys.length, 'key')} (${samplesText(keys, keys.length)})`;
+function changedKeysText(changes: readonly KeyChange[]): string {
+  return keysText(changes.map(({ key }) => key));
 }

@@ -14,7 +14,7 @@ import {
   type Scope,
   type Warning,
 } from './reversal.ts';
-import type { LeftOutKey, RevertPlan } from './revert-plan.ts';
+import { isUntouched, type LeftOutKey, type RevertPlan } from './revert-plan.ts';
 
 export interface PreparedRevert extends RevertPlan {
   readonly scope: Scope;
@@ -81,11 +81,7 @@ function destinationText(
 function whyNothing({ reversal: { steps, undone, destination }, leftOut }: PreparedRevert): string {
   if (leftOut.length > 0) return 'the only keys that differ are left out';
   const since = `revision ${destination.revision}`;
-  if (
-    steps.every(({ now, wanted }) => now?.modRevision === wanted?.modRevision) &&
-    undone.length === 0
-  )
-    return `nothing has changed since ${since}`;
+  if (steps.every(isUntouched) && undone.length === 0) return `nothing has changed since ${since}`;
   if (undone.length > 0 && !steps.some(({ hasOtherChanges }) => hasOtherChanges))
     return 'that change left every value as it was';
   return `the values are already those of ${since}`;

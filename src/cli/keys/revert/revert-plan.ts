@@ -63,7 +63,7 @@ export function isPermanent(item: Item | undefined): boolean {
   return item !== undefined && !item.leaseId && !item.expiresAtMs;
 }
 
-function isUntouched({ now, wanted }: StepBack): boolean {
+export function isUntouched({ now, wanted }: StepBack): boolean {
   return now?.modRevision === wanted?.modRevision;
 }
 

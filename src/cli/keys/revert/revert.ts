@@ -108,7 +108,7 @@ async function prepare(
   });
   if (siblings) throw siblings;
   if (changedSince.length > 0 && !force) {
-    const keys = samplesText(changedSince, changedSince.length);
+    const keys = samplesText(changedSince);
     throw new MokvError(
       'CONDITION_FAILED',
       `to ${reversal.what} would discard later changes of ${keys}`,

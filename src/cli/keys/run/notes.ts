@@ -24,4 +24,11 @@ export class Notes {
     else
       this.tell(message, error.hint, unreachableCodes.includes(error.code) ? consequence : message);
   }
+
+  /** For `catch`: reports the error, unless the work was canceled. */
+  onFailure(consequence: string, signal: AbortSignal): (error: unknown) => void {
+    return (error) => {
+      if (!signal.aborted) this.failed(consequence, error);
+    };
+  }
 }

@@ -88,23 +88,20 @@ export class Registration {
 
   async #keep(check: HealthCheck, signal: AbortSignal, onRegistered: () => void): Promise<void> {
     const intervalMs = this.#run.options.ttl / limits.checksPerTtl;
+    const onFailure = this.#notes.onFailure(
+      `cannot register ${quoted(this.#key)}, trying again`,
+      signal,
+    );
     for (let failures = 0; !signal.aborted; ) {
       const failure = await check(signal);
       if (signal.aborted) break;
       failures = failure ? failures + 1 : 0;
       if (failure) await this.#noteFailure(failure, failures);
-      else await this.#register(signal).then(onRegistered, this.#toldUnless(signal));
+      else await this.#register(signal).then(onRegistered, onFailure);
       const soonMs = Math.min(intervalMs, limits.unregisteredMsMax);
       await pause(this.#lease?.hasKey ? intervalMs : soonMs, signal);
     }
     await this.#withdraw();
-  }
-
-  #toldUnless(signal: AbortSignal): (error: unknown) => void {
-    return (error) => {
-      if (!signal.aborted)
-        this.#notes.failed(`cannot register ${quoted(this.#key)}, trying again`, error);
-    };
   }
 
   async #noteFailure({ summary, message }: CheckFailure, failures: number): Promise<void> {

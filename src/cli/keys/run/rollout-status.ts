@@ -2,6 +2,7 @@ import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { revisionCondition } from '../../arguments/write-options.ts';
 import type { Keys } from './followed-keys.ts';
 
 /** The value of NAME/status, as JSON. Instances of different versions share it, so fields may only be added. */
@@ -74,9 +75,7 @@ export class RolloutStatus {
   ): Promise<StoredAttempt> {
     const { state, reason, instance, revision, good_revision, changed, digests } = attempt;
     const fields = { state, reason, instance, revision, good_revision, changed, digests };
-    const condition = old
-      ? ({ type: 'revision', revision: old.modRevision } as const)
-      : ({ type: 'absent' } as const);
+    const condition = revisionCondition(old?.modRevision) ?? { type: 'absent' };
     const written = await this.#client.set(this.key, JSON.stringify(fields), {
       ...call,
       condition,

@@ -7,9 +7,7 @@ import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { wordToPaste } from '../../../shared/text/shell-word.ts';
 import type { Run } from '../../command-context.ts';
 import { hasCode, orFailure, reworded, unreachableCodes } from '../../errors.ts';
-import type { Delivery } from './delivery.ts';
 import { type Keys, pause } from './followed-keys.ts';
-import type { Notes } from './notes.ts';
 import {
   type Attempt,
   digestsOf,
@@ -18,8 +16,7 @@ import {
   type StoredAttempt,
 } from './rollout-status.ts';
 import { type RunOptions, rolloutKeys } from './run-options.ts';
-import type { Service } from './service.ts';
-import { Trial } from './trial.ts';
+import { Trial, type TrialParts } from './trial.ts';
 import { checkWritePermission } from './write-permission.ts';
 
 const limits = {
@@ -28,12 +25,9 @@ const limits = {
   lastRecordMs: 2000,
 } as const;
 
-interface Parts {
+interface Parts extends TrialParts {
   readonly name: string;
   readonly client: KvClient;
-  readonly delivery: Delivery;
-  readonly service: Service;
-  readonly notes: Notes;
 }
 
 /** Decides when this instance may apply a change under --rolling: one at a time, and never values that have failed. */

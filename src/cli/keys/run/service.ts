@@ -24,7 +24,7 @@ const withoutCredentials = Object.fromEntries(
   credentialKeys.map((key) => [variableNames[key], undefined]),
 );
 
-interface Parts {
+export interface ServiceParts {
   readonly words: readonly string[];
   readonly launcher: Launcher;
   readonly delivery: Delivery;
@@ -36,7 +36,7 @@ export class Service {
   /** The files have changed since the service last loaded them. */
   isReloadDue = false;
   readonly #run: Run<RunOptions>;
-  readonly #parts: Parts;
+  readonly #parts: ServiceParts;
   readonly #exit = Promise.withResolvers<number>();
   #program: Program | undefined;
   /** Aborted, with the error as its reason, when that program has exited. */
@@ -45,7 +45,7 @@ export class Service {
   #isOnTrial = false;
   #hasExited = false;
 
-  constructor(run: Run<RunOptions>, parts: Parts) {
+  constructor(run: Run<RunOptions>, parts: ServiceParts) {
     this.#run = run;
     this.#parts = parts;
   }

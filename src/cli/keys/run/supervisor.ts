@@ -5,7 +5,6 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure, unreachableCodes } from '../../errors.ts';
 import { exitCodeOfSignal } from '../../exit-codes.ts';
-import type { Launcher } from '../../programs/launcher.ts';
 import type { Changed, Delivery } from './delivery.ts';
 import type { CacheFile } from './files/cache-file.ts';
 import { FollowedKeys, type Keys, pause } from './followed-keys.ts';
@@ -14,15 +13,12 @@ import { Notes } from './notes.ts';
 import { Registration } from './registration.ts';
 import { Rollout } from './rollout.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
-import { Service } from './service.ts';
+import { Service, type ServiceParts } from './service.ts';
 
 /** A failure is retried without a further change: the cause may be a full disk or a daemon that was starting. */
 const limits = { retry: { initialMs: 2000, maxMs: 60_000 } } as const;
 
-interface Parts {
-  readonly words: readonly string[];
-  readonly launcher: Launcher;
-  readonly delivery: Delivery;
+interface Parts extends Omit<ServiceParts, 'registration'> {
   readonly cache: CacheFile | undefined;
 }
 
@@ -148,18 +144,14 @@ export class Supervisor {
       this.#keys.watchAlso(this.#rollout.status.key, () => this.#isHeldBack, signal);
     let retries = 0;
     while (!signal.aborted) {
-      await service.reload(signal).catch(this.#told('the new files are not loaded yet', signal));
+      await service
+        .reload(signal)
+        .catch(this.#notes.onFailure('the new files are not loaded yet', signal));
       const hasFailed = service.isReloadDue || this.#isHeldBack;
       await this.#keys.nextBurst(signal, hasFailed ? backoffMs(limits.retry, retries) : undefined);
       retries = hasFailed ? retries + 1 : 0;
-      await this.#update(signal).catch(this.#told('the change is held back', signal));
+      await this.#update(signal).catch(this.#notes.onFailure('the change is held back', signal));
     }
-  }
-
-  #told(consequence: string, signal: AbortSignal): (error: unknown) => void {
-    return (error) => {
-      if (!signal.aborted) this.#notes.failed(consequence, error);
-    };
   }
 
   async #update(signal: AbortSignal): Promise<void> {
@@ -206,6 +198,8 @@ export class Supervisor {
   }
 
   async #saveCache(signal: AbortSignal): Promise<void> {
-    await this.#cache?.save(this.#accepted).catch(this.#told('the copy is outdated', signal));
+    await this.#cache
+      ?.save(this.#accepted)
+      .catch(this.#notes.onFailure('the copy is outdated', signal));
   }
 }

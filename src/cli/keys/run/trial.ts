@@ -9,7 +9,7 @@ import type { Service } from './service.ts';
 
 const limits = { registeredMs: 1000 } as const;
 
-interface Parts {
+export interface TrialParts {
   readonly delivery: Delivery;
   readonly service: Service;
   readonly notes: Notes;
@@ -20,10 +20,10 @@ export class Trial {
   /** The service has got the new keys. */
   hasDelivered = false;
   readonly #options: RunOptions;
-  readonly #parts: Parts;
+  readonly #parts: TrialParts;
   readonly #signal: AbortSignal;
 
-  constructor({ options }: Run<RunOptions>, parts: Parts, signal: AbortSignal) {
+  constructor({ options }: Run<RunOptions>, parts: TrialParts, signal: AbortSignal) {
     this.#options = options;
     this.#parts = parts;
     this.#signal = signal;

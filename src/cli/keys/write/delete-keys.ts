@@ -13,6 +13,7 @@ import {
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
 import { printNote, printResult, type Result } from '../../output/output.ts';
 import { inChangeset } from '../changeset.ts';
 import { folderHint, mayBeFolders, showsHints } from '../folder-hint.ts';
@@ -145,11 +146,6 @@ async function deleteKey(
 
 /** Tells a cluster that was never written to from a server of mökv: both answer with revision 0. */
 async function hasRevisions(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
-  try {
-    await client.deleteRange(onlyKey(key), { ...call, dryRun: true });
-    return true;
-  } catch (error) {
-    if (error instanceof MokvError) return false;
-    throw error;
-  }
+  const probe = await orFailure(client.deleteRange(onlyKey(key), { ...call, dryRun: true }));
+  return !(probe instanceof MokvError);
 }

@@ -19,7 +19,7 @@ import { readAllItems } from '../files/read-items.ts';
 import { expiring, warnOfKeys, withoutLeased } from '../files/read-tree.ts';
 import { mixedItemsError, replaceListsFlag } from '../files/stored-lists.ts';
 import { keyIn, readTree, type Tree, treeFlags, treeOf } from '../files/two-trees.ts';
-import { samplesText } from '../key-selection.ts';
+import { keysText } from '../key-selection.ts';
 import { noTimeLeft } from './move-key.ts';
 
 export const renameFlags = [
@@ -203,13 +203,9 @@ function refuseReplacing(writes: readonly PlannedChange[], overwrite: boolean): 
   }
   const keys = writes.filter(replaces).map(({ key }) => key);
   if (overwrite || keys.length === 0) return;
-  throw new MokvError(
-    'ALREADY_EXISTS',
-    `this would replace ${count(keys.length, 'key')} (${samplesText(keys, keys.length)})`,
-    {
-      hint: '--overwrite allows that, and shows the plan first',
-    },
-  );
+  throw new MokvError('ALREADY_EXISTS', `this would replace ${keysText(keys)}`, {
+    hint: '--overwrite allows that, and shows the plan first',
+  });
 }
 
 function questionOf(plan: Plan, target: Side): string | undefined {

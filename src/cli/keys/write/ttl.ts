@@ -14,7 +14,7 @@ import {
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { hasCode } from '../../errors.ts';
+import { hasCode, orFailure } from '../../errors.ts';
 import { printData, printNote, printResult } from '../../output/output.ts';
 import { folderHint } from '../folder-hint.ts';
 import {
@@ -182,12 +182,9 @@ async function leaseTimes(
   client: KvClient,
   call: CallOptions & { readonly leaseId?: number },
 ): Promise<LeaseTimes> {
-  try {
-    return new Map((await client.leases(call)).map(({ id, remainingMs = 0 }) => [id, remainingMs]));
-  } catch (error) {
-    if (hasCode(error, 'NOT_FOUND')) return noLeases;
-    throw error;
-  }
+  const leases = await orFailure(client.leases(call), ['NOT_FOUND']);
+  if (leases instanceof MokvError) return noLeases;
+  return new Map(leases.map(({ id, remainingMs = 0 }) => [id, remainingMs]));
 }
 
 /** A key ends with its own time or with its lease, whichever comes first. */

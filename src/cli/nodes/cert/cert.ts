@@ -15,7 +15,7 @@ import { anyServerName, nodeNameOfHost } from '../../../shared/cluster/names.ts'
 import { MokvError } from '../../../shared/errors.ts';
 import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type LocalRun } from '../../command-context.ts';
-import { hasCode } from '../../errors.ts';
+import { orFailure } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import {
   daysFlag,
@@ -195,12 +195,10 @@ async function issueFiles(
  * A renewed certificate keeps the names of the old one. Without the name that clients use, nobody
  * would trust the node.
  */
-function hostsOfPair(place: CertificatePlace): Promise<readonly string[]> {
-  return hostsOf(certificatePaths(place).certificate).catch((error: unknown) => {
-    // A missing or damaged certificate has no names; it is replaced anyway.
-    if (hasCode(error, 'CONFIG')) return [];
-    throw error;
-  });
+async function hostsOfPair(place: CertificatePlace): Promise<readonly string[]> {
+  const hosts = await orFailure(hostsOf(certificatePaths(place).certificate), ['CONFIG']);
+  // A missing or damaged certificate has no names; it is replaced anyway.
+  return hosts instanceof MokvError ? [] : hosts;
 }
 
 async function hostsOf(certificateFile: string): Promise<readonly string[]> {

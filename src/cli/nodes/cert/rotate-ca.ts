@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
-import { certificatePaths, isPresent } from '../../../pki/certificate-files.ts';
+import { isPresent } from '../../../pki/certificate-files.ts';
 import { authorityPaths, type Rotation, readRotation } from '../../../pki/directory-authority.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import {
@@ -13,8 +13,9 @@ import { MokvError } from '../../../shared/errors.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
-import { hasCode } from '../../errors.ts';
+import { hasCode, reworded } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
+import { rootFilesIn } from '../root-files.ts';
 import { directoryOf, dirFlag } from './directory.ts';
 import { awaitProgress, type Goal, type NodeProgress } from './rotation-progress.ts';
 
@@ -91,9 +92,8 @@ async function refuseWithoutKey(directory: string): Promise<void> {
 
 function explainSilence(error: unknown): never {
   if (!hasCode(error, 'UNAVAILABLE')) throw error;
-  throw new MokvError(error.code, error.message, {
+  throw reworded(error, {
     hint: 'the nodes are asked whether they have taken the step before: name one with -e, or go on unchecked with --force',
-    cause: error,
   });
 }
 
@@ -198,12 +198,7 @@ async function defaultIdentity(run: Run<typeof flags>, directory: string) {
     options,
   );
   if (security.type !== 'tls') return {};
-  const root = certificatePaths({ directory, base: 'root-client' });
-  const files = {
-    cacert: authorityPaths(directory).certificate,
-    cert: root.certificate,
-    key: root.key,
-  };
+  const files = rootFilesIn(directory);
   const names = ['cacert', 'cert', 'key'] as const;
   return Object.fromEntries(
     names.filter((name) => security[name].source === 'default').map((name) => [name, files[name]]),

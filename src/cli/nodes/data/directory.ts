@@ -1,5 +1,3 @@
-import { hostname } from 'node:os';
-import { loadConfig } from '../../../node/config/load-config.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import { keepHeapSteady } from '../../../node/memory/steady-heap.ts';
 import {
@@ -11,23 +9,15 @@ import type { ClusterIdentity } from '../../../shared/cluster/cluster-identity.t
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { flagChange } from '../../bundle/flag-change.ts';
 import type { LocalRun } from '../../command-context.ts';
-import { configVariables, workingDirectory } from '../../environment.ts';
 import { createProgress } from '../../output/progress.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
+import { loadNodeConfig } from '../serve/node-config.ts';
 
 export async function dataOf(run: LocalRun<DataOptions>): Promise<OfflineData> {
   const place = await placeOf(run);
   limitGarbage(place.config);
   const progress = createProgress(run, { label: 'reading', unit: 'bytes' });
-  let known = 0;
-  try {
-    return await readOfflineData(place, ({ bytes }) => {
-      progress.add(bytes - known);
-      known = bytes;
-    });
-  } finally {
-    progress.end();
-  }
+  return readOfflineData(place, ({ bytes }) => progress.set(bytes)).finally(progress.end);
 }
 
 let isGarbageLimited = false;
@@ -49,13 +39,7 @@ export async function placeOf(
 ): Promise<DataPlace & { readonly config: NodeConfig }> {
   const { dataDir, nodeName, configFile } = run.options;
   const flags = { 'data-dir': dataDir, 'node-name': nodeName, 'config-file': configFile };
-  const { config, sources } = await loadConfig({
-    flags,
-    env: configVariables(),
-    home: run.environment.home,
-    cwd: workingDirectory(),
-    hostname: hostname(),
-  });
+  const { config, sources } = await loadNodeConfig(run, flags);
   const isNamed = sources['node-name'].type !== 'default';
   return {
     dataDir: config.dataDir,

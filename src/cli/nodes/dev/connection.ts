@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import {
   type DevCluster,
   devClusterPath,
@@ -10,6 +10,8 @@ import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts
 import { MokvError } from '../../../shared/errors.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { variableNames } from '../../environment.ts';
+import { rootFilesIn } from '../root-files.ts';
 import type { DevNode } from './prepare-cluster.ts';
 
 /** How commands reach a development cluster. */
@@ -23,7 +25,7 @@ export async function announce(
   const path = devClusterPath(environment);
   if (path === undefined || readDevCluster(environment) !== undefined) return false;
   const endpoints = endpointsOf(nodes).join(',');
-  const cluster: DevCluster = { pid: process.pid, endpoints, ...credentialFiles(directory) };
+  const cluster: DevCluster = { pid: process.pid, endpoints, ...rootFilesIn(directory) };
   try {
     await makePrivateDirectory(dirname(path));
     const text = `${JSON.stringify(cluster)}\n`;
@@ -42,25 +44,12 @@ export function withdraw({ environment }: CommandContext): void {
 }
 
 export function exportsText(directory: string, nodes: readonly DevNode[]): string {
-  const { cacert, cert, key } = credentialFiles(directory);
-  const variables = [
-    ['MOKV_ENDPOINTS', endpointsOf(nodes).join(',')],
-    ['MOKV_CACERT', cacert],
-    ['MOKV_CERT', cert],
-    ['MOKV_KEY', key],
-  ] as const;
-  return variables.map(([name, value]) => `export ${name}=${shellWord(value)}`).join('\n');
+  const values = { endpoints: endpointsOf(nodes).join(','), ...rootFilesIn(directory) };
+  return (['endpoints', 'cacert', 'cert', 'key'] as const)
+    .map((name) => `export ${variableNames[name]}=${shellWord(values[name])}`)
+    .join('\n');
 }
 
 export function endpointsOf(nodes: readonly DevNode[]): readonly string[] {
   return nodes.map(({ rpcPort }) => `127.0.0.1:${rpcPort}`);
-}
-
-export function credentialFiles(directory: string): Pick<DevCluster, 'cacert' | 'cert' | 'key'> {
-  const file = (name: string): string => join(directory, name);
-  return {
-    cacert: file('ca.pem'),
-    cert: file('root-client.pem'),
-    key: file('root-client-key.pem'),
-  };
 }

@@ -8,6 +8,8 @@ import { writeNewFile } from '../../../pki/private-file.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readSmallText } from '../../../shared/files/small-file.ts';
+import { isPlainObject } from '../../../shared/formats/check-fields.ts';
+import { jsonOrNothing } from '../../../shared/formats/json.ts';
 import { freePorts } from '../../../shared/net/listen.ts';
 
 /** One node of a development cluster; it listens on 127.0.0.1 only. */
@@ -89,20 +91,14 @@ async function nodesIn(request: DevClusterRequest): Promise<readonly DevNode[] |
 }
 
 function parsedNodes(text: string): readonly DevNode[] | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  if (typeof value !== 'object' || value === null || !('nodes' in value)) return undefined;
-  const { nodes } = value;
+  const value = jsonOrNothing(text);
+  const nodes = isPlainObject(value) ? value.nodes : undefined;
   return Array.isArray(nodes) && nodes.length > 0 && nodes.every(isDevNode) ? nodes : undefined;
 }
 
 function isDevNode(value: unknown): value is DevNode {
-  if (typeof value !== 'object' || value === null) return false;
-  const { name, rpcPort, gossipPort, metricsPort } = value as Record<string, unknown>;
+  if (!isPlainObject(value)) return false;
+  const { name, rpcPort, gossipPort, metricsPort } = value;
   const ports = [rpcPort, gossipPort, metricsPort];
   return (
     typeof name === 'string' &&

@@ -4,7 +4,8 @@ import { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { credentialFiles, endpointsOf } from './connection.ts';
+import { rootFilesIn } from '../root-files.ts';
+import { endpointsOf } from './connection.ts';
 import { type DevNodes, exitError } from './dev-nodes.ts';
 import type { DevNode } from './prepare-cluster.ts';
 
@@ -15,14 +16,11 @@ export async function whileAllRun(
   processes: DevNodes['processes'],
   work: Promise<void>,
 ): Promise<void> {
-  const failure = Promise.race(
-    [...processes].map(async ([name, child]): Promise<never> => {
-      throw await exitError(name, child);
-    }),
-  );
-  failure.catch(() => undefined); // A node that exits after the work is done is not a failure.
-  work.catch(() => undefined);
-  await Promise.race([work, failure]);
+  const failures = [...processes].map(async ([name, child]): Promise<never> => {
+    throw await exitError(name, child);
+  });
+  // A node that exits after the work is done is not a failure.
+  await Promise.race([work, ...failures]);
 }
 
 /** Resolves when every node is a voter and serves. */
@@ -31,7 +29,7 @@ export async function untilReady(
   directory: string,
   nodes: readonly DevNode[],
 ): Promise<void> {
-  const credentials = await readCredentials(credentialFiles(directory));
+  const credentials = await readCredentials(rootFilesIn(directory));
   const client = new KvClient(endpointsOf(nodes).map(parseEndpoint), credentials);
   const deadline = Date.now() + limits.readyMs;
   try {

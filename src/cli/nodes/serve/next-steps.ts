@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
@@ -10,7 +10,7 @@ import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables, type Environment } from '../../environment.ts';
-import type { RootFiles } from './node-report.ts';
+import { type RootFiles, rootFilesIn } from '../root-files.ts';
 
 const limits = {
   pollMs: 100,
@@ -44,11 +44,7 @@ export function rootFilesOf({ config: { security }, values }: LoadedConfig): Roo
   if (security === undefined) return undefined;
   const cacert = security.serverTls.caFile;
   return [dirname(cacert), values['cert-dir']]
-    .map((directory) => ({
-      cacert,
-      cert: join(directory, 'root-client.pem'),
-      key: join(directory, 'root-client-key.pem'),
-    }))
+    .map((directory) => ({ ...rootFilesIn(directory), cacert }))
     .find(({ cert }) => existsSync(cert));
 }
 

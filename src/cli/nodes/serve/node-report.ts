@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../../shared/errors.ts';
 import type { HostPort } from '../../../shared/net/host-port.ts';
+import type { RootFiles } from '../root-files.ts';
 
 /** What `serve --attached` sends to its parent process. */
 export type NodeReport =
@@ -19,13 +20,6 @@ export interface StartedNode {
   readonly logFile: string;
   readonly isInsecure: boolean;
   readonly root: RootFiles | undefined;
-}
-
-/** The files with which the user root connects. */
-export interface RootFiles {
-  readonly cacert: string;
-  readonly cert: string;
-  readonly key: string;
 }
 
 /** Sent on every change until the node is ready for the first time. */

@@ -18,6 +18,7 @@ import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
 import { ownerOfData } from '../../../node/storage/node-file.ts';
 import { Reserve } from '../../../node/storage/reserve.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
+import { whenAborted } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { fileErrorOf } from '../../../shared/files/file-error.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
@@ -121,7 +122,7 @@ async function runUntilEnd(
       configuration: configurationTexts(loaded),
     });
     start.catch(() => noteStorage('closed'));
-    const interrupted = signalled(signal).then(() => undefined);
+    const interrupted = whenAborted(signal);
     node = await Promise.race([start, failure.promise, interrupted]);
     if (node === undefined) {
       // The node may still wait for a name, or load its data for minutes. Its disk tolerates an end
@@ -133,7 +134,11 @@ async function runUntilEnd(
     onStarted(node, logger);
     systemd?.started(statusOf(node, config, isFirst));
     if (isFirst) void tellNextSteps(context, { loaded, node, logger }, ending.signal);
-    const reason = await Promise.race([signalled(signal), departure.promise, failure.promise]);
+    const reason = await Promise.race([
+      interrupted.then(() => signal.reason),
+      departure.promise,
+      failure.promise,
+    ]);
     log.info({ reason }, 'stopping');
     systemd?.stopping();
     await Promise.race([failure.promise, node.stop()]);
@@ -187,19 +192,11 @@ async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'
 
 /** Rejects with CANCELLED if a step of the start does not end soon after a signal, because one of its files hangs. */
 export function unlessStopped<Result>(signal: AbortSignal, step: Promise<Result>): Promise<Result> {
-  const givenUp = signalled(signal).then(async () => {
+  const givenUp = whenAborted(signal).then(async () => {
     await delay(limits.stepMs);
     throw new MokvError('CANCELLED', 'stopped before it had started: a file does not answer');
   });
   return Promise.race([step, givenUp]);
-}
-
-/** Resolves with the name of the signal that ends the process. */
-function signalled(signal: AbortSignal): Promise<unknown> {
-  if (signal.aborted) return Promise.resolve(signal.reason);
-  return new Promise((resolve) => {
-    signal.addEventListener('abort', () => resolve(signal.reason), { once: true });
-  });
 }
 
 /**

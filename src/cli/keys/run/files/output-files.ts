@@ -1,7 +1,11 @@
 import { rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf, isMissingFile } from '../../../../shared/files/file-error.ts';
+import {
+  errnoCodeOf,
+  fileErrorOf,
+  ignoreMissingFile,
+} from '../../../../shared/files/file-error.ts';
 import { privateMode, syncPath } from '../../../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../../../shared/files/small-file.ts';
 import type { Entry } from '../followed-keys.ts';
@@ -54,12 +58,7 @@ export async function fillFiles(
 /** Returns the file that a write to `target` would reach now, and its content if it exists. */
 export async function readOutput(target: string): Promise<Pick<OutputFile, 'path' | 'old'>> {
   // Reading through the links lets the kernel reject loops and enforce fs.protected_symlinks.
-  const old = await readSmallFile(target, { ...limits, isRegular: true }).catch(
-    (error: unknown) => {
-      if (isMissingFile(error)) return undefined;
-      throw error;
-    },
-  );
+  const old = await readSmallFile(target, { ...limits, isRegular: true }).catch(ignoreMissingFile);
   return { path: await followLinks(target), old };
 }
 

@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileErrorOf } from '../../../../shared/files/file-error.ts';
+import { sha256Of } from '../../../../shared/sha256.ts';
 import type { RunOptions } from '../run-options.ts';
 
 /**
@@ -14,7 +14,7 @@ export class PendingReload {
   readonly #paths: readonly [string, string];
 
   private constructor(path: string) {
-    const id = createHash('sha256').update(`${process.getuid?.()} ${path}`).digest('hex');
+    const id = sha256Of(`${process.getuid?.()} ${path}`);
     this.#paths = [path, join(tmpdir(), `mokv-reload-pending-${id.slice(0, 16)}`)];
   }
 
