@@ -102,7 +102,6 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
         health.role ?? '-',
         health.problem ?? '',
       ],
-      name: ({ id }) => id,
       record: (health) => health,
       document: (nodes) => ({ healthy: unwell.length === 0, nodes, findings }),
     });

@@ -71,8 +71,11 @@ export async function gatherView(
   };
   // If the first node is partitioned, only the others can show that there is a leader.
   const nodeMs = first.leaderId === '' ? limits.essentialMs : limits.nodeMs;
+  // A first node that follows is asked again: it may have answered only through a load balancer.
+  const asked = new Set(first.role === 'leader' ? [first.nodeId] : []);
   const askDirectly = async ({ id, addr }: mokv.v1.IRaftServer): Promise<void> => {
-    if (!id || !addr || nodes.has(id) || failures.has(id)) return;
+    if (!id || !addr || asked.has(id)) return;
+    asked.add(id);
     const failure = await ask(id, cluster.statusAt(addr, within(nodeMs, 0.5)));
     if (failure) failures.set(id, failure);
   };
@@ -90,10 +93,7 @@ export async function gatherView(
   ]);
   const status = bestStatus(first, [...nodes.values()]);
   const announced = (pool?.members ?? [])
-    .filter(
-      ({ name, status: state }) =>
-        state === 'alive' && !status.servers.some(({ id }) => id === name),
-    )
+    .filter((member) => member.status === 'alive')
     .map((member) => ({ id: member.name ?? '', addr: rpcAddressOf(member) ?? '' }));
   await Promise.all([...status.servers, ...announced].map(askDirectly));
   const missing = status.peers

@@ -15,7 +15,11 @@ it.each<[string, (mokv.v1.IBackupStatus | null)[], string | undefined]>([
   ['missing ones', [aged(73)], 'critical last backup 3d1h ago by n2, though one is due every 1d0h'],
   ['none yet', [{}], 'warning no backup has succeeded yet'],
   ['none, and a failure', [{ failure }], `critical no backup has succeeded yet; on n1 ${failure}`],
-  ['a failure beside a good backup', [aged(3), { failure }], `warning on n2 ${failure}`],
+  [
+    'a failure beside a good backup',
+    [aged(3), { failure }],
+    `warning last backup 3h0m ago by n2; on n2 ${failure}`,
+  ],
   [
     'one from the future',
     [aged(-48)],

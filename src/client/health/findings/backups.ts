@@ -1,7 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { formatAge } from '../../../shared/text/quantity.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { Findings } from '../finding.ts';
+import { type Findings, idsOf } from '../finding.ts';
 
 const limits = {
   /** A backup is late, and then missing, at an age of so many periods. */
@@ -28,23 +28,17 @@ export function* backupFindings(view: ClusterView): Findings {
   const failures = [...view.nodes].flatMap(([id, { backup }]) =>
     backup?.failure ? { id, failure: backup.failure } : [],
   );
-  const common = {
-    evidence: text,
+  const hasFailed = failures.length > 0;
+  if (state === 'ok' && !hasFailed) return;
+  yield {
+    code: hasFailed ? 'backup-failed' : 'backup-late',
+    severity: state === 'critical' || (value < 0 && hasFailed) ? 'critical' : 'warning',
+    subjects: idsOf(failures),
+    what: [text, ...failures.map(({ id, failure }) => `on ${id} ${failure}`)].join('; '),
+    evidence: 'the backup status of the nodes that answer',
     fix: "'mokv events' shows the attempts to save a backup",
     check: 'backup',
-  } as const;
-  const severity =
-    state === 'critical' || (value < 0 && failures.length > 0) ? 'critical' : 'warning';
-  if (state !== 'ok') yield { ...common, code: 'backup-late', severity, what: text };
-  for (const { id, failure } of failures) {
-    yield {
-      ...common,
-      code: 'backup-failed',
-      severity,
-      subjects: [id],
-      what: `on ${id} ${failure}`,
-    };
-  }
+  };
 }
 
 /** The newest backup that any node knows of. Undefined if no node has backup-dir. */

@@ -99,7 +99,6 @@ class Restore {
   readonly #taken = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0, legacyBytes: 0 } };
   #discardsStore = false;
 
-  /** `audit` hears at the start what the caller asks for, so that the record of a failure has it too. */
   constructor(node: LocalNode, call: ServedCall) {
     this.#node = node;
     this.#slices = node.pacer.slices('bulk');
@@ -141,6 +140,7 @@ class Restore {
     this.isDryRun = dryRun ?? false;
     this.withUsers = withUsers;
     this.#discardsStore = discardExisting ?? false;
+    // Set first, so that the audit record of a failure has it too.
     this.#call.auditDetail = {
       ...(dryRun && { dry_run: true }),
       ...(withUsers && { with_users: true }),
