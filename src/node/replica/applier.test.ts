@@ -104,7 +104,11 @@ describe('with a snapshot that does not fit next to the store', () => {
     expect(node.memory.used.store).toBe(0);
     const readiness = new Readiness(node);
     readiness.close();
-    expect(readiness.state()).toEqual({ type: 'notReady', reason: 'loading a snapshot' });
+    expect(readiness.state()).toEqual({
+      type: 'notReady',
+      code: 'loading-snapshot',
+      reason: 'loading a snapshot',
+    });
     finishLoads();
     expect(node.get(key)?.value).toBe('6');
   });

@@ -22,6 +22,7 @@ it('a node that is behind is not ready, and its stale answers say how old they m
   server.node.lagMs = 9000;
   expect(server.readiness.state()).toEqual({
     type: 'notReady',
+    code: 'behind',
     reason: 'behind: it has not applied what was committed 9.0 s ago',
   });
   const client = await server.connectAs('root');
