@@ -139,14 +139,21 @@ describe('the handshake deadline', () => {
 
   it('closes what says nothing, and what never proves who it is, after 20 seconds', async () => {
     const raft: (() => void)[] = [];
+    const sockets: Socket[] = [];
+    const log = new CapturedLog();
+    const timeouts = () =>
+      log.lines.filter(({ message }) => message.includes('no handshake in time'));
     const listener = await listenRpc({
       crowd: new Crowd(),
       host: '127.0.0.1',
       port: 0,
       limits,
-      log: new CapturedLog(),
+      log,
       tls: () => {},
-      raft: (_, established) => raft.push(established),
+      raft: (socket, established) => {
+        sockets.push(socket);
+        raft.push(established);
+      },
     });
 
     const silent = connect(listener.port, '127.0.0.1');
@@ -158,8 +165,10 @@ describe('the handshake deadline', () => {
     const established = await until('the second Raft connection', () => raft[1]);
     established();
     vi.advanceTimersByTime(19_999);
-    expect(vi.getTimerCount()).toBe(2);
+    expect(timeouts()).toEqual([]);
     vi.advanceTimersByTime(1);
+    expect(timeouts()).not.toEqual([]);
+    expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, false]);
     await Promise.all([closed(silent), closed(stalled)]);
     expect(proven.readyState).toBe('open');
     proven.destroy();
