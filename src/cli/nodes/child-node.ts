@@ -11,16 +11,16 @@ export type NodeFlags = Readonly<Record<string, string | boolean | undefined>>;
 
 interface ChildNodeOptions {
   readonly flags: NodeFlags;
-  /** By default mokv.log in the data directory. */
+  /** Defaults to mokv.log in the data directory. */
   readonly logFile?: string;
   readonly env?: NodeJS.ProcessEnv;
 }
 
 interface NodeExit {
   readonly isClean: boolean;
-  /** Such as "was killed by SIGKILL". */
+  /** How the process exited, such as "was killed by SIGKILL". */
   readonly description: string;
-  /** What the node or its runtime reported. */
+  /** The error reported by the node or by Node.js, if any. */
   readonly reason: MokvError | undefined;
 }
 
@@ -69,7 +69,10 @@ export class ChildNode {
     return this.#progress;
   }
 
-  /** Shuts the node down gracefully. A signal would be the second one if the node got the user's too, and abort that. */
+  /**
+   * Shuts the node down gracefully over IPC. If the user has already signaled the node, a second signal would force an
+   * exit.
+   */
   stop(): Promise<NodeExit> {
     if (this.#child.connected) this.#child.send('stop', () => undefined);
     return this.exited;
@@ -85,7 +88,7 @@ export class ChildNode {
     const output = stderr ? text(stderr).catch(() => '') : '';
     const [description, isClean] = await once(this.#child, 'close').then(
       ([code, signal]): [string, boolean] => [
-        code === null ? `was killed by ${signal}` : `ended with exit code ${code}`,
+        code === null ? `was killed by ${signal}` : `exited with code ${code}`,
         code === 0,
       ],
       (error): [string, boolean] => [`could not be started: ${messageOf(error)}`, false],

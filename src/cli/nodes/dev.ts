@@ -38,21 +38,25 @@ interface RunningCluster {
   readonly place: Place;
   readonly nodes: readonly DevNode[];
   readonly processes: DevNodes['processes'];
-  /** Whether commands reach it without its variables. */
+  /** Whether other mokv commands find this cluster without environment variables. */
   readonly isFound: boolean;
 }
 
 const flags = [
   flag('--top', 'open the dashboard, where you can kill and restart nodes').conflicts('repl'),
   flag('--repl', 'open the REPL'),
-  flag('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount),
-  flag('--port <port>', 'first port, of ten for each node (by default, free ones)', parsePort),
-  flag('--keep <directory>', 'keep the data here; the next run goes on with it'),
-  flag('--tokens', 'let users in with tokens and passwords, too'),
+  flag('--nodes <count>', 'number of nodes, 1 to 7 (default: 3)', parseCount),
+  flag(
+    '--port <port>',
+    'base port; each node gets a range of ten (defaults to free ports)',
+    parsePort,
+  ),
+  flag('--keep <directory>', 'keep the data in this directory and reuse it on the next run'),
+  flag('--tokens', 'also enable token and password authentication'),
 ];
 
 export const command = defineCommand({
-  sentence: 'Run a throw-away cluster on this machine, with TLS and access control, until Ctrl-C.',
+  sentence: 'Run a temporary local cluster with TLS and access control, until Ctrl-C.',
   examples: [
     'mokv dev --top            # with the dashboard: K kills a node, U restarts it',
     'mokv dev                  # in another terminal: mokv status',
@@ -101,7 +105,7 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
   const place = await placeOf(run.options);
   const children = new DevNodes(place.directory);
   const { processes } = children;
-  // After a second Ctrl-C, or when stdout is closed, this process exits without the code below.
+  // A second Ctrl-C or a closed stdout skips the `finally` block below, so also clean up on exit.
   const endAtOnce = (): void => {
     children.killAll();
     withdraw(run);
@@ -131,9 +135,10 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
   } finally {
     withdraw(run);
     await withStatusLine(run, 'stopping the nodes', () => children.close());
-    // The user may have started a node again by hand, which still uses the data.
+    // Keep the data if a node that the user restarted manually is still using it.
     if (!place.isTemporary || !(await isAnyServed(ready))) removeIfTemporary(place);
-    else await write(run.stderr, `a node still runs, its data stays in ${place.directory}\n`);
+    else
+      await write(run.stderr, `a node is still running; keeping its data in ${place.directory}\n`);
     process.off('exit', endAtOnce);
   }
 }
@@ -160,10 +165,12 @@ async function printCluster(
   await printData(run, { text, record });
   if (run.options.quiet) return;
   const names = started.map(({ name, pid }) => `${name} (pid ${pid})`).join(', ');
-  const end = isTemporary ? 'ends and removes everything' : 'ends them, the data stays';
+  const end = isTemporary
+    ? 'stops the nodes and deletes their data'
+    : 'stops the nodes and keeps their data';
   const next = isFound
     ? `try '${programOf(run)} status'`
-    : 'commands reach it once you set its variables';
+    : 'export the printed variables to connect';
   await write(
     run.stderr,
     `ready: ${names}; logs in ${directory}; Ctrl-C ${end}\nin another terminal, ${next}\n`,
@@ -182,7 +189,7 @@ async function runForeground(
   const elsewhere = isFound
     ? `Other terminals reach this cluster too. Logs: ${directory}`
     : `In other terminals, first run: . ${shellWord(path)}`;
-  // The user's variables and current context must not apply, because they may be those of another cluster.
+  // Ignore the user's environment variables and current context, which may point to another cluster.
   const environment = environmentFor(
     { ...run.environment, context: undefined, access: undefined },
     {
@@ -205,7 +212,7 @@ async function runForeground(
   if (exit !== 0) throw new ReportedExit(exit);
 }
 
-/** Reports each node that ends. Rejects when none is left. */
+/** Reports each node that exits. Rejects when all have exited. */
 async function untilOver(
   context: CommandContext,
   directory: string,
@@ -219,7 +226,7 @@ async function untilOver(
     await write(stderr, `${name} ${description}; start it again with: ${again}\n`);
   });
   const allEnded = Promise.all(reports).then(() => {
-    if (!signal.aborted) throw new MokvError('UNAVAILABLE', 'all nodes have ended');
+    if (!signal.aborted) throw new MokvError('UNAVAILABLE', 'all nodes have exited');
   });
   await Promise.race([whenAborted(signal), allEnded]);
 }

@@ -9,7 +9,7 @@ import { environmentFor } from '../repl/shell-environment.ts';
 import { ChildNode, type NodeFlags } from './child-node.ts';
 import type { StartedNode } from './serve/node-report.ts';
 
-/** Runs while the node does, and resolves with an exit code. Its context leads to the node, and aborts if that exits. */
+/** The REPL or dashboard, resolving with its exit code. `context` connects to the node and aborts if the node exits. */
 type Foreground = (context: CommandContext, node: StartedNode, child: ChildNode) => Promise<number>;
 
 /** Runs a node with the REPL or the dashboard in the foreground. When one of the two exits, so does the other. */
@@ -24,7 +24,7 @@ export async function runEmbeddedNode(
   const { isClean, description, reason } = await withStatusLine(run, 'stopping the node', () =>
     child.stop(),
   );
-  // If both have failed, the node is the cause.
+  // If both the node and the foreground failed, report the node's error as the root cause.
   if (!isClean) throw reason ?? new MokvError('UNAVAILABLE', `the node ${description}`);
   if (result.status === 'rejected') throw result.reason;
   if (result.value !== 0) throw new ReportedExit(result.value);

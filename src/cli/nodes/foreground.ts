@@ -11,7 +11,7 @@ import { run } from '../run.ts';
 export function requireTerminal({ stdin, stdout }: CommandContext, command: 'dev' | 'serve'): void {
   if (stdin.isTTY && stdout.isTTY) return;
   throw new MokvError('USAGE', '--top needs a terminal on stdin and stdout', {
-    hint: `run 'mokv ${command}' without --top, and 'mokv top -b' for lines of text`,
+    hint: `run 'mokv ${command}' without --top, and use 'mokv top -b' for plain text output`,
   });
 }
 
@@ -21,13 +21,13 @@ export function openDashboard(
   { color = 'auto' }: OutputOptions,
   dashboardHost: DashboardHost,
 ): Promise<number> {
-  // An election takes about a second, so the default interval would skip it.
+  // Poll faster in dev mode: an election takes about a second, so the default interval would miss it.
   const interval = dashboardHost.type === 'dev' ? ['--interval=500ms'] : [];
   const argv = ['top', '--output=plain', `--color=${color}`, ...interval];
   return run({ ...context, argv, dashboardHost });
 }
 
-/** Runs the REPL on stdin, and returns its exit code. It reads from `home` if that is given. */
+/** Runs the REPL on stdin and returns its exit code. If `home` is set, reads are sent to that node. */
 export async function openRepl(
   context: CommandContext,
   options: OutputOptions,

@@ -6,13 +6,13 @@ import { askNode } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { fieldLines, printResult } from '../output/output.ts';
 
-const flags = [flag('--log <n>', 'its last n log lines, too; at most 500', parseWholeNumber)];
+const flags = [flag('--log <n>', 'include the last n log lines (at most 500)', parseWholeNumber)];
 
 export const infoCommand = defineCommand({
-  sentence: 'Show process, configuration, certificates and last log lines of a node.',
+  sentence: "Show a node's process details, settings, certificates and recent logs.",
   examples: ['mokv node info', 'mokv node info n2 --log 50', 'mokv node info n2 -j'],
   exitCodes: [0, 2, 3, 5, 6],
-  arguments: [argument('[node]', 'name of the node (by default the one that answers)')],
+  arguments: [argument('[node]', 'node name (defaults to the node you are connected to)')],
   flags,
   schema: ({ z, commitSchema, unixMs }) => {
     const certificate = z.object({
@@ -24,15 +24,17 @@ export const infoCommand = defineCommand({
       id: z.string(),
       version: z.string(),
       commit: commitSchema,
-      node_version: z.string().describe('of Node.js'),
+      node_version: z.string().describe('Node.js version'),
       pid: z.number(),
       rss_bytes: z.number(),
       heap_bytes: z.number(),
-      loop_delay_p99_us: z.number().describe('how late the event loop was in the last second'),
+      loop_delay_p99_us: z.number().describe('p99 event loop delay over the last second'),
       log_level: z.string(),
       certificates: z.array(certificate),
-      configuration: z.record(z.string(), z.string()).describe('without secrets'),
-      log: z.array(z.string()).describe('the last lines, as many as were asked for'),
+      configuration: z
+        .record(z.string(), z.string())
+        .describe('effective settings, without secrets'),
+      log: z.array(z.string()).describe('recent log lines, as requested with --log'),
     });
   },
   action: printNodeInfo,

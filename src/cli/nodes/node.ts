@@ -12,15 +12,15 @@ import { isJson, printNote, printResult } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import { infoCommand } from './node-info.ts';
 
-const nodeArgument = argument('[node]', 'name of the node (by default the only endpoint)');
+const nodeArgument = argument('[node]', 'node name (optional with a single endpoint)');
 
 const logLevelFlags = [
-  flag('--node <node>', 'name of the node (by default the only endpoint)').conflicts('all'),
+  flag('--node <node>', 'node name (optional with a single endpoint)').conflicts('all'),
   allFlag,
 ];
 
 export const command: GroupDeclaration = {
-  sentence: 'Look at single nodes, and prepare them for a restart.',
+  sentence: 'Inspect and manage individual nodes.',
   examples: [
     'mokv node info n2',
     'mokv node ok-to-stop n2 && mokv node drain n2',
@@ -29,28 +29,27 @@ export const command: GroupDeclaration = {
   subcommands: {
     info: infoCommand,
     'ok-to-stop': defineCommand({
-      sentence:
-        'Tell whether the cluster goes on when these nodes stop; exit code 8 when it does not.',
+      sentence: 'Check that stopping these nodes keeps quorum; exit with 8 if not.',
       examples: [
         'mokv node ok-to-stop n2',
         'mokv node ok-to-stop n2 n3 -j',
         'mokv node ok-to-stop n2 && systemctl restart mokv',
       ],
       exitCodes: [0, 2, 3, 5, 6, 8],
-      arguments: [argument('<node...>', 'names of the nodes that are to stop')],
+      arguments: [argument('<node...>', 'names of the nodes to stop')],
       schema: ({ z, findingsSchema }) =>
         z.object({
           ok: z.boolean(),
-          reason: z.string().describe('the arithmetic in one line'),
+          reason: z.string().describe('one-line explanation of the result'),
           voters: z.int(),
           healthy: z.int().describe('voters that would be up and caught up'),
-          quorum: z.int().describe('voters that are needed'),
+          quorum: z.int().describe('number of voters required for a quorum'),
           findings: findingsSchema,
         }),
       action: checkStop,
     }),
     drain: defineCommand({
-      sentence: 'Have a node hand leadership over, lead no more and say that it is not ready.',
+      sentence: 'Move leadership off a node and mark it as not ready.',
       examples: ['mokv node drain n2', 'mokv -e 10.0.0.2:8400 node drain'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [nodeArgument],
@@ -59,7 +58,7 @@ export const command: GroupDeclaration = {
       action: (run, id?: string) => drainNodes(run, id, { drained: true }),
     }),
     undrain: defineCommand({
-      sentence: 'Take a drained node back; `--all` takes all back.',
+      sentence: 'Return a drained node to service.',
       examples: ['mokv node undrain n2', 'mokv node undrain --all'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [nodeArgument],
@@ -68,7 +67,7 @@ export const command: GroupDeclaration = {
       action: (run, id?: string) => drainNodes(run, id, { drained: false }),
     }),
     reload: defineCommand({
-      sentence: 'Have a node read its certificates and access control files again.',
+      sentence: "Reload a node's certificates and ACL files.",
       examples: ['mokv node reload n2', 'mokv node reload --all'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [nodeArgument],
@@ -77,7 +76,7 @@ export const command: GroupDeclaration = {
       action: reloadNodes,
     }),
     'log-level': defineCommand({
-      sentence: 'Show or set how much a node logs, until it is started again.',
+      sentence: "Show a node's log level, or set it until the next restart.",
       examples: [
         'mokv node log-level --all',
         'mokv node log-level debug --node n2',
@@ -85,7 +84,7 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [
-        argument('[level]', 'debug, info, warn or error (without it, the level is only shown)'),
+        argument('[level]', 'debug, info, warn or error (omit to show the current level)'),
       ],
       flags: logLevelFlags,
       schema: ({ z, nodesSchemas }) => nodesSchemas({ log_level: z.string().optional() }),
@@ -94,7 +93,7 @@ export const command: GroupDeclaration = {
   },
 };
 
-/** Throws UNHEALTHY, with the numbers, when the cluster would stop. */
+/** Throws UNHEALTHY, with the voter counts, if stopping these nodes would lose quorum. */
 async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
   const [assessment, atLeader] = await withClient(run, (client, call) =>
     Promise.all([
@@ -104,7 +103,8 @@ async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
   );
   for (const { what } of causesOf(assessment)) await printNote(run, what);
   if (atLeader instanceof MokvError) throw atLeader;
-  // The leader's verdict outlasts an election, but lacks what only a member knows, such as that it is replaying.
+  // Use the more pessimistic result. The leader's check is retried across an election, but it misses state that only a
+  // member knows, such as a log replay in progress.
   const assessed = okToStop(assessment.members.filter(isVoter), ids);
   const isWorse =
     assessment.status.role === 'leader' && atLeader.ok && assessed.healthy < atLeader.healthy;
@@ -114,7 +114,7 @@ async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
   if (ok || isJson(run.options.output)) await printResult(run, { text: `OK: ${reason}`, record });
   if (ok) return;
   throw new MokvError('UNHEALTHY', `do not stop ${ids.join(', ')}: ${reason}`, {
-    hint: "'mokv member list' shows who is missing",
+    hint: "run 'mokv member list' to see which members are unhealthy",
   });
 }
 

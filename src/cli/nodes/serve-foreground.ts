@@ -26,7 +26,7 @@ export function serveWithDashboard(run: LocalRun, flags: NodeFlags): Promise<voi
     const context = await withCredentials(outer, node);
     if (context === undefined) {
       throw new MokvError('CONFIG', `the dashboard has no credentials for ${node.name}`, {
-        hint: "import an access file with 'mokv context import', set MOKV_CACERT, MOKV_CERT and MOKV_KEY, or leave out --top",
+        hint: "import an access file with 'mokv context import', set MOKV_CACERT, MOKV_CERT and MOKV_KEY, or omit --top",
       });
     }
     return openDashboard(context, run.options, { type: 'serve', welcome: welcome(node) });
@@ -41,8 +41,8 @@ function welcome({ name, address, logFile }: StartedNode): readonly string[] {
 }
 
 /**
- * If the default credentials or those of the current context don't fit the node, uses its root certificate, or returns
- * undefined if it has none. Credentials from a variable are never replaced.
+ * If the node rejects the default or current context's credentials, falls back to its root certificate, or returns
+ * undefined if it has none. Credentials from environment variables are never replaced.
  */
 async function withCredentials(
   context: CommandContext,

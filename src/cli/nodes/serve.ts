@@ -18,7 +18,7 @@ import { loadNodeConfig } from './serve/node-config.ts';
 import { runNode, unlessStopped } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
 
-/** The keys that most nodes set. The help lists them first. */
+/** The most commonly used settings, listed first in the help. */
 const commonKeys: readonly (typeof configKeyNames)[number][] = [
   'data-dir',
   'node-name',
@@ -43,10 +43,7 @@ const configFlags = [
 ];
 
 const serveFlags = [
-  flag(
-    '--check-config',
-    'print each value and where it comes from, refuse what a start would, and change nothing',
-  ),
+  flag('--check-config', 'validate the configuration, print each value and its source, and exit'),
   flag('--top', 'open the dashboard; the node stops when you quit').conflicts('repl'),
   flag('--repl', 'open the REPL; the node stops when you quit'),
   flag('--attached [log-file]', 'run as the child process of another mokv command').hideHelp(),
@@ -54,7 +51,7 @@ const serveFlags = [
 ];
 
 export const command = defineCommand({
-  sentence: 'Run a node: by default a single one that keeps everything under ~/.mokv.',
+  sentence: 'Run a node (by default standalone, with its files in ~/.mokv).',
   examples: [
     'mokv serve',
     'mokv serve --top',
@@ -62,9 +59,9 @@ export const command = defineCommand({
     'mokv serve --config-file example/config.yaml --check-config',
   ],
   exitCodes: [0, 2, 69, 70, 74, 77, 78],
-  notes: `Signals: SIGTERM and SIGINT stop the node in order. SIGHUP reads certificates, access
-rules and log-level again; what is bad is logged, and the old one stays.
-Under systemd, the node reports to a unit with Type=notify and NotifyAccess=all.`,
+  notes: `Signals: SIGTERM and SIGINT shut down gracefully. SIGHUP reloads certificates, access
+rules and log-level; invalid changes are logged and ignored.
+Under systemd, use Type=notify and NotifyAccess=all.`,
   flags: serveFlags,
   formats: ['plain', 'json'],
   connection: 'none',
@@ -72,7 +69,7 @@ Under systemd, the node reports to a unit with Type=notify and NotifyAccess=all.
     const value = z.union([z.string(), z.number(), z.boolean(), z.array(z.string())]);
     return z
       .record(z.string(), z.object({ value, source: z.string() }))
-      .describe('under --check-config: every configuration key');
+      .describe('with --check-config: every setting and its source');
   },
   action: serve,
 });
@@ -110,7 +107,7 @@ async function serveUntilStopped(
   run: LocalRun<typeof serveFlags>,
   flags: ConfigInput['flags'],
 ): Promise<void> {
-  // Listens before the first file is read, so that no change of a file goes unnoticed.
+  // Install the handler before reading any file, so that a SIGHUP during startup is not lost.
   const sighup = new SighupHandler();
   leaveThreadsAtExit();
   const loaded = await unlessStopped(run.signal, loadNodeConfig(run, flags));

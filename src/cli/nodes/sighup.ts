@@ -1,9 +1,8 @@
 import { splitCommandLine } from '../arguments/argv.ts';
 
 /**
- * SIGHUP makes a node without a terminal read its files again, as it does for other daemons. For
- * every other command, and for a node with the REPL or the dashboard, the signal means that the terminal is gone, and
- * ends the program.
+ * Whether SIGHUP reloads the configuration, as is conventional for daemons. For all other commands, including a node
+ * with the REPL or dashboard, SIGHUP means that the terminal has closed, and the process exits.
  */
 export function reloadsOnSighup(argv: readonly string[]): boolean {
   return (
@@ -12,8 +11,8 @@ export function reloadsOnSighup(argv: readonly string[]): boolean {
 }
 
 /**
- * Calls back after SIGHUP, once at a time. Signals that arrive before `follow`, or during a
- * callback, cause one more call.
+ * Runs one reload at a time on SIGHUP. Signals that arrive before `follow` or during a reload are coalesced into one
+ * more.
  */
 export class SighupHandler {
   #isDue = false;

@@ -5,10 +5,10 @@ import { flag } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
 
-const flags = [flag('--server', 'ask the server for its version too')];
+const flags = [flag('--server', 'also show the server version')];
 
 export const command = defineCommand({
-  sentence: 'Show the version and the commit of this program, and of a server.',
+  sentence: 'Show the client version, and optionally the server version.',
   examples: ['mokv version', 'mokv version --server'],
   exitCodes: [0, 2, 5, 6],
   flags,
@@ -16,11 +16,11 @@ export const command = defineCommand({
     z.object({
       version: z.string(),
       commit: commitSchema,
-      node: z.string().describe('version of Node'),
+      node: z.string().describe('Node.js version'),
       server: z
         .object({ id: z.string(), version: z.string(), commit: commitSchema })
         .optional()
-        .describe('under --server'),
+        .describe('only with --server'),
     }),
   action: printVersion,
 });

@@ -35,12 +35,12 @@ import { renewCommand } from './renew.ts';
 import { revokeCommand } from './revoke.ts';
 import { rotateCaCommand } from './rotate-ca.ts';
 
-const forceFlag = flag('--force', 'replace what is there, which stays beside it as .old');
+const forceFlag = flag('--force', 'overwrite existing files, keeping backups as .old');
 
 const initFlags = [
   dirFlag,
   hostFlag,
-  flag('--node-name <name>', "node that peer.pem is for (by default this machine's name)"),
+  flag('--node-name <name>', 'node name for peer.pem (defaults to the hostname)'),
   profilesFlag,
 ];
 
@@ -51,13 +51,13 @@ const peerFlags = [
   hostFlag,
   flag(
     '--hosts-from <file>',
-    'add the names of this certificate; nodes of mökv expect those of their server.pem',
+    'copy the hosts from this certificate; mökv nodes expect the hosts in their server.pem',
   ),
   ...issueFlags('<node>-peer'),
 ];
 
 export const command: GroupDeclaration = {
-  sentence: 'Make and inspect the certificates of nodes and users.',
+  sentence: 'Manage node and user certificates.',
   examples: [
     'mokv cert init',
     'mokv cert node n1 n2 n3',
@@ -83,7 +83,7 @@ export const command: GroupDeclaration = {
     node: nodeCommand,
     kubernetes: kubernetesCommand,
     ca: defineCommand({
-      sentence: 'Make a certificate authority: ca.pem and ca-key.pem.',
+      sentence: 'Create a certificate authority: ca.pem and ca-key.pem.',
       examples: ['mokv cert ca --dir ./certs'],
       exitCodes: [0, 2, 4],
       flags: caFlags,
@@ -92,7 +92,7 @@ export const command: GroupDeclaration = {
       action: makeAuthorityFiles,
     }),
     server: defineCommand({
-      sentence: 'Make a certificate that a node shows to clients.',
+      sentence: 'Issue the certificate that a node presents to clients.',
       examples: ['mokv cert server --host node1.example.com,10.0.0.1 --force'],
       exitCodes: [0, 2, 4],
       flags: [dirFlag, hostFlag, ...issueFlags('server')],
@@ -101,10 +101,10 @@ export const command: GroupDeclaration = {
       action: (run) => issueFiles(run, 'server', { type: 'server', hosts: run.options.host ?? [] }),
     }),
     peer: defineCommand({
-      sentence: 'Make a certificate that identifies a node to other nodes.',
+      sentence: 'Issue a certificate that identifies a node to its peers.',
       examples: ['mokv cert peer n2 --host 10.0.0.2', 'mokv cert peer n1 --name peer --force'],
       exitCodes: [0, 2, 4],
-      arguments: [argument('<node>', 'name of the node')],
+      arguments: [argument('<node>', 'node name')],
       flags: peerFlags,
       connection: 'none',
       schema: filesSchema,
@@ -114,7 +114,7 @@ export const command: GroupDeclaration = {
       sentence: 'Issue a user certificate; the access rules decide its permissions.',
       examples: ['mokv cert client alice'],
       exitCodes: [0, 2, 4],
-      arguments: [argument('<user>', 'name of the user')],
+      arguments: [argument('<user>', 'user name')],
       flags: [dirFlag, ...issueFlags('<user>-client')],
       connection: 'none',
       schema: filesSchema,
@@ -129,10 +129,7 @@ export const command: GroupDeclaration = {
 };
 
 function issueFlags(base: string) {
-  const nameFlag = flag(
-    '--name <name>',
-    `files are <name>.pem and <name>-key.pem (default: ${base})`,
-  );
+  const nameFlag = flag('--name <name>', `write <name>.pem and <name>-key.pem (default: ${base})`);
   return [nameFlag, daysFlag(), forceFlag, profilesFlag];
 }
 
@@ -164,7 +161,7 @@ async function makeAuthorityFiles(run: LocalRun<typeof caFlags>): Promise<void> 
 async function issuePeerFiles(run: LocalRun<typeof peerFlags>, nodeId: string): Promise<void> {
   const { host = [], hostsFrom } = run.options;
   const copied = hostsFrom === undefined ? [] : await hostsOf(resolve(hostsFrom));
-  // With the name of all servers, clients would take the peer certificate for a server's.
+  // Drop the shared server name, or clients would accept this peer certificate as a server certificate.
   const hosts = [...host, ...copied.filter((name) => name !== anyServerName)];
   await issueFiles(run, `${nodeId}-peer`, { type: 'peer', nodeId, hosts });
 }
@@ -191,13 +188,10 @@ async function issueFiles(
   await printFiles(run, { made, kept: [] });
 }
 
-/**
- * A renewed certificate keeps the names of the old one. Without the name that clients use, nobody
- * would trust the node.
- */
+/** Returns the existing certificate's hosts. A renewal must keep them, or clients would fail hostname verification. */
 async function hostsOfPair(place: CertificatePlace): Promise<readonly string[]> {
   const hosts = await orFailure(hostsOf(certificatePaths(place).certificate), ['CONFIG']);
-  // A missing or damaged certificate has no names; it is replaced anyway.
+  // Ignore a missing or corrupt certificate, since it is about to be replaced.
   return hosts instanceof MokvError ? [] : hosts;
 }
 
@@ -209,7 +203,7 @@ async function hostsOf(certificateFile: string): Promise<readonly string[]> {
 
 function checkedBase(name: string): string {
   if (/^[A-Za-z0-9._@-]{1,100}$/.test(name)) return name;
-  throw new MokvError('USAGE', `--name ${JSON.stringify(name)} is no file name`, {
+  throw new MokvError('USAGE', `invalid --name ${JSON.stringify(name)}: not a valid file name`, {
     hint: 'use letters, digits and the characters . _ @ -',
   });
 }

@@ -7,21 +7,21 @@ import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts
 import type { LocalRun } from '../../command-context.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
-export const dirFlag = flag('--dir <dir>', 'directory of the certificates (default: ~/.mokv)');
+export const dirFlag = flag('--dir <dir>', 'certificate directory (default: ~/.mokv)');
 
 export const hostFlag = flag(
   '--host <names>',
-  'names and addresses of the node, separated by commas',
+  'comma-separated hostnames and IP addresses of the node',
   (text) => text.split(',').map((host) => host.trim()),
 );
 
 export const profilesFlag = flag(
   '--profiles <dir>',
-  'take subjects, hosts and expiry from cfssl files of this directory',
+  'read subjects, hosts and expiry from the cfssl files in this directory',
 );
 
 export function daysFlag(byDefault = 'default: 365') {
-  return flag('--days <n>', `how long it is valid (${byDefault})`, parseDays);
+  return flag('--days <n>', `validity in days (${byDefault})`, parseDays);
 }
 
 export const dayMs = 24 * 60 * 60 * 1000;
@@ -34,8 +34,9 @@ export async function profilesOf({ profiles }: OptionsOf<typeof profilesFlag>): 
   return profiles === undefined ? builtInProfiles : readProfiles(resolve(profiles));
 }
 
-/** Takes at most a century, because later dates cannot be read everywhere. */
-/** A number of days, or a duration of whole days such as `21d`. */
+/**
+ * Parses a day count or a duration such as `21d`. Capped at 100 years, because not all software can read later dates.
+ */
 export function parseDays(text: string): number {
   const durationMs = millisecondsOf(text);
   const days = parseWholeNumber(durationMs % dayMs === 0 ? `${durationMs / dayMs}` : text);
@@ -46,8 +47,8 @@ export function parseDays(text: string): number {
 export function directoryOf({ environment, options: { dir } }: LocalRun<typeof dirFlag>): string {
   if (dir !== undefined) return resolve(dir);
   if (environment.home !== undefined) return join(environment.home, '.mokv');
-  throw new MokvError('CONFIG', 'HOME is not set, so there is no ~/.mokv', {
-    hint: 'give the directory with --dir',
+  throw new MokvError('CONFIG', 'cannot locate ~/.mokv: HOME is not set', {
+    hint: 'specify the directory with --dir',
   });
 }
 

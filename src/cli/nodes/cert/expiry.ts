@@ -14,13 +14,13 @@ import { listFormats, printListing } from '../../output/output.ts';
 const flags = [
   flag(
     '--warn <duration>',
-    'exit code 8 when one ends before that (by default 14d, or a fifth of its life if that is less)',
+    'exit with 8 if a certificate expires within this time (defaults to 14d, or a fifth of its lifetime if shorter)',
     parseTtl,
   ),
 ];
 
 export const expiryCommand = defineCommand({
-  sentence: 'List when the certificates end that the nodes of the cluster use.',
+  sentence: "List the expiry dates of the cluster's certificates.",
   examples: ['mokv cert expiry', 'mokv cert expiry --warn 30d -o table'],
   exitCodes: [0, 2, 5, 6, 8],
   flags,
@@ -28,22 +28,21 @@ export const expiryCommand = defineCommand({
   schema: ({ z, unixMs }) => {
     const expiry = z.object({
       node: z.string(),
-      use: z.string().describe('"server", "peer", "ca", and "peer-ca" where that is another one'),
+      use: z.string().describe('"server", "peer", "ca", or "peer-ca" if peers use a separate CA'),
       subject: z.string(),
       expiry_ms: unixMs,
     });
     return {
-      json: z.object({ certificates: z.array(expiry).describe('the first one to end first') }),
+      json: z.object({
+        certificates: z.array(expiry).describe('sorted by expiry, earliest first'),
+      }),
       ndjson: expiry,
     };
   },
   action: printExpiry,
 });
 
-/**
- * Lists the certificates that the nodes use, the first to end first. Throws UNHEALTHY when one ends
- * soon.
- */
+/** Lists the nodes' certificates, earliest expiry first. Throws UNHEALTHY if one expires soon. */
 async function printExpiry(run: Run<typeof flags>): Promise<void> {
   const outcomes = await askEveryNode(run, ({ cluster }, call) => cluster.nodeInfo(0, call));
   const now = Date.now();

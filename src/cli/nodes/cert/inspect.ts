@@ -16,10 +16,10 @@ import { directoryOf, dirFlag } from './directory.ts';
 const flags = [dirFlag];
 
 export const inspectCommand = defineCommand({
-  sentence: 'Show what certificates are for and how long they are valid.',
+  sentence: 'Show the subject, usage and validity of certificates.',
   examples: ['mokv cert inspect', 'mokv cert inspect server.pem -o json'],
   exitCodes: [0, 2],
-  arguments: [argument('[files...]', 'files of certificates (by default all of the directory)')],
+  arguments: [argument('[files...]', 'certificate files (defaults to all in the directory)')],
   flags,
   connection: 'none',
   schema: ({ z, listSchemas }) => {
@@ -58,7 +58,7 @@ async function inspectCertificates(
 }
 
 async function certificatesIn(directory: string): Promise<string[]> {
-  const hint = 'name certificate files, or their directory with --dir';
+  const hint = 'pass certificate files, or specify their directory with --dir';
   const names = await readdir(directory).catch((error: unknown) => {
     throw reworded(fileErrorOf(error, 'read', directory), { hint });
   });
@@ -67,7 +67,7 @@ async function certificatesIn(directory: string): Promise<string[]> {
   const blocks = await Promise.all(paths.map(blocksOfFile));
   const others = paths.filter((_, at) => !blocks[at]?.some(isRevocationList));
   if (others.length > 0) return others;
-  throw new MokvError('NOT_FOUND', `there are no certificates in ${directory}`, {
+  throw new MokvError('NOT_FOUND', `no certificates found in ${directory}`, {
     hint,
   });
 }
@@ -77,7 +77,6 @@ interface InspectedCertificate {
   readonly facts: CertificateFacts;
 }
 
-/** A paragraph about a certificate. */
 function certificateText({ file, facts }: InspectedCertificate): string {
   const names = facts.names.map(({ value }) => value).join(', ');
   const left = facts.daysLeft < 0 ? 'EXPIRED' : `${count(facts.daysLeft, 'day')} left`;

@@ -7,21 +7,23 @@ import { printResult } from '../../output/output.ts';
 import { daysFlag, filesSchema, hostFlag, validityMsOf } from './directory.ts';
 
 const flags = [
-  flag('--pods <n>', 'how many pods get a certificate', parseWholeNumber).default(7),
-  flag('--users <names>', 'users that get a certificate, separated by commas').default('root'),
+  flag('--pods <n>', 'number of pods to issue certificates for', parseWholeNumber).default(7),
+  flag('--users <names>', 'comma-separated users to issue certificates for').default('root'),
   hostFlag,
   daysFlag(),
-  flag('--gossip-only', 'make only the gossip key: somebody else issues the certificates'),
+  flag('--gossip-only', 'generate only the gossip key, if certificates are issued externally'),
 ];
 
 export const kubernetesCommand = defineCommand({
-  sentence: 'In a pod: create or renew the Secrets of a StatefulSet.',
+  sentence: "Create or renew a StatefulSet's Secrets from inside a pod.",
   examples: [
     'mokv cert kubernetes mokv --host mokv.default.svc --users root,app',
     'mokv cert kubernetes mokv --gossip-only',
   ],
   exitCodes: [0, 2, 5, 6],
-  arguments: [argument('<statefulset>', 'its name, with which the names of the Secrets begin')],
+  arguments: [
+    argument('<statefulset>', 'StatefulSet name, used as the prefix of the Secret names'),
+  ],
   flags,
   connection: 'none',
   schema: filesSchema,

@@ -21,7 +21,7 @@ export const nodeCommand = defineCommand({
   sentence: 'Create a certificate directory for each node, and a CA if needed.',
   examples: ['mokv cert node n1 n2 n3', 'mokv cert node n4 --host kv.example.com --days 90'],
   exitCodes: [0, 2],
-  arguments: [argument('<nodes...>', 'names of the nodes, as their node-name has them')],
+  arguments: [argument('<nodes...>', "node names, matching each node's node-name")],
   flags,
   connection: 'none',
   schema: filesSchema,
@@ -42,7 +42,7 @@ async function makeNodes(run: LocalRun<typeof flags>, nodeIds: readonly string[]
   const folders = [...new Set(nodeIds)].map((nodeId) => nodeFolder(directory, nodeId));
   const lines = [
     ...[directory, ...folders].map((folder) => folderText(folder, files)),
-    `next: copy the files of ${nodeFolder(directory, 'NAME')} to the cert-dir of that node; its node-name, by default its host name, must be NAME`,
+    `next: copy the files in ${nodeFolder(directory, 'NAME')} to that node's cert-dir; its node-name (by default the hostname) must be NAME`,
     `      keep ${join(directory, 'ca-key.pem')} off the nodes; clients need ca.pem, root-client.pem and root-client-key.pem`,
   ];
   await printResult(run, { text: lines.join('\n'), record: files });

@@ -8,19 +8,22 @@ import { daysFlag, directoryOf, dirFlag, validityMsOf } from './directory.ts';
 
 const flags = [
   dirFlag,
-  daysFlag('by default as long as the old one'),
-  flag('--force', 'also those that are not due; the old files stay beside them as .old'),
+  daysFlag("defaults to the old certificate's lifetime"),
+  flag('--force', 'also renew certificates that are not due; old files are kept as .old'),
 ];
 
 export const renewCommand = defineCommand({
   sentence: 'Rekey and renew certificates in the last third of their lifetime.',
   examples: [
-    'mokv cert renew -q     # every day, by cron',
+    'mokv cert renew -q     # run daily from cron',
     'mokv cert renew --force ~/.mokv/nodes/n1/peer.pem',
   ],
   exitCodes: [0, 2],
   arguments: [
-    argument('[files...]', 'certificates (by default all of the directory and of its nodes)'),
+    argument(
+      '[files...]',
+      'certificate files (defaults to all in the directory and its node directories)',
+    ),
   ],
   flags,
   connection: 'none',
@@ -63,10 +66,10 @@ function nextText(renewals: readonly Renewal[], directory: string): string {
     const isHere = renewals.every(({ path }) => dirname(path) === directory);
     const what = isHere
       ? 'each new file and its key to where it is used'
-      : `${directory}/nodes/NAME/*.pem to each node, and to each user their two files`;
-    return `next: copy ${what}; nodes and clients take them by themselves`;
+      : `${directory}/nodes/NAME/*.pem to each node, and send each user their certificate and key`;
+    return `next: copy ${what}; nodes and clients reload them automatically`;
   }
   return renewals.some(({ state }) => state === 'ends with its CA')
-    ? "no certificate outlives its CA: 'mokv cert rotate-ca' leads to a new one"
+    ? "a certificate cannot outlive its CA: replace the CA with 'mokv cert rotate-ca'"
     : 'nothing is due; --force renews anyway';
 }

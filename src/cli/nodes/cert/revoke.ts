@@ -17,31 +17,34 @@ import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
 import { dayMs, directoryOf, dirFlag, parseDays } from './directory.ts';
 
-const flags = [dirFlag, flag('--days <n>', 'until the next list is due', parseDays).default(365)];
+const flags = [
+  dirFlag,
+  flag('--days <n>', 'days until the next CRL update is due', parseDays).default(365),
+];
 
 export const revokeCommand = defineCommand({
-  sentence: 'Revoke certificates: list them in crl.pem, for tls-crl-file.',
+  sentence: 'Revoke certificates by adding them to crl.pem (see tls-crl-file).',
   examples: [
     'mokv cert revoke ~/.mokv/alice-client.pem',
     'mokv cert revoke 5C1D09A3F2... --days 30',
-    'mokv cert revoke     # the same list anew, before the next one is due',
+    'mokv cert revoke     # re-sign the CRL before its next update is due',
   ],
   exitCodes: [0, 2],
-  arguments: [argument('[files...]', 'files of certificates, or serial numbers')],
+  arguments: [argument('[files...]', 'certificate files or serial numbers')],
   flags,
   connection: 'none',
   schema: ({ z }) =>
     z.object({
       file: z.string(),
-      number: z.int().describe('counts up from list to list'),
+      number: z.int().describe('CRL number, incremented with each update'),
       next_update: z.iso.datetime(),
-      revoked: z.array(z.string()).describe('serial numbers that are new on the list'),
-      serials: z.array(z.string()).describe('all that are on it'),
+      revoked: z.array(z.string()).describe('newly revoked serial numbers'),
+      serials: z.array(z.string()).describe('all serial numbers in the CRL'),
     }),
   action: revokeCertificates,
 });
 
-/** Writes a new revocation list of the CA, and of both while it is changed: the old entries and these certificates. */
+/** Writes a new CRL with the existing entries plus these certificates. During a CA rotation, both CAs sign one. */
 async function revokeCertificates(
   run: LocalRun<typeof flags>,
   words: readonly string[],
@@ -79,10 +82,10 @@ async function revokeCertificates(
     text: [
       ...added.map((serial) => `revoked ${serial}`),
       `made ${path}: list ${number} with ${count(revoked.size, 'certificate')}, the next one is due on ${due}`,
-      'next: copy it to every node, to where tls-crl-file says; one that runs with that takes note by itself',
+      'next: copy it to the tls-crl-file path on every node; nodes with that setting reload it automatically',
       ...servers.map(
         (file) =>
-          `${file} is a server's, and clients read no lists: they trust it until it ends, or until they have another ca.pem`,
+          `${file} is a server certificate, and clients do not check CRLs: they trust it until it expires or their ca.pem is replaced`,
       ),
     ].join('\n'),
     record: {
@@ -95,7 +98,7 @@ async function revokeCertificates(
   });
 }
 
-/** The file that a renewal has left beside this one, if it is still valid: its owner may have no other yet. */
+/** Returns the `.old` certificate left by a renewal if it is still valid, because its owner may still be using it. */
 async function predecessorOf(
   word: string,
   authorities: readonly LoadedAuthority[],
@@ -111,11 +114,11 @@ interface Revoked {
   readonly word: string;
   readonly serial: string;
   readonly isOfServer: boolean;
-  /** The CAs that may have signed it. */
+  /** The CAs that may have signed the certificate. */
   readonly issuers: readonly LoadedAuthority[];
 }
 
-/** Finds the serial number; `word` is the file of a certificate, or the number itself. */
+/** Resolves `word`, a certificate file or a serial number, to the certificate to revoke. */
 async function revokedBy(
   word: string,
   authorities: readonly LoadedAuthority[],
@@ -133,15 +136,15 @@ async function revokedBy(
   );
   if (issuers.length === 0) {
     const { certificate: caFile } = authorityPaths(directory);
-    throw new MokvError('CONFIG', `${word} does not come from the CA ${caFile}`, {
-      hint: 'only the CA that has signed a certificate can revoke it: give its directory with --dir',
+    throw new MokvError('CONFIG', `${word} was not issued by the CA ${caFile}`, {
+      hint: 'only the issuing CA can revoke a certificate: specify its directory with --dir',
     });
   }
   const serial = normalSerial(certificate?.serialNumber ?? word.replace(/^0x|:/gi, ''));
   const isOfServer = certificate?.checkHost(anyServerName) !== undefined;
   const isAuthority = issuers.some((one) => serial === normalSerial(one.certificate.serialNumber));
   if (!isAuthority) return { word, serial, isOfServer, issuers };
-  throw new MokvError('CONFIG', `${word} is the CA itself, which no list can revoke`, {
+  throw new MokvError('CONFIG', `cannot revoke ${word}: it is the CA itself`, {
     hint: "replace it: see 'mokv cert rotate-ca --help'",
   });
 }

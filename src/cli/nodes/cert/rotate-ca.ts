@@ -25,15 +25,15 @@ type Step = (typeof steps)[number];
 
 const flags = [
   dirFlag,
-  flag('--force', 'do not ask the nodes whether they have taken the step before'),
+  flag('--force', 'skip checking that the nodes have applied the previous step'),
 ];
 
 export const rotateCaCommand = defineCommand({
   sentence: 'Rotate to a new CA in three steps, or show the progress.',
   examples: [
     'mokv cert rotate-ca trust   # then copy nodes/NAME/*.pem to each node',
-    'mokv cert rotate-ca issue   # and again',
-    'mokv cert rotate-ca drop    # and again',
+    'mokv cert rotate-ca issue   # then copy them again',
+    'mokv cert rotate-ca drop    # then copy them again',
     'mokv cert rotate-ca',
   ],
   exitCodes: [0, 2, 5, 6, 8],
@@ -45,15 +45,20 @@ export const rotateCaCommand = defineCommand({
   schema: ({ z }) => {
     const node = z.object({
       id: z.string(),
-      lacks: z.string().nullable().describe('why it has not taken the step; null: it has'),
+      lacks: z
+        .string()
+        .nullable()
+        .describe('why the node has not applied the step, or null if it has'),
       old_connections: z
         .array(z.string())
-        .describe('who is connected with a certificate of the old CA'),
+        .describe('users connected with a certificate from the old CA'),
     });
     return z.object({
-      step: z.enum([...steps, 'none']).describe('the last one that the directory has taken'),
+      step: z.enum([...steps, 'none']).describe('last step completed in the certificate directory'),
       made: z.array(z.string()),
-      nodes: z.array(node).describe('as they were before this step; none if they were not asked'),
+      nodes: z
+        .array(node)
+        .describe('node states before this step; empty if the nodes were not checked'),
     });
   },
   action: (run, step: Step | undefined) =>
@@ -67,10 +72,10 @@ async function takeStep(run: Run<typeof flags>, step: Step): Promise<void> {
   if (rotation === undefined && !run.options.force) await refuseWithoutKey(directory);
   const now = new Date();
   if (step === 'drop' && rotation) await refuseOldCertificates(directory, rotation, now);
-  // To repeat a step is harmless, and completes one that was interrupted.
+  // Steps are idempotent, so repeating one (to finish an interrupted run) needs no check.
   const mustAsk = rotation !== undefined && rotation.step !== step && !run.options.force;
   const nodes = mustAsk ? await askNodes(run, rotation).catch(explainSilence) : [];
-  refuseLaggards(nodes, directory, '; --force goes on without them, and cuts them off');
+  refuseLaggards(nodes, directory, '; --force continues anyway, which locks them out');
   const made = await writeStep(directory, step, rotation, now);
   const lines = [
     ...made.map((path) => `made ${path}`),
@@ -81,19 +86,19 @@ async function takeStep(run: Run<typeof flags>, step: Step): Promise<void> {
   await printResult(run, { lines, record: { step, made, nodes } });
 }
 
-/** A node or a user has a ca.pem, too, and must not get a CA of its own by mistake. */
+/** Node and user directories also contain a ca.pem. Requiring the key avoids creating a new CA there by mistake. */
 async function refuseWithoutKey(directory: string): Promise<void> {
   const { key } = authorityPaths(directory);
   if (await isPresent(key)) return;
-  throw new MokvError('CONFIG', `there is no ${key}, so this is not the directory of a CA`, {
-    hint: 'give that with --dir; if its key is lost, --force goes on without it',
+  throw new MokvError('CONFIG', `not a CA directory: ${key} not found`, {
+    hint: 'specify the CA directory with --dir, or pass --force if the CA key is lost',
   });
 }
 
 function explainSilence(error: unknown): never {
   if (!hasCode(error, 'UNAVAILABLE')) throw error;
   throw reworded(error, {
-    hint: 'the nodes are asked whether they have taken the step before: name one with -e, or go on unchecked with --force',
+    hint: 'cannot verify that the nodes applied the previous step: specify a node with -e, or skip the check with --force',
   });
 }
 
@@ -109,8 +114,8 @@ function writeStep(
 }
 
 const forClients: Readonly<Record<Step, string>> = {
-  trust: 'and ca.pem to every client: one without it will refuse the nodes after the next step',
-  issue: 'and to each user their new certificate and key',
+  trust: 'and ca.pem to every client: clients without it will reject the nodes after the next step',
+  issue: 'and send each user their new certificate and key',
   drop: 'and ca.pem to every client',
 };
 
@@ -124,9 +129,7 @@ function refuseOutOfOrder(step: Step, rotation: Rotation | undefined): void {
   const next = rotation === undefined ? 'trust' : rotation.step === 'trust' ? 'issue' : 'drop';
   if (step === next || step === rotation?.step) return;
   const state =
-    rotation === undefined
-      ? 'no change of the CA is under way'
-      : `the last step was ${rotation.step}`;
+    rotation === undefined ? 'no CA rotation is in progress' : `the last step was ${rotation.step}`;
   throw new MokvError('CONFIG', `${step} is not the next step: ${state}`, {
     hint: `mokv cert rotate-ca ${next}`,
   });
@@ -141,7 +144,7 @@ async function showProgress(run: Run<typeof flags>): Promise<void> {
   const done = rotation === undefined ? 'has the CAs of ca.pem' : `has taken the step ${step}`;
   const next =
     rotation === undefined
-      ? "no change of the CA is under way; 'mokv cert rotate-ca trust' begins one"
+      ? "no CA rotation is in progress; start one with 'mokv cert rotate-ca trust'"
       : `next: ${nextCommand[rotation.step]}`;
   const lines = [
     ...nodes.map(({ id, lacks }) => `${id} ${lacks ?? done}`),
@@ -156,7 +159,7 @@ function oldConnectionsText(nodes: readonly NodeProgress[]): string[] {
   const names = new Set(nodes.flatMap(({ old_connections }) => old_connections));
   if (names.size === 0) return [];
   return [
-    `still connected with a certificate of the old CA: ${[...names].join(', ')}; who has no new one is shut out when a node drops it`,
+    `still connected with a certificate of the old CA: ${[...names].join(', ')}; users without a new certificate lose access when the old CA is dropped`,
   ];
 }
 
@@ -190,7 +193,10 @@ async function goalOf(directory: string, rotation: Rotation | undefined): Promis
   return { step: 'none', trusted: trusted.map(({ fingerprint256 }) => fingerprint256) };
 }
 
-/** Files that no flag, variable or context names are those of the CA's directory, which follow each step. */
+/**
+ * Defaults to root's credentials in the CA directory, which each step updates. Flags, variables and contexts take
+ * precedence.
+ */
 async function defaultIdentity(run: Run<typeof flags>, directory: string) {
   const { environment, options } = run;
   const { security } = await resolveConnection(

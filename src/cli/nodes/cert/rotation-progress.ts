@@ -8,24 +8,24 @@ import { callEach, everyNode } from '../../cluster/call-nodes.ts';
 
 const limits = {
   pauseMs: 250,
-  /** No round begins with less time than this: its timeouts would hide what the round before has found. */
+  /** Minimum time left to start another poll. With less, timeouts would replace the previous poll's useful results. */
   roundMs: 2000,
 } as const;
 
-/** What the directory of the CA holds. CAs are named by their fingerprints. */
+/** The rotation state that the nodes should reach, read from the CA directory. CAs are identified by fingerprint. */
 export type Goal =
   | { readonly step: 'trust' | 'issue'; readonly old: string; readonly new: string }
   | { readonly step: 'none'; readonly trusted: readonly string[] };
 
 export interface NodeProgress {
   readonly id: string;
-  /** Why it has not taken the last step; null when it has. */
+  /** Why the node has not applied the last step, or null if it has. */
   readonly lacks: string | null;
-  /** Users who are connected to it with a certificate of the old CA. */
+  /** Users connected to the node with a certificate from the old CA. */
   readonly old_connections: readonly string[];
 }
 
-/** Asks every member, again and again while some lag and there is time: a node takes new files within seconds. */
+/** Polls all members until they reach the goal or the deadline nears. Nodes take a few seconds to reload new files. */
 export async function awaitProgress(
   cluster: ClusterClient,
   goal: Goal,
@@ -49,7 +49,7 @@ async function progressOf(
     const lacks =
       status.nodeId === id
         ? lackOf(status, goal)
-        : `is not at its address, where ${status.nodeId} answers`;
+        : `is not at its address (${status.nodeId} responded there)`;
     if (goal.step !== 'issue') return { lacks, old_connections: [] };
     const { connected } = await cluster.nodeInfo(0, { ...call, at });
     const names = connected.flatMap(({ name, authority }) =>
@@ -62,7 +62,7 @@ async function progressOf(
       ? { id: outcome.id, ...outcome.answer }
       : {
           id: outcome.id,
-          lacks: `does not answer: ${outcome.failure.message}`,
+          lacks: `is unreachable: ${outcome.failure.message}`,
           old_connections: [],
         },
   );
@@ -70,15 +70,15 @@ async function progressOf(
 
 export function lackOf(status: mokv.v1.IStatusResponse, goal: Goal): string | null {
   const { tlsFiles, revocations } = status;
-  if (!tlsFiles?.length) return 'does not tell which CAs it trusts: it runs an older mokv';
+  if (!tlsFiles?.length) return 'runs an older mokv that does not report its trusted CAs';
   const refusal = refusedFiles(status)[0]?.reason ?? revocations?.refusal;
-  if (refusal) return `refuses its files: ${refusal}`;
-  // Clients or peers may have a CA of their own, which is not this directory's business.
+  if (refusal) return `rejected its TLS files: ${refusal}`;
+  // Ignore client or peer TLS files that use a separate CA, which this directory does not manage.
   const own = goal.step === 'none' ? goal.trusted : [goal.old, goal.new];
   const concerned = tlsFiles.filter(({ authorities }) =>
     authorities?.some((one) => own.includes(one)),
   );
-  if (concerned.length === 0) return 'trusts no CA of this directory';
+  if (concerned.length === 0) return 'does not trust any CA in this directory';
   return concerned.map((files) => lackOfFiles(files, goal)).find((lack) => lack !== null) ?? null;
 }
 
@@ -89,6 +89,6 @@ function lackOfFiles({ use, issuer, authorities }: mokv.v1.ITlsFiles, goal: Goal
   }
   if (!authorities?.includes(goal.new)) return 'does not trust the new CA yet';
   return goal.step === 'issue' && issuer === goal.old
-    ? `still has a ${use} certificate of the old CA`
+    ? `still has a ${use} certificate from the old CA`
     : null;
 }

@@ -34,8 +34,7 @@ import { restoreCommand } from './restore.ts';
 const saveFlags = [replaceFileFlag, ...placeFlags()];
 
 export const command: GroupDeclaration = {
-  sentence:
-    'Read the data directory of a stopped node, recover a cluster from it, or restore a backup.',
+  sentence: "Inspect, recover or restore a stopped node's data directory.",
   examples: [
     'mokv data info',
     'mokv data save backup.snap --data-dir /var/lib/mokv',
@@ -43,21 +42,21 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     info: defineCommand({
-      sentence: 'Show whose data it is, how far its log reaches, and what the store has then.',
+      sentence: 'Show the owner, last log entry and store size of a data directory.',
       examples: ['mokv data info', 'mokv data info --data-dir /var/lib/mokv -j'],
       exitCodes: [0, 1, 2],
       notes:
-        'Of several disks of a cluster, the one whose last entry has the highest term, then index, has most.',
+        'When comparing nodes, the most up-to-date one has the highest last term, then the highest index.',
       flags: placeFlags(),
       connection: 'none',
       schema: infoSchema,
       action: showData,
     }),
     export: defineCommand({
-      sentence: "Print keys as 'mokv export' does.",
+      sentence: "Print keys in the format of 'mokv export'.",
       examples: ['mokv data export > all.ndjson', 'mokv data export app/ | mokv -c new import -'],
       exitCodes: [0, 1, 2],
-      arguments: [argument('[prefix]', 'only keys that start with this').default('')],
+      arguments: [argument('[prefix]', 'only export keys with this prefix').default('')],
       flags: placeFlags(),
       formats: ['json', 'ndjson'],
       connection: 'none',
@@ -65,10 +64,10 @@ export const command: GroupDeclaration = {
       action: exportData,
     }),
     save: defineCommand({
-      sentence: "Save all keys as 'mokv snapshot save' does, for 'mokv snapshot restore'.",
+      sentence: "Save a backup that 'mokv snapshot restore' can load.",
       examples: ['mokv data save backup.snap', 'mokv data save - | gzip > backup.snap.gz'],
       exitCodes: [0, 1, 2, 4],
-      arguments: [argument('<file>', 'the file to write; - writes it to stdout')],
+      arguments: [argument('<file>', 'output file, or - for stdout')],
       flags: saveFlags,
       connection: 'none',
       schema: savedSnapshotSchema,
@@ -152,15 +151,23 @@ function infoSchema(parts: SchemaParts) {
   const { z, addressedSchema, revisionSchema, unixMs } = parts;
   const place = positionSchema(parts);
   return z.object({
-    node: z.string().describe('whose data it is'),
-    cluster: clusterSchema(parts).nullable().describe('null: it has no id'),
-    last: place.describe('entry of the log: the disk with the highest term, then index, has most'),
-    commit_index: z.number().describe('known to be committed; later entries may be, too'),
-    snapshot: place.nullable().describe('the last entry in it; null: none'),
+    node: z.string().describe('node that owns the data'),
+    cluster: clusterSchema(parts).nullable().describe('null if the cluster has no ID'),
+    last: place.describe(
+      'last log entry; the node with the highest term, then index, is the most up to date',
+    ),
+    commit_index: z
+      .number()
+      .describe('highest index known to be committed; later entries may also be committed'),
+    snapshot: place
+      .nullable()
+      .describe('last entry in the snapshot, or null if there is no snapshot'),
     store: z
       .object({ keys: z.number(), bytes: z.number(), revision: revisionSchema })
-      .describe('with every entry of the log applied'),
-    last_write_ms: unixMs.nullable().describe('by the clock of the leader; null: unknown'),
+      .describe('store contents after applying the whole log'),
+    last_write_ms: unixMs
+      .nullable()
+      .describe("time of the last write on the leader's clock, or null if unknown"),
     servers: z.array(addressedSchema.extend({ voter: z.boolean() })),
   });
 }

@@ -22,7 +22,10 @@ export async function dataOf(run: LocalRun<DataOptions>): Promise<OfflineData> {
 
 let isGarbageLimited = false;
 
-/** A command that loads a store must fit into the memory of its node. This changes the whole process, so it runs once. */
+/**
+ * Tunes the GC so that loading a store fits in the node's memory limit. The settings are process-wide, so this runs
+ * once.
+ */
 export function limitGarbage({ memory }: NodeConfig): void {
   if (isGarbageLimited) return;
   isGarbageLimited = true;
@@ -30,10 +33,7 @@ export function limitGarbage({ memory }: NodeConfig): void {
   keepHeapSteady(memory);
 }
 
-/**
- * Finds the directory as `mokv serve` does. Without a configured name, any node's data are
- * accepted.
- */
+/** Resolves the data directory as `mokv serve` does. If no node name is configured, any node's data is accepted. */
 export async function placeOf(
   run: LocalRun<DataOptions>,
 ): Promise<DataPlace & { readonly config: NodeConfig }> {
@@ -48,12 +48,14 @@ export async function placeOf(
   };
 }
 
-export function placeFlags(nameHelp = 'refuse the data of any other node') {
+export function placeFlags(nameHelp = 'fail if the data belongs to a different node') {
   return [
-    flag('--data-dir <dir>', 'directory of the Raft log and the snapshots (default: ~/.mokv/data)'),
+    flag('--data-dir <dir>', 'directory for the Raft log and snapshots (default: ~/.mokv/data)'),
     flag('--node-name <value>', nameHelp),
-    flag('--config-file <file>', 'YAML file with these keys'),
-  ].map((one) => one.helpGroup("Place (also MOKV_* and keys in the file, as for 'mokv serve'):"));
+    flag('--config-file <file>', 'YAML config file'),
+  ].map((one) =>
+    one.helpGroup("Location (also read from MOKV_* and the config file, as in 'mokv serve'):"),
+  );
 }
 
 export type DataOptions = OptionsOf<ReturnType<typeof placeFlags>>;
@@ -63,7 +65,10 @@ export function clusterRecord(cluster: ClusterIdentity | undefined): object | nu
 }
 
 export function clusterSchema({ z }: SchemaParts) {
-  return z.object({ id: z.string(), version: z.int().describe('which rules the log follows') });
+  return z.object({
+    id: z.string(),
+    version: z.int().describe('cluster version, which defines the meaning of log entries'),
+  });
 }
 
 export function positionText({ term, index }: OfflineData['last']): string {

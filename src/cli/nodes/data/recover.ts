@@ -24,13 +24,12 @@ import {
 const flags = [...confirmFlags, ...placeFlags()];
 
 export const recoverCommand = defineCommand({
-  sentence:
-    'Make a new cluster of this node alone, when a majority of the voters is lost for good.',
+  sentence: 'Force a new single-node cluster after a permanent loss of quorum.',
   examples: ['mokv data recover', 'mokv data recover --data-dir /var/lib/mokv -y'],
   exitCodes: [0, 1, 2, 4, 9],
-  notes: `Everything on the disk is taken, acknowledged or not. Values, leases and remembered requests stay; revisions
-go on far above the old ones. Start no other survivor with its old data as long as a majority could come together
-without this node: there would be two clusters. What the directory held is kept in a subdirectory.`,
+  notes: `Applies every log entry on disk, acknowledged or not. Values, leases and request IDs are preserved, and the
+revision jumps far ahead. Do not start other survivors with their old data if they could form a quorum without
+this node: you would have two clusters. The previous data is kept in a subdirectory.`,
   flags,
   connection: 'none',
   schema: (parts) => {
@@ -41,30 +40,30 @@ without this node: there would be two clusters. What the directory held is kept 
       keys: z.number(),
       rev: revisionSchema,
       rev_before: revisionSchema,
-      last: positionSchema(parts).describe('entry of the log that is in it'),
-      removed: z.array(z.string()).describe('who is no member any more'),
-      aside: z.string().describe('the directory with the data of before'),
+      last: positionSchema(parts).describe('last log entry included in the recovered data'),
+      removed: z.array(z.string()).describe('members removed from the cluster'),
+      aside: z.string().describe('directory that holds the previous data'),
     });
   },
   action: recoverData,
 });
 
 async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
-  requireAnswer(run, 'making a new cluster of this node');
+  requireAnswer(run, 'creating a new cluster from this node');
   const { config } = await placeOf(run);
   const data = await dataOf(run).then(recoverable);
   const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random, Date.now());
   const keys = plan.state.items.size;
   if (!run.options.quiet) await writeLines(run.stderr, consequences(data, keys));
-  await confirm(run, `Make a new cluster of ${data.nodeId} alone?`);
+  await confirm(run, `Create a new cluster with ${data.nodeId} as its only member?`);
   const aside = await recover(data, plan);
   const { nodeId } = data;
   const { revision } = plan.state;
   await printResult(run, {
     lines: [
       `OK ${nodeId} is cluster ${plan.cluster.id}, with ${count(keys, 'key')} of revision ${revision}`,
-      `what it held before is in ${aside}`,
-      `start it as always; others join with an empty data-dir and --start-join-addrs, the bind-addr of ${nodeId}`,
+      `the previous data is in ${aside}`,
+      `start the node as usual; start others with an empty data-dir and --start-join-addrs set to the bind-addr of ${nodeId}`,
     ],
     record: {
       node: nodeId,
@@ -79,16 +78,16 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
   });
 }
 
-/** What the user must know to decide on the recovery. */
+/** Describes what the recovery keeps and loses, for the confirmation prompt. */
 function consequences(data: Recoverable<OfflineData>, keys: number): string[] {
   const { nodeId, last } = data;
   const others = otherServers(data);
-  const held = `${nodeId} holds ${count(keys, 'key')} of revision ${data.state.revision}, up to ${positionText(last)}.`;
+  const held = `${nodeId} has ${count(keys, 'key')} at revision ${data.state.revision}, up to ${positionText(last)}.`;
   if (others.length === 0) return [held];
   return [
     held,
-    `What only the others had is lost${unacknowledgedText(data)}.`,
-    `No members any more, and refused unless they start empty: ${others.join(', ')}.`,
+    `Writes that only reached other nodes will be lost${unacknowledgedText(data)}.`,
+    `These members will be removed, and can only rejoin with an empty data-dir: ${others.join(', ')}.`,
   ];
 }
 

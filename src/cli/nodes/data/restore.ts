@@ -18,19 +18,19 @@ import { clusterRecord, clusterSchema, limitGarbage, placeFlags, placeOf } from 
 
 const flags = [
   flag('--with-users', 'also restore users, roles, passwords and tokens'),
-  ...placeFlags('name of the node that will run on it (by default the host name)'),
+  ...placeFlags('name of the node that will use the data (defaults to the hostname)'),
 ];
 
 export const restoreCommand = defineCommand({
-  sentence: 'Make a new cluster of this node alone from a backup, in an empty data directory.',
+  sentence: 'Restore a backup into an empty data directory as a new cluster.',
   examples: [
     'mokv data restore backup.snap --config-file /etc/mokv/mokv.yaml',
     'zcat backup.snap.gz | mokv data restore - --node-name n1',
   ],
   exitCodes: [0, 1, 2, 4, 8],
-  notes: `Restore on one node only, and start it first. When it is ready, start the others with empty data directories:
-they join it. Revisions go on far above those of the backup.`,
-  arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
+  notes: `Restore on one node only, and start it first. When it is ready, start the others with empty data directories
+so that they join it. The revision jumps far ahead of the backup's.`,
+  arguments: [argument('<file>', 'backup file, or - for stdin')],
   flags,
   connection: 'none',
   schema: (parts) => {
@@ -40,7 +40,7 @@ they join it. Revisions go on far above those of the backup.`,
       cluster: clusterSchema(parts),
       keys: z.number(),
       rev: revisionSchema,
-      rev_before: revisionSchema.describe('of the backup'),
+      rev_before: revisionSchema.describe('revision of the backup'),
       data_dir: z.string(),
       ...usersSchema(z, 'with --with-users'),
     });
@@ -76,5 +76,5 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
 
 function nextStep({ nodeName, founders }: NodeConfig): string {
   const others = founders.filter((name) => name !== nodeName).join(', ') || 'any other nodes';
-  return `start ${nodeName} first; when it is ready, start ${others} with an empty data-dir, and restore nothing there`;
+  return `start ${nodeName} first; when it is ready, start ${others} with an empty data-dir (do not restore there)`;
 }

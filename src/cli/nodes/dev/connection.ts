@@ -14,9 +14,12 @@ import { variableNames } from '../../environment.ts';
 import { rootFilesIn } from '../root-files.ts';
 import type { DevNode } from './prepare-cluster.ts';
 
-/** How commands reach a development cluster. */
+/** Connection settings for a development cluster. */
 
-/** Writes the cluster down for other terminals, unless an earlier one still runs. Returns whether they will call it. */
+/**
+ * Registers the cluster so that other terminals find it, unless an earlier dev cluster is still running. Returns
+ * whether commands will connect to it by default.
+ */
 export async function announce(
   { environment }: CommandContext,
   directory: string,
@@ -32,7 +35,7 @@ export async function announce(
     await writeNewFile({ path, text, access: 'private', ifPresent: 'replace', isTemporary: true });
     return (await resolveConnection(environment, {})).endpoints.source === devSource;
   } catch (error) {
-    // With a read-only home, the variables still work.
+    // A read-only home directory is not fatal: the user can still export the variables.
     if (error instanceof MokvError) return false;
     throw error;
   }

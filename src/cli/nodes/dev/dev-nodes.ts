@@ -36,7 +36,7 @@ export class DevNodes {
     return child;
   }
 
-  /** Implements `control` of the dashboard's host. */
+  /** Handles the dashboard's kill, stop, start and restart actions. Without a name, starts every stopped node. */
   async control(verb: NodeVerb, name: string | undefined): Promise<string> {
     if (name !== undefined) return this.#control(verb, name);
     const down = [...this.#processes].filter(([, child]) => !child.isRunning);

@@ -22,9 +22,9 @@ export interface DevNode {
 
 interface DevClusterRequest {
   readonly directory: string;
-  /** Undefined: as many as the directory has, or three. */
+  /** Defaults to the size of the cluster already in the directory, or three. */
   readonly count: number | undefined;
-  /** The first port. Undefined: any free ports. */
+  /** The first port to use. If undefined, free ports are chosen. */
   readonly basePort: number | undefined;
   readonly tokens?: boolean | undefined;
 }
@@ -35,9 +35,8 @@ const defaultCount = 3;
 export const portsPerNode = 10;
 
 /**
- * Creates what is missing in the directory: certificates of one CA, ACL files, a gossip key, and a
- * configuration file for each node. An existing cluster keeps its number of nodes and its ports,
- * because its members know each other by their ports.
+ * Creates any missing certificates, ACL files and gossip key, and writes a config file for each node. An existing
+ * cluster keeps its size and ports, because its members' addresses are stored in the Raft configuration.
  */
 export async function prepareDevCluster(request: DevClusterRequest): Promise<readonly DevNode[]> {
   const { directory } = request;
@@ -74,7 +73,7 @@ async function nodesIn(request: DevClusterRequest): Promise<readonly DevNode[] |
   const nodes = parsedNodes(text);
   if (nodes === undefined) {
     throw new MokvError('CONFIG', `${path} does not describe a development cluster`, {
-      hint: 'give another directory',
+      hint: 'use a different directory',
     });
   }
   refuseAnotherShape(request, nodes);
@@ -83,7 +82,7 @@ async function nodesIn(request: DevClusterRequest): Promise<readonly DevNode[] |
       'UNAVAILABLE',
       `the ports of the cluster in ${request.directory} are in use`,
       {
-        hint: "stop the 'mokv dev' or 'mokv serve' that is running it, or give another directory",
+        hint: "stop the 'mokv dev' or 'mokv serve' that is running it, or use a different directory",
       },
     );
   }
@@ -113,9 +112,13 @@ function refuseAnotherShape(request: DevClusterRequest, nodes: readonly DevNode[
   const samePort = basePort === undefined || basePort === nodes[0]?.rpcPort;
   if (sameCount && samePort) return;
   const held = `${nodes.length} nodes from port ${nodes[0]?.rpcPort}`;
-  throw new MokvError('CONFIG', `${directory} holds a cluster of ${held}, and that stays`, {
-    hint: 'leave out --nodes and --port, or give another directory',
-  });
+  throw new MokvError(
+    'CONFIG',
+    `${directory} already holds a cluster of ${held}, which cannot be changed`,
+    {
+      hint: 'omit --nodes and --port, or use a different directory',
+    },
+  );
 }
 
 async function newNodes({ count, basePort }: DevClusterRequest): Promise<readonly DevNode[]> {

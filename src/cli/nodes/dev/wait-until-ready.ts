@@ -23,7 +23,7 @@ export async function whileAllRun(
   await Promise.race([work, ...failures]);
 }
 
-/** Resolves when every node is a voter and serves. */
+/** Resolves when every node is a voter and ready. */
 export async function untilReady(
   { signal }: CommandContext,
   directory: string,

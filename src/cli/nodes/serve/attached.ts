@@ -35,7 +35,7 @@ interface Started {
   readonly logger: NodeLogger;
 }
 
-/** Reports the start, and then the progress until the node is ready. */
+/** Tells the parent that the node has started, then reports progress until the node is ready. */
 export async function reportStart({ loaded, logFile, node, logger }: Started): Promise<void> {
   const { nodeName: name, rpcAddress, security } = loaded.config;
   const { host, port } = rpcAddress;

@@ -8,7 +8,7 @@ import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { isJson, write, writeLines } from '../../output/output.ts';
 
-/** `mokv serve --check-config`. The values come first, because they often explain a refusal. */
+/** Implements `mokv serve --check-config`. Prints the values first, because they often explain a validation error. */
 export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<void> {
   const { stdout, stderr } = run;
   const { output, quiet } = run.options;
@@ -28,6 +28,6 @@ export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<
   for (const warning of memoryWarnings(loaded.config)) log.warn({ warning }, 'memory');
   const [missing] = await checkStart(loaded, log);
   if (quiet || !stderr.isTTY) return;
-  const making = missing === undefined ? '' : `, and makes its files in ${dirname(missing)}`;
+  const making = missing === undefined ? '' : `, and will create its files in ${dirname(missing)}`;
   await writeLines(stderr, [`OK: the node can start${making}`]);
 }

@@ -3,19 +3,22 @@ import { existsSync } from 'node:fs';
 import { variablesOfChild } from '../../environment.ts';
 
 const limits = {
-  /** Before it is killed, the process gets the time that a slow disk needs for one sync. */
+  /** Grace period before SIGKILL, long enough for one fsync on a slow disk. */
   killAfterMs: 6000,
   lineMs: 100,
 } as const;
 
 let isStorageOpen = false;
 
-/** While the storage is open, LevelDB may be in a call of which Node does not tell. */
+/** While storage is open, LevelDB may have I/O in flight that `getActiveResourcesInfo` does not report. */
 export function noteStorage(state: 'open' | 'closed'): void {
   isStorageOpen = state === 'open';
 }
 
-/** `process.exit` waits for the threads of Node, and one that a disk holds may never return. */
+/**
+ * Ensures that the process can exit: `process.exit` joins the thread pool, and a thread stuck on a disk may never
+ * return.
+ */
 export function leaveThreadsAtExit(): void {
   process.once('exit', (exitCode) => {
     const calls = process.getActiveResourcesInfo();
@@ -25,22 +28,28 @@ export function leaveThreadsAtExit(): void {
   });
 }
 
-/** Turns the process into one that does nothing but exit with this code. Where Node cannot do that, a child kills it. */
+/**
+ * Replaces the process with one that only exits with this code. Without `process.execve`, a child process kills it
+ * instead.
+ */
 function leaveThreads(exitCode: number): void {
   const env = variablesOfChild({ NODE_OPTIONS: '' });
-  // The first is the very program that runs, even if an upgrade has replaced its file.
+  // Prefer /proc/self/exe, which is the running binary even if an upgrade has replaced the file.
   const program = ['/proc/self/exe', process.execPath].find((path) => existsSync(path));
   if (program === undefined) return;
   if ('execve' in process && typeof process.execve === 'function') {
-    // The single executable takes no flags of Node, and goes by the name (src/cli/bundle/executable.ts).
+    // The single executable ignores Node.js flags and reads the exit code from argv[0] (src/cli/bundle/executable.ts).
     process.execve(program, [`mokv-exit-${exitCode}`, '--eval', `process.exit(${exitCode})`], env);
   }
   spawn(program, ['--eval', killer(exitCode)], { stdio: ['pipe', 'ignore', 'inherit'], env });
 }
 
-/** The script of that child, whose input ends with this process. Its message may hang, so it does not wait for it. */
+/**
+ * Returns the script for the child that kills this process. The child exits when its stdin closes, and does not wait
+ * for its stderr write, which may also hang.
+ */
 function killer(exitCode: number): string {
-  const line = `mokv: a call to a file has not returned, so SIGKILL takes the place of exit code ${exitCode}\\n`;
+  const line = `mokv: file I/O is stuck, terminating with SIGKILL instead of exit code ${exitCode}\\n`;
   return `process.stdin.on('end', () => process.kill(process.pid, 'SIGKILL')).resume();
 setTimeout(() => {
   fs.write(2, '${line}', () => {});

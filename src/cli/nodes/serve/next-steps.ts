@@ -14,7 +14,7 @@ import { type RootFiles, rootFilesIn } from '../root-files.ts';
 
 const limits = {
   pollMs: 100,
-  /** The last log lines of a start come within this time, and should stand above the advice. */
+  /** Delay that lets the last startup log lines print before the suggested commands. */
   settleMs: 600,
 } as const;
 
@@ -24,7 +24,7 @@ interface FirstStart {
   readonly logger: Pick<NodeLogger, 'log' | 'print'>;
 }
 
-/** Says what to type next, as soon as a node on a new data directory is ready. It gives up when `signal` aborts. */
+/** Prints suggested commands once a node with a new data directory is ready. Returns early if `signal` aborts. */
 export async function tellNextSteps(
   { stderr, environment }: CommandContext,
   { loaded, node, logger }: FirstStart,
@@ -39,7 +39,10 @@ export async function tellNextSteps(
 
 type Setting = readonly [name: 'endpoints' | 'insecure' | 'cacert' | 'cert' | 'key', value: string];
 
-/** Undefined without TLS, and on a machine that has no certificate for root, as is usual in production. */
+/**
+ * Finds root's credentials. Returns undefined without TLS, or if they are not on this machine, as is usual in
+ * production.
+ */
 export function rootFilesOf({ config: { security }, values }: LoadedConfig): RootFiles | undefined {
   if (security === undefined) return undefined;
   const cacert = security.serverTls.caFile;
@@ -48,7 +51,7 @@ export function rootFilesOf({ config: { security }, values }: LoadedConfig): Roo
     .find(({ cert }) => existsSync(cert));
 }
 
-/** How root reaches the node. */
+/** Returns the client settings for connecting to the node as root. */
 function settingsOf(loaded: LoadedConfig): Setting[] {
   const { advertised, security } = loaded.config;
   const endpoints = ['endpoints', formatHostPort(advertised.clients)] as const;
@@ -58,7 +61,7 @@ function settingsOf(loaded: LoadedConfig): Setting[] {
   return [endpoints, ['cacert', root.cacert], ['cert', root.cert], ['key', root.key]];
 }
 
-/** Names everything, because the reader of a log may be another user. */
+/** Spells out every flag, because the person reading the log may have different defaults. */
 function statusCommand(loaded: LoadedConfig): string {
   const flags = settingsOf(loaded).map(([name, value]) =>
     name === 'insecure' ? '--insecure' : `--${name} ${shellWord(value)}`,
@@ -79,12 +82,16 @@ async function stepsText(loaded: LoadedConfig, environment: Environment): Promis
   const commands = ['set greeting hello', 'get greeting', 'status'].map(
     (rest) => `${mokv} ${rest}`,
   );
-  const where = settings.length > 1 ? 'In another terminal' : 'Where the certificate of root is';
+  const where =
+    settings.length > 1 ? 'In another terminal' : "On a machine with root's certificate";
   const lines = [...exports, ...commands].map((line) => `  ${line}\n`);
   return `\n${loaded.config.nodeName} is ready. ${where}:\n\n${lines.join('')}\n`;
 }
 
-/** What a command without flags would use. A saved context may send it to another cluster. */
+/**
+ * Returns the settings that a command without flags would use, or none if a saved context may point it at another
+ * cluster.
+ */
 async function settingsInUse(
   environment: Environment,
 ): Promise<Partial<Record<Setting[0], string>>> {

@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../../shared/errors.ts';
 import type { HostPort } from '../../../shared/net/host-port.ts';
 import type { RootFiles } from '../root-files.ts';
 
-/** What `serve --attached` sends to its parent process. */
+/** The IPC messages that `serve --attached` sends to its parent process. */
 export type NodeReport =
   | ({ readonly type: 'started' } & StartedNode)
   | ({ readonly type: 'progress' } & NodeProgress)
@@ -27,6 +27,6 @@ export interface NodeProgress {
   readonly hasLeader: boolean;
   /** Why the node is not ready; undefined when it is. */
   readonly reason?: string | undefined;
-  /** The reason of the first warning in its log, such as a failure to join. */
+  /** The reason from the first warning in the node's log, such as a failure to join. */
   readonly warning?: string | undefined;
 }

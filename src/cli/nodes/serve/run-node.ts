@@ -33,17 +33,17 @@ import { tellNextSteps } from './next-steps.ts';
 import { SystemdNotifier } from './systemd.ts';
 
 const limits = {
-  /** After a signal, a step of the start may go on for this long. */
+  /** How long a startup step may continue after a stop signal. */
   stepMs: 3000,
 } as const;
 
-/** LevelDB creates its files with the permissions that the umask leaves. */
+/** LevelDB has no option for file modes, so this umask keeps its files private. */
 const privateFiles = 0o077;
 
 const stderr = 2;
 
 interface NodeRunOptions {
-  /** Only for a node whose parent has the terminal. Other nodes log to stderr. */
+  /** Set when the parent process owns the terminal. Otherwise the node logs to stderr. */
   readonly logFile: string | undefined;
   readonly onStarted: (node: RunningNode, logger: NodeLogger) => void;
   readonly onFailed: ((error: unknown) => Promise<void>) | undefined;
@@ -52,8 +52,8 @@ interface NodeRunOptions {
 type NodeParts = Pick<StartNodeOptions, 'config' | 'logger' | 'reserve'>;
 
 /**
- * Resolves with the exit code: after a signal, when the node has left the cluster, or when the node could not start or
- * has failed. A failed node is not drained, because it must not answer anybody.
+ * Runs a node until it is signaled, leaves the cluster or fails, and resolves with the exit code. A failed node skips
+ * the graceful shutdown, because it must not send any more responses.
  */
 export async function runNode(
   context: CommandContext,
@@ -74,7 +74,7 @@ export async function runNode(
     return 0;
   } catch (error) {
     await options.onFailed?.(error);
-    // Like the log, the reason must not wait for a stderr that takes nothing.
+    // Write the error through the logger, so that a blocked stderr cannot delay the exit.
     const { argv, environment } = context;
     const json = wantsJson(argv, environment);
     const { text, exit } = errorReport(error, environment, { kind: 'daemon', json });
@@ -125,8 +125,8 @@ async function runUntilEnd(
     const interrupted = whenAborted(signal);
     node = await Promise.race([start, failure.promise, interrupted]);
     if (node === undefined) {
-      // The node may still wait for a name, or load its data for minutes. Its disk tolerates an end
-      // at any moment.
+      // Do not wait for startup, which may be stuck on DNS or load data for minutes. Storage is crash-safe, so exiting
+      // now is safe.
       log.info({ reason: signal.reason }, 'stopped before it had started');
       return;
     }
@@ -190,19 +190,21 @@ async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'
   }
 }
 
-/** Rejects with CANCELLED if a step of the start does not end soon after a signal, because one of its files hangs. */
+/**
+ * Rejects with CANCELLED if a startup step is still running shortly after a stop signal, which indicates stuck file
+ * I/O.
+ */
 export function unlessStopped<Result>(signal: AbortSignal, step: Promise<Result>): Promise<Result> {
   const givenUp = whenAborted(signal).then(async () => {
     await delay(limits.stepMs);
-    throw new MokvError('CANCELLED', 'stopped before it had started: a file does not answer');
+    throw new MokvError('CANCELLED', 'stopped during startup: file I/O is stuck');
   });
   return Promise.race([step, givenUp]);
 }
 
 /**
- * Closes the debugger that Node opens when SIGUSR1 arrives during its start, before mokv can handle
- * the signal. Keeps it when a flag of Node asks for it. It must be closed late, because Node may
- * open it again during the start.
+ * Closes the inspector that Node.js opens if SIGUSR1 arrives before mokv installs its handler, unless --inspect was
+ * passed. Call this after startup, because Node.js may reopen the inspector until then.
  */
 function closeStrayDebugger(): void {
   const flags = [...process.execArgv, configVariables().NODE_OPTIONS ?? ''];

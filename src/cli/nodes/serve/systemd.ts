@@ -7,23 +7,23 @@ import { takeVariable, variablesOfChild } from '../../environment.ts';
 
 const limits = {
   statusPollMs: 250,
-  /** systemd asks for two signs of life within WatchdogSec. Four leave room for a pause of the event loop. */
+  /** systemd recommends two pings per WatchdogSec. Four leave a margin for event loop stalls. */
   signsPerWatchdog: 4,
-  /** How long the last messages may take when the node has stopped. */
+  /** Timeout for flushing the last messages at shutdown. */
   closeMs: 1000,
 } as const;
 
 /**
- * Sends each line of its input, and prints what fails. Node has no Unix datagram sockets, so systemd's own program
- * does the sending. To start a program holds the event loop for 11 ms with a heap of 1 GB, and to write to this shell
- * for 0.1 ms. The shell ends with its input, and not with a signal to all processes of the service.
+ * A shell loop that passes each input line to systemd-notify and prints any errors. Node.js has no Unix datagram
+ * sockets, and spawning a process blocks the event loop for 11 ms with a 1 GB heap, while a write to this shell takes
+ * 0.1 ms. The shell ignores signals sent to the whole service and exits when its stdin closes.
  */
 const script = `trap '' HUP INT TERM
 while IFS= read -r message; do
   failure=$(systemd-notify "$message" 2>&1 </dev/null) || echo "$failure"
 done`;
 
-/** Tells systemd how the node is doing (sd_notify(3)). The unit needs Type=notify and NotifyAccess=all. */
+/** Reports the node's state to systemd (sd_notify(3)). The unit needs Type=notify and NotifyAccess=all. */
 export class SystemdNotifier {
   readonly #shell: ChildProcessByStdio<Writable, Readable, null>;
   readonly #ended: Promise<unknown>;
@@ -61,8 +61,8 @@ export class SystemdNotifier {
   }
 
   /**
-   * The node serves. It may still wait for a quorum, which only the status tells: otherwise the start of the first
-   * founder would hang until the others are started.
+   * Sends READY=1 once the node is listening, even without a quorum. Otherwise, starting the first founding member
+   * would block until the others start. The status line shows actual readiness.
    */
   started(status: () => string): void {
     this.#show(status());
@@ -76,11 +76,11 @@ export class SystemdNotifier {
     this.#show('stopping');
   }
 
-  /** Ends the signs of life, and resolves when everything has been sent. */
+  /** Stops the watchdog pings and flushes pending messages. */
   async close(): Promise<void> {
     clearInterval(this.#following);
     clearInterval(this.#watchdog);
-    // systemctl shows the last status of a service that has ended.
+    // Clear the status, or systemctl would keep showing it after the service has stopped.
     this.#show('');
     this.#shell.stdin.end();
     await Promise.race([this.#ended, delay(limits.closeMs, undefined, { ref: false })]);
@@ -92,7 +92,7 @@ export class SystemdNotifier {
   }
 
   #send(message: string): void {
-    // While systemd-notify hangs, messages would pile up.
+    // Drop messages while systemd-notify is stuck, so that they do not pile up.
     if (this.#shell.stdin.writableNeedDrain) return;
     this.#shell.stdin.write(`${message.replaceAll('\n', ' ')}\n`);
   }
