@@ -4,9 +4,9 @@ import type { HostPort } from '../shared/net/host-port.ts';
 
 /** Clients that outlive a command, one for each set of endpoints and certificates. */
 export class ClientPool {
-  /** The address of the node that runs in the same process as the shell. */
+  /** The address of the node that runs in the REPL's process, if any. */
   readonly home: HostPort | undefined;
-  /** Hears of the attempts of all these clients. */
+  /** Called for every request attempt made by a pooled client. */
   readonly trace: RoutingOptions['trace'];
   readonly #clients = new Map<string, Promise<KvClient>>();
 

@@ -24,31 +24,31 @@ const leadingFlags = new Set([
 
 const switches = new Set(['-j', '--json', '-q', '--quiet', '-v', '--verbose', '--insecure']);
 
-/** How many words a flag and its value have; undefined if only its command knows. */
+/** Returns how many arguments a flag occupies, including its value, or undefined for a command-specific flag. */
 export function flagLength(flag: string): 1 | 2 | undefined {
   if (switches.has(flag) || flag.includes('=')) return 1;
   return leadingFlags.has(flag) ? 2 : undefined;
 }
 
-/** The flags of mökv that take a value. It has no commands, and always runs a node. */
+/** mökv's flags that take a value. mökv has no subcommands and always runs a node. */
 const nodeFlag =
   /^--(config-file|data-dir|node-name|bind-addr|(rpc|metrics)-port|start-join-addrs|log-level|(acl|server-tls|peer-tls)-\w+-file)$/;
 
 export interface CommandLine {
-  /** Undefined when there is none. */
+  /** The command name, or undefined if no command was given. */
   readonly name: string | undefined;
   /** The arguments after the name, followed by the flags that preceded it. */
   readonly rest: readonly string[];
 }
 
 /**
- * Finds the name of the command before its code is loaded. `help X` becomes `X --help`, `--version` becomes
- * `version`, and flags of a node without a command mean `serve`.
+ * Extracts the command name without loading the command. `help X` becomes `X --help`, `--version` becomes `version`,
+ * and node flags without a command imply `serve`.
  */
 export function splitCommandLine(argv: readonly string[]): CommandLine {
   const index = commandIndex(argv);
   if (startsNode(argv, index)) return { name: 'serve', rest: argv };
-  // After the command, -c may be another flag of that command.
+  // Expand -c before moving it after the command, which may define its own -c.
   const leading = argv.slice(0, index).map((word) => (word === '-c' ? '--context' : word));
   const [name, ...rest] = argv.slice(index);
   if (name === undefined && leading.includes('--version')) return { name: 'version', rest: [] };
@@ -63,20 +63,20 @@ export function withFlags(words: readonly string[], flags: readonly string[]): r
   return words.toSpliced(endOfFlags(words), 0, ...flags);
 }
 
-/** The index of `--`, after which no word is a flag, or else the number of words. */
+/** Returns the index of the `--` flag terminator, or the number of words if there is none. */
 export function endOfFlags(words: readonly string[]): number {
   return words.includes('--') ? words.indexOf('--') : words.length;
 }
 
-/** Says what is wrong if a flag of mokv is used as in another tool, which commander would not notice. */
+/** Returns an error message if -h or -e is used with another tool's syntax, which commander would accept. */
 export function foreignUseOf(argv: readonly string[]): string | undefined {
-  if (namesHost(argv)) return '-h asks for help, and -e names a server';
+  if (namesHost(argv)) return '-h shows help; use -e to specify a server';
   const flags = argv.slice(0, endOfFlags(argv));
   const hasUrl = /(^|\0)(-e\0|--endpoints[\0=])https?:\/\/[^/]/.test(flags.join('\0'));
-  return hasUrl ? 'an endpoint is host:port, and no URL' : undefined;
+  return hasUrl ? 'an endpoint must be host:port, not a URL' : undefined;
 }
 
-/** Whether `-h` is meant as in redis-cli, and does not ask for help. */
+/** Whether `-h` specifies a host, as in redis-cli, instead of requesting help. */
 export function namesHost(argv: readonly string[]): boolean {
   const index = argv.indexOf('-h');
   if (index < 0 || index > endOfFlags(argv)) return false;
@@ -84,7 +84,7 @@ export function namesHost(argv: readonly string[]): boolean {
   return next === '-p' || /^(localhost|[\w-]+(\.[\w-]+){2,})$/.test(host);
 }
 
-/** `index` is that of the first word that is no flag. */
+/** Whether the arguments are node flags without a command. `index` is the position of the first non-flag word. */
 function startsNode(argv: readonly string[], index: number): boolean {
   if (index < argv.length) return nodeFlag.test(argv[index - 1] ?? '');
   const names = argv.map((word) => word.replace(/=.*/s, ''));
@@ -99,8 +99,8 @@ export function commandIndex(argv: readonly string[]): number {
 }
 
 /**
- * Finds out whether errors are printed as JSON. It works without commander, whose own errors are printed that way,
- * too.
+ * Whether errors should be printed as JSON. Scans `argv` directly so that it also works when commander fails to parse
+ * the command line.
  */
 export function wantsJson(
   argv: readonly string[],
@@ -109,7 +109,7 @@ export function wantsJson(
   return formatsOf(argv, environment).some((format) => format === 'json' || format === 'ndjson');
 }
 
-/** The output formats that the flags name, or else that of the environment. */
+/** Returns the output formats requested by flags, falling back to MOKV_OUTPUT. */
 export function formatsOf(
   argv: readonly string[],
   { output }: Pick<Environment, 'output'>,
@@ -125,7 +125,7 @@ export function formatsOf(
   return formats.length === 0 ? [output] : formats;
 }
 
-/** These flags rule out JSON, even if MOKV_OUTPUT asks for it. */
+/** These flags disable JSON output, overriding MOKV_OUTPUT. */
 const valueFlags = new Set(['--raw', '--base64', '--hex']);
 
 const outputFlags = new Set(['-o', '--output', '-w', '--write-out']);

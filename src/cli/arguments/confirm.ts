@@ -10,26 +10,26 @@ import { colorLevel, paintFor } from '../output/color.ts';
 import { flag, type OptionsOf } from './flags.ts';
 
 export const confirmFlags = [
-  flag('-y, --yes', 'do not ask'),
-  flag('--no-input', 'fail where a question would be asked'),
+  flag('-y, --yes', 'skip the confirmation prompt'),
+  flag('--no-input', 'fail instead of prompting'),
 ];
 
-/** `input` is false under --no-input, which forbids questions. */
+/** `input` is false with --no-input, which disables prompts. */
 export type ConfirmOptions = OptionsOf<typeof confirmFlags>;
 
-/** Throws USAGE if the command would have to ask and nobody could answer. Call it before anything else. */
+/** Throws USAGE if the command needs confirmation but cannot prompt. Call this before doing any work. */
 export function requireAnswer({ stdin, options }: LocalRun<ConfirmOptions>, what: string): void {
   const { yes, input } = options;
   if (yes || (stdin.isTTY && input)) return;
-  const why = input ? 'stdin is no terminal' : '--no-input is given';
-  throw new MokvError('USAGE', `${what} needs a yes, and ${why}`, {
-    hint: 'give -y to answer beforehand; --dry-run, where there is one, shows what would happen',
+  const why = input ? 'stdin is not a terminal' : '--no-input is set';
+  throw new MokvError('USAGE', `${what} requires confirmation, but ${why}`, {
+    hint: 'pass -y to confirm, or --dry-run (if supported) to preview the changes',
   });
 }
 
 /**
- * Asks on stderr, unless `-y` is given. The answer must be y or yes or, on a production cluster, the name of its
- * context. Rejects with DECLINED after any other answer and at the end of the input.
+ * Prompts for confirmation on stderr unless `-y` is set. The user must type y or yes or, for a production cluster, the
+ * context name. Any other input, or EOF, rejects with DECLINED.
  */
 export async function confirm(
   run: LocalRun<ConfirmOptions & AddressOptions>,
@@ -48,7 +48,7 @@ export async function confirm(
 
 async function productionPrompt(run: LocalRun, name: string): Promise<string> {
   const paint = await paintFor(colorLevel(run.options, run.environment, run.stderr));
-  return paint.red(`This is production: type ${name} to go on: `);
+  return paint.red(`This is a production cluster. Type ${name} to continue: `);
 }
 
 /** Returns the trimmed answer. */

@@ -9,15 +9,15 @@ import { type Environment, variableNames } from '../environment.ts';
 import { errorChain } from '../errors.ts';
 
 /**
- * The fix for a command that found no cluster, which depends on where its settings came from. Returns undefined for
- * other failures, and if the error's own hint is the best one.
+ * Returns a hint for a failed connection, based on where the connection settings came from. Returns undefined for other
+ * failures, or if the error already has a better hint.
  */
 export function noClusterHint(
   error: MokvError,
   connection: ResolvedConnection,
   environment: Environment,
 ): string | undefined {
-  // A command may have given a more specific hint.
+  // Keep a more specific hint set by the command.
   if (error.hint !== unreachableHint && !isMissingFile(error)) return undefined;
   const { endpoints, security } = connection;
   const missing = missingFileSource(error, connection);
@@ -28,7 +28,7 @@ export function noClusterHint(
   const fix = fixFor(source, environment, missing === undefined ? 'address' : 'path');
   const dev = readDevCluster(environment);
   if (dev === undefined) return fix;
-  // Variables would not override a flag.
+  // Don't suggest environment variables when a flag would override them.
   const sources = [source, endpoints.source, connection.context.source];
   if (security.type === 'insecure' || sources.some((one) => one.startsWith('flag '))) {
     return `${fix ?? error.hint}; 'mokv dev' is running at ${dev.endpoints}, with TLS`;
@@ -36,11 +36,11 @@ export function noClusterHint(
   const variables = (['endpoints', 'cacert', 'cert', 'key'] as const).map(
     (name) => `${variableNames[name]}=${shellWord(dev[name])}`,
   );
-  // The default stays the user's own cluster: a write that silently went to a temporary one would be lost.
+  // Only suggest the dev cluster. Falling back to it silently would lose writes, because it is temporary.
   return `${fix ?? error.hint}; to use the running 'mokv dev' instead: export ${variables.join(' ')}`;
 }
 
-/** Whether a configured endpoint refused the connection, and not just another member. */
+/** Whether one of the configured endpoints (as opposed to another member) refused the connection. */
 function isRefused(error: MokvError, { endpoints }: ResolvedConnection): boolean {
   const refused = errorChain(error).flatMap(({ metadata }) => metadata.refused?.split(',') ?? []);
   return endpoints.value.some((one) => refused.includes(formatHostPort(parseEndpoint(one))));

@@ -19,31 +19,31 @@ import { reworded } from '../errors.ts';
 import { durationOption, type OptionsOf } from './flags.ts';
 import type { noteFlag } from './write-options.ts';
 
-/** Adds the flags of ConnectionOptions. */
+/** Registers the flags that populate ConnectionOptions. */
 export function addConnectionFlags(
   command: Command,
   { connection, timeout }: Pick<Declaration, 'connection' | 'timeout'>,
 ): void {
-  // `mokv repl -c` runs commands, as with any shell.
+  // Omit the short flag if the command already uses it, as `mokv repl -c` does.
   const short = command.options.some((own) => own.short === '-c') ? '' : '-c, ';
   command
     .optionsGroup('Connection:')
-    .option(`${short}--context <context>`, "saved cluster and identity; see 'mokv context'")
+    .option(`${short}--context <context>`, "saved cluster and credentials; see 'mokv context'")
     .option(
       '-e, --endpoints <list>',
-      `servers to try in order, also --addr (default: ${defaultEndpoints})`,
+      `servers to try in order; alias: --addr (default: ${defaultEndpoints})`,
     )
     .addOption(new Option('--addr <list>').hideHelp().conflicts('endpoints'))
     .option('--cacert <file>', 'CA certificate (default: ~/.mokv/ca.pem)')
-    .option('--cert <file>', 'your certificate (default: ~/.mokv/root-client.pem)')
-    .option('--key <file>', 'your private key (default: ~/.mokv/root-client-key.pem)')
-    .option('--token-file <file>', 'your token, in place of a certificate')
+    .option('--cert <file>', 'client certificate (default: ~/.mokv/root-client.pem)')
+    .option('--key <file>', 'client private key (default: ~/.mokv/root-client-key.pem)')
+    .option('--token-file <file>', 'authenticate with a token instead of a certificate')
     .option('--server-name <name>', 'name to expect in the server certificate')
-    .option('--insecure', 'no TLS: for nodes that run with --insecure')
+    .option('--insecure', 'disable TLS, for nodes that run with --insecure')
     .addOption(
       connection === 'transfer'
-        ? durationOption('--timeout', 'how long to wait while nothing moves', timeout ?? '30s')
-        : durationOption('--timeout', 'time for the whole command', timeout ?? '5s'),
+        ? durationOption('--timeout', 'idle timeout', timeout ?? '30s')
+        : durationOption('--timeout', 'timeout for the whole command', timeout ?? '5s'),
     )
     .option('-v, --verbose', 'log each request and its result to stderr');
 }
@@ -51,8 +51,8 @@ export function addConnectionFlags(
 type NoteOptions = Partial<OptionsOf<typeof noteFlag>>;
 
 /**
- * Runs `use` with a client of the cluster that the options name. It closes the client afterwards, unless the client
- * comes from the pool of a shell.
+ * Runs `use` with a client for the cluster selected by the options. Closes the client afterwards unless it belongs to
+ * the REPL's pool.
  */
 export function withClient<Result>(
   run: Run<NoteOptions>,
@@ -63,7 +63,7 @@ export function withClient<Result>(
   return withOpenClient(run, (client) => use(client, call));
 }
 
-/** Like withClient, but --timeout only limits the time without progress. A large transfer may take longer. */
+/** Like withClient, but treats --timeout as an idle timeout, so a large transfer may take longer. */
 export function withTransferClient<Result>(
   run: Run<NoteOptions>,
   use: (client: KvClient, call: CallOptions) => Promise<Result>,
@@ -92,13 +92,13 @@ async function withOpenClient<Result>(
   };
   const open = async (): Promise<KvClient> =>
     openClient(await resolveConnection(environment, options), {
-      // The node of a shell must not answer the reads that are meant for another cluster.
+      // Don't route reads to the REPL's in-process node when flags target another cluster.
       home: (options.context ?? options.endpoints ?? options.addr) ? undefined : clients?.home,
       trace: options.verbose ? traceAloud : clients?.trace,
-      // A pipeline is one attempt, which outlasts its command and carries the next ones unseen.
+      // Disable pipelining when tracing: a pipeline is a single attempt, so later commands would not be traced.
       pipeline: clients?.trace === undefined,
       monitoring,
-      // For the calls that a lock makes by itself. The REPL's clients outlive this command.
+      // Applies --timeout to a lock's internal calls. Skipped in the REPL, whose clients outlive this command.
       timeoutMs: !clients && options.timeout > callTimeoutMs ? options.timeout : undefined,
     });
   let client: KvClient | undefined;
@@ -112,7 +112,10 @@ async function withOpenClient<Result>(
   }
 }
 
-/** The client library does not know which flag, variable or context led it to a wrong or missing cluster. */
+/**
+ * Adds a hint that names the flag, variable or context pointing at a wrong or unreachable cluster. The client library
+ * doesn't have this information.
+ */
 async function withConnectionHint(
   error: unknown,
   { environment, options, clients }: Run,
@@ -122,17 +125,17 @@ async function withConnectionHint(
   if (!isOtherCluster && error.code !== 'CONFIG' && error.code !== 'UNAVAILABLE') return error;
   const connection = await resolveConnection(environment, options);
   const { context, clusterId } = connection;
-  // A REPL turns its flags into variables, so a hint about those would name variables that the user has not set.
+  // The REPL converts its flags to environment variables, so the hint would mention variables the user never set.
   if (!isOtherCluster && clients !== undefined && environment.endpoints !== undefined) return error;
   const { noClusterHint } = await import('./connection-hints.ts');
   const hint =
     isOtherCluster && clusterId !== undefined
-      ? `correct its endpoints, or have it go on with that cluster: mokv context test ${context.value} --pin`
+      ? `fix the context's endpoints, or pin it to this cluster: mokv context test ${context.value} --pin`
       : noClusterHint(error, connection, environment);
   return hint === undefined ? error : reworded(error, { hint });
 }
 
-/** The key of the client in the pool. Commands for the same cluster and the same user share a client. */
+/** Returns the client pool key. Commands for the same cluster and user share a client. */
 function targetName({ environment, options }: Run, monitoring: boolean): string {
   const both = [
     'context',
@@ -148,7 +151,7 @@ function targetName({ environment, options }: Run, monitoring: boolean): string 
   return JSON.stringify([values, options.addr, options.verbose, options.pin, monitoring]);
 }
 
-/** The client library names its options in hints. The command line replaces these names by its flags. */
+/** Flag names that replace the client library's option names in its hints. */
 const flagNames = {
   timeout: '--timeout',
   certificates: '--cacert, --cert and --key',
@@ -158,7 +161,7 @@ const flagNames = {
   endpoint: '-e HOST:PORT',
 };
 
-/** Loads the client library, which no command needs before, and opens a client. The caller closes it. */
+/** Lazily loads the client library and opens a client. The caller must close it. */
 async function openClient(
   connection: ResolvedConnection,
   options: ClientOptions,

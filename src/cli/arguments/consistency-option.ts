@@ -10,27 +10,27 @@ const choices: readonly Consistency[] = ['linearizable', 'stale'];
 export const consistencyFlags = [
   flag(
     '--consistency <how>',
-    'stale: what the server has in memory, without asking the leader; get -j tells its age_ms',
+    "read consistency; stale reads the server's local copy without contacting the leader (see age_ms in get -j)",
   )
     .choices(choices)
     .default('linearizable'),
   flag(
     '--max-lag <duration>',
-    'a stale read from a server at most so far behind',
+    'allow a stale read that lags by at most this long',
     parseDuration,
   ).implies({ consistency: 'stale' }),
 ];
 export type ConsistencyOptions = OptionsOf<typeof consistencyFlags>;
 
-/** Like withClient, for reads: the options of the call also have the consistency that the flags ask for. */
+/** Like withClient, but adds the consistency requested by the flags to the read options. */
 export function withReadClient<Result>(
   run: Run<ConsistencyOptions>,
   use: (client: KvClient, read: ReadOptions) => Promise<Result>,
 ): Promise<Result> {
   const { consistency, maxLag } = run.options;
   if (maxLag !== undefined && consistency !== 'stale') {
-    throw new MokvError('USAGE', 'a linearizable read does not lag', {
-      hint: 'leave out --max-lag, or --consistency',
+    throw new MokvError('USAGE', '--max-lag cannot be used with a linearizable read', {
+      hint: 'omit either --max-lag or --consistency',
     });
   }
   return withClient(run, (client, call) => use(client, { ...call, consistency, maxLagMs: maxLag }));

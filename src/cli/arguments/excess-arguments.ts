@@ -4,7 +4,7 @@ import { shellWord } from '../../shared/text/shell-word.ts';
 import { reworded } from '../errors.ts';
 import { sortArguments } from './sort-arguments.ts';
 
-/** Adds the likely fix if a command was given too many arguments. `rest` are the words after its name. */
+/** Adds a hint to a "too many arguments" error. `rest` holds the arguments after the command name. */
 export function withExcessHint(error: MokvError, name: string, rest: readonly string[]): MokvError {
   if (errnoCodeOf(error.cause) !== 'commander.excessArguments') return error;
   const hint = hintFor(name, rest);
@@ -28,7 +28,7 @@ function hintFor(name: string, rest: readonly string[]): string | undefined {
 
 function valueHint([key = '', ...words]: readonly string[]): string | undefined {
   if (words.length < 2) return undefined;
-  // The shell has already removed the double quotes of JSON, so only an example can be shown.
+  // The shell has already stripped the double quotes from a JSON value, so show an example instead.
   const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
   return `put the value in quotes, as in: mokv set ${shellWord(key)} ${shellWord(value)}`;
 }

@@ -10,7 +10,7 @@ export interface Flag<Usage extends string, Value> extends Option {
   default(value: Value, description?: string): this & { defaultValue: Value };
   choices<Choice extends string>(values: readonly Choice[]): this & { argChoices: Choice[] };
   makeOptionMandatory(): this & { mandatory: true };
-  /** These would change the value without changing its type. */
+  /** Disabled because they would change the parsed value without updating its static type. */
   argParser: never;
   preset: never;
 }
@@ -70,12 +70,12 @@ export function flag(usage: string, meaning: string, parse?: Parser): Option {
   return parse ? option.argParser(parse) : option;
 }
 
-/** The name of a flag's value, such as `file` in `--cacert <file>`; empty for a switch. */
+/** Returns a flag's placeholder, such as `file` in `--cacert <file>`, or an empty string for a boolean flag. */
 export function placeholderOf({ flags }: Option): string {
   return /[<[](?<name>[^>\].]+)/.exec(flags)?.groups?.name ?? '';
 }
 
-/** The parser of a flag that may be given several times. Its value is a list. */
+/** Collects the values of a repeatable flag into a list. */
 export function repeatable(text: string, earlier: readonly string[] = []): string[] {
   return [...earlier, text];
 }
@@ -91,34 +91,34 @@ const dayMs = 86_400_000;
 export function parseDuration(text: string): number {
   const durationMs = millisecondsOf(text);
   if (durationMs > 0 && durationMs <= dayMs) return durationMs;
-  throw new InvalidArgumentError('It must be a duration such as 500ms, 5s or 1m, at most 24h.');
+  throw new InvalidArgumentError('Expected a duration such as 500ms, 5s or 1m, up to 24h.');
 }
 
 export function parseDurationOrZero(text: string): number {
   return millisecondsOf(text) === 0 || text === '0' ? 0 : parseDuration(text);
 }
 
-/** Parses a TTL to whole milliseconds. It may be longer than other durations: up to ten years. */
+/** Parses a TTL to whole milliseconds. Unlike other durations, a TTL may be up to ten years. */
 export function parseTtl(text: string): number {
   const ttlMs = millisecondsOf(text);
   if (ttlMs >= 1 && ttlMs <= 3650 * dayMs) return Math.round(ttlMs);
-  throw new InvalidArgumentError('It must be a duration such as 30s, 10m, 1h or 30d.');
+  throw new InvalidArgumentError('Expected a duration such as 30s, 10m, 1h or 30d.');
 }
 
 /** Parses a count or a revision. */
 export function parseWholeNumber(text: string): number {
   if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number, 1 or more.');
+  throw new InvalidArgumentError('Expected a positive integer.');
 }
 
 export function numberUpTo(max: number): Parser<number> {
   return (text) => {
     if (/^[1-9]\d{0,8}$/.test(text) && Number(text) <= max) return Number(text);
-    throw new InvalidArgumentError(`It must be a whole number from 1 to ${max}.`);
+    throw new InvalidArgumentError(`Expected an integer from 1 to ${max}.`);
   };
 }
 
-/** A flag whose value is in milliseconds, and whose help shows the default as it is typed. */
+/** Creates a duration flag that parses to milliseconds. The help shows the default with its unit, such as `5s`. */
 export function durationOption<Name extends string>(
   name: Name,
   meaning: string,

@@ -13,9 +13,9 @@ export interface JsonRecord extends InputLine {
 }
 
 /**
- * Yields the objects of a file of JSON with their first lines, however the file is laid out: one on each line, indented,
- * or in an array. Only one object is held at a time, so the file may have any size. Other text comes as it stands, for
- * the parser to refuse.
+ * Streams the objects in a JSON file with their starting line numbers. Objects may be one per line, pretty-printed, or
+ * in an array. Only one object is buffered at a time, so the file size is unlimited. Any other text is yielded
+ * unchanged for the parser to reject.
  */
 export async function* readJsonRecords(
   context: InputContext,
@@ -38,19 +38,22 @@ interface OpenRecord {
   readonly number: number;
   text: string;
   depth: number;
-  /** Lines, strings and brackets so far. */
+  /** The number of lines, strings and brackets read so far. */
   parts: number;
 }
 
-/** The objects in the list `kvs` of an answer of etcd come one by one, and then the answer with an empty list. */
+/**
+ * Splits JSON text into records. For an etcd response, yields each element of `kvs`, followed by the response itself
+ * with `kvs` empty.
+ */
 class RecordSplitter {
   #number = 1;
   #record: OpenRecord | undefined;
   #list: { readonly number: number; readonly around: OpenRecord | undefined } | undefined;
-  /** The beginning of a string that goes on in the next piece. */
+  /** An incomplete string literal that continues in the next piece. */
   #rest = '';
 
-  /** Takes a line, or a piece of a long one. */
+  /** Consumes a line, or one piece of a long line. */
   *push(piece: string): Generator<JsonRecord, void, void> {
     const text = this.#rest + piece;
     const endsLine = /[\r\n]/.test(text.slice(-1));
@@ -63,7 +66,7 @@ class RecordSplitter {
         yield { number: record.number, text: record.text, isInArray: this.#list !== undefined };
       }
     }
-    if (endsLine && this.#rest !== '') throw wrong(this.#number, 'a string has no closing quote');
+    if (endsLine && this.#rest !== '') throw wrong(this.#number, 'unterminated string');
     if ((this.#record?.text.length ?? 0) + this.#rest.length > limits.recordCharsMax) {
       throw this.#endless(`within ${limits.recordCharsMax} characters`);
     }
@@ -71,10 +74,11 @@ class RecordSplitter {
   }
 
   finish(): void {
-    if (this.#record ?? this.#list) throw this.#endless('in the file, which may be cut off');
+    if (this.#record ?? this.#list)
+      throw this.#endless('before the end of the file, which may be truncated');
   }
 
-  /** Reads one thing outside of a record, and returns the offset after it. */
+  /** Consumes the next token between records and returns the offset after it. */
   #readBetween(text: string, from: number): number {
     content.lastIndex = from;
     const at = content.test(text) ? content.lastIndex - 1 : text.length;
@@ -100,7 +104,7 @@ class RecordSplitter {
     return end;
   }
 
-  /** Reads up to the end of the record, of the text, or up to the list of etcd. Returns that offset. */
+  /** Reads until the record ends, the text ends, or etcd's `kvs` array starts. Returns the offset reached. */
   #readWithin(record: OpenRecord, text: string, from: number): number {
     const scanner = new JsonScanner(text, marks, from);
     do {
@@ -138,12 +142,12 @@ class RecordSplitter {
     const number = (this.#record ?? this.#list)?.number ?? this.#number;
     return wrong(
       number,
-      `the ${this.#record ? 'object' : 'array'} that begins here does not end ${where}`,
+      `the ${this.#record ? 'object' : 'array'} that starts here is not closed ${where}`,
     );
   }
 }
 
-/** Whether a line is one flat object without escapes, as most are. It needs no search for its end. */
+/** Fast path for the common case: a line with one flat object and no escapes doesn't need to be scanned. */
 function isWholeObject(line: string): boolean {
   return /^\{[^"{}[]*(?:"[^"\\]*"[^"{}[]*){0,100}\}\r?\n$/.test(line);
 }

@@ -15,26 +15,29 @@ import { type ParsedYaml, parseYamlDocument, parseYamlStream } from '../../share
 import { quoted } from '../../shared/text/quoted.ts';
 
 const limits = {
-  /** The length of all strings of a document, with each alias counted as what it stands for. */
+  /** Maximum total length of a document's strings after alias expansion. */
   charsMax: 256 * 1024 * 1024,
-  /** The number of nodes, counted the same way. */
+  /** Maximum number of nodes after alias expansion. */
   nodesMax: 1_000_000,
 } as const;
 
 export interface YamlContent {
   /**
-   * Every scalar is a string, so that 007 and true stay as they are, or a Buffer after `!!binary`. Where nothing is
-   * written, as in `a:`, null.
+   * Scalars are kept as strings, so 007 and true are preserved verbatim. `!!binary` yields a Buffer, and a missing
+   * value, as in `a:`, yields null.
    */
   readonly value: unknown;
-  /** What the user should hear, although the document is taken. */
+  /** Non-fatal warnings to show to the user. */
   readonly notes: readonly string[];
 }
 
 /** A scalar together with how it was written. */
 export class YamlScalar {
   readonly value: string | Uint8Array;
-  /** `blank` is `a:`. `swallowed` is empty too, but its syntax may have been meant as the value, as in `a: >`. */
+  /**
+   * `blank` is a missing value, as in `a:`. `swallowed` is an empty value whose YAML syntax may have been intended as
+   * literal text, as in `a: >`.
+   */
   readonly style: 'plain' | 'string' | 'null' | 'blank' | 'swallowed';
 
   constructor(value: YamlScalar['value'], style: YamlScalar['style']) {
@@ -43,10 +46,13 @@ export class YamlScalar {
   }
 }
 
-// The library searches all earlier keys for each key, and all earlier nodes for each alias. The reader has maps.
+// The library uses linear scans to find duplicate keys and resolve aliases, so NodeReader does both with maps.
 const options = { schema: 'failsafe', stringKeys: true, uniqueKeys: false } as const;
 
-/** Parses YAML or JSON, and refuses what its writer cannot have meant. `what` names the document in errors. */
+/**
+ * Parses YAML or JSON and rejects constructs that are almost certainly mistakes. `what` identifies the document in
+ * errors.
+ */
 export function parseYaml(given: string, what: string): YamlContent {
   const text = withoutJsonComments(given);
   const wrong = errorFactory(what);
@@ -55,7 +61,7 @@ export function parseYaml(given: string, what: string): YamlContent {
     if (style !== 'null') return style === 'blank' || style === 'swallowed' ? null : value;
     throw wrong(
       placeOf(offset),
-      `${value} is not a valid value here; omit it, or quote it to mean the text`,
+      `${value} is not a valid value here; omit it, or quote it to use it as a string`,
     );
   });
   return { value: reader.read(document.contents), notes: reader.finish() };
@@ -126,19 +132,22 @@ class NodeReader {
     return value;
   }
 
-  /** An anchor that no alias names may be the beginning of a string, such as a password. Returns the notes. */
+  /**
+   * Checks for unused anchors, which may really be unquoted strings that start with &, such as passwords. Returns the
+   * warnings.
+   */
   finish(): readonly string[] {
     for (const { node } of this.#unused) {
       if (!/^([|>][+-]?\s*)?$/.test(this.#sourceOf(node)) && /^[\w.-]+$/.test(node.anchor ?? ''))
         continue;
-      this.#refuse(node, 'a string that begins with & is an anchor; put it in quotes');
+      this.#refuse(node, 'a leading & defines an anchor; put the string in quotes');
     }
     const [first] = this.#unused;
     if (first === undefined) return [];
     const { line } = this.#placeOf(first.node.range[0]);
     const others = this.#unused.size > 1 ? ` and ${this.#unused.size - 1} more` : '';
     return [
-      `line ${line}${others}: the word with & is an anchor, and no part of the text unless that is in quotes`,
+      `line ${line}${others}: the word starting with & is parsed as an anchor; quote the value to keep it as text`,
     ];
   }
 
@@ -148,7 +157,7 @@ class NodeReader {
     if (isAlias(node)) {
       const anchored = this.#anchors.get(node.source);
       if (anchored === undefined) {
-        this.#refuse(node, 'this alias names no anchor; put a string that begins with * in quotes');
+        this.#refuse(node, 'undefined alias; put a string that begins with * in quotes');
       }
       this.#unused.delete(anchored);
       this.#chars += anchored.chars;
@@ -180,7 +189,7 @@ class NodeReader {
     return /^(~|null|Null|NULL)$/.test(text) ? 'null' : 'plain';
   }
 
-  /** Only a comment on the same line can be a value that lacks its quotes. */
+  /** Returns the comment on the same line, which may really be an unquoted value that starts with #. */
   #commentAfter({ range }: Scalar.Parsed): string {
     return /^[ \t]*(#.*)/.exec(this.#text.slice(range[1]))?.[1] ?? '';
   }
@@ -200,8 +209,8 @@ class NodeReader {
       const name = this.#nameOf(key);
       this.#chars += name.length;
       if (isBare(key)) this.#doubt(key, doubtAboutKey(this.#sourceOf(key), isAssignments));
-      if (entries.has(name)) this.#refuse(key, `the key ${quoted(name)} is given twice`);
-      if (value === null) this.#refuse(key, `${quoted(name)} has no colon and value`);
+      if (entries.has(name)) this.#refuse(key, `duplicate key ${quoted(name)}`);
+      if (value === null) this.#refuse(key, `expected a colon and a value after ${quoted(name)}`);
       const content = this.#readValue(value, flow);
       if (name === '<<' && isBare(key) && !isText(content)) {
         merged.push(this.#mergedEntries(key, content));
@@ -210,7 +219,7 @@ class NodeReader {
     return Object.fromEntries([...merged.flat(), ...entries]);
   }
 
-  /** Of the maps after `<<` the first one wins, so its entries come last. */
+  /** When `<<` merges several maps, the first takes precedence, so its entries are applied last. */
   #mergedEntries(key: ParsedNode, content: unknown): [string, unknown][] {
     return [content]
       .flat()
@@ -218,7 +227,7 @@ class NodeReader {
       .flatMap((map) =>
         isYamlMap(map)
           ? Object.entries(map)
-          : this.#refuse(key, '<< merges only maps, as in <<: *base'),
+          : this.#refuse(key, '<< can only merge maps, as in <<: *base'),
       );
   }
 
@@ -231,7 +240,7 @@ class NodeReader {
     const text = node.source.replaceAll(/\s/g, '');
     const bytes = Buffer.from(text, 'base64');
     if (bytes.toString('base64') !== text)
-      this.#refuse(node, 'what follows !!binary is not Base64');
+      this.#refuse(node, 'the !!binary value is not valid Base64');
     return bytes;
   }
 
@@ -258,7 +267,7 @@ class NodeReader {
   }
 }
 
-/** Whether it is a scalar without quotes and tag. Only such a one can be something else than it seems. */
+/** Whether the node is an unquoted, untagged scalar. Only these can be misinterpreted. */
 function isBare(node: Node): node is Scalar.Parsed {
   return isScalar(node) && node.type === 'PLAIN' && node.tag === undefined;
 }
@@ -274,33 +283,36 @@ function doubtAboutTag({ tag }: Scalar): string | undefined {
   return `the tag ${name} is not supported; put a string that begins with ! in quotes`;
 }
 
-const noComment = 'a comment of YAML begins with #; put a string that is meant so in quotes';
+const noComment = 'YAML comments start with #; put the text in quotes if it is a string';
 
-/** A line of .env, INI, TOML or Java's properties is YAML if its value has a colon and a blank. */
+/** Matches a .env, INI, TOML or Java properties line, which parses as YAML if its value contains ": ". */
 const assignment = /^(export\s+)?[\w.-]+\s*=/;
 
-/** Keys such as `env=prod/replicas`, `cn=admin,dc=org` and Base64. */
+/** Matches legitimate keys that contain =, such as `env=prod/replicas`, `cn=admin,dc=org` or Base64. */
 const nameWithEquals = /^[\w.-]+=(=?|[^\s"':/,]*[/,][^\s"']*)$/;
 
-/** `GREETING=Note` or `title=Read this`, but not `env=prod` or `cn=Ann Lee,dc=org`. */
+/** Matches `GREETING=Note` or `title=Read this`, but not `env=prod` or `cn=Ann Lee,dc=org`. */
 function looksLikeVariable(source: string): boolean {
   return /^[A-Z_\d]+=|\s/.test(source) && source.indexOf('=') === source.lastIndexOf('=');
 }
 
-/** Says why a key without quotes is not what its writer meant. `isAssignments`: its map has several keys, all with an =. */
+/**
+ * Returns an error message if an unquoted key is probably a mistake. `isAssignments` is true if the enclosing map has
+ * several keys and all of them contain =.
+ */
 function doubtAboutKey(source: string, isAssignments: boolean): string | undefined {
-  if (source === '') return 'there is no key before the colon';
+  if (source === '') return 'missing key before the colon';
   if (/^(\/[/*]|;)\S*\s|^\/\*.*\*\/.*"/.test(source)) return noComment;
   const quoteIt = `put ${quoted(source)} in quotes if it is the key`;
   if (assignment.test(source) && !nameWithEquals.test(source)) {
     const isSure =
       /["']|\s=|^export\s/.test(source) || (!isAssignments && looksLikeVariable(source));
-    if (isSure) return `YAML has NAME: value, and not NAME=value; ${quoteIt}`;
+    if (isSure) return `YAML uses NAME: value, not NAME=value; ${quoteIt}`;
   }
-  if (source.includes('\n')) return `a key goes over several lines; ${quoteIt}`;
+  if (source.includes('\n')) return `the key spans multiple lines; ${quoteIt}`;
   if (/^[“”„‘’].*[“”‘’]$|^[^"\s]+(?<!\d)"$/.test(source))
-    return `a key needs two straight quotes, or none; ${quoteIt}`;
+    return `the key has curly or unbalanced quotes; ${quoteIt}`;
   return /^[\u200B\u2060\uFEFF]|[\u200B\u2060\uFEFF]$/.test(source)
-    ? `a key has an invisible character; ${quoteIt}`
+    ? `the key contains an invisible character; ${quoteIt}`
     : undefined;
 }

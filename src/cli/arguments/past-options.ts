@@ -10,24 +10,24 @@ export type Past = number | PastTime;
 const times = "10m, 14:30 or '2026-01-31 14:30'";
 
 export const pastFlags = [
-  flag('--rev <n>', 'read as of this revision, while a server retains it', parseWholeNumber),
+  flag('--rev <n>', 'read as of this revision, if still retained', parseWholeNumber),
   flag('--at <time>', `read as of a time: ${times}`, (text) => parseTime(text, 'a time')).conflicts(
     'rev',
   ),
 ];
 
 export function parsePast(text: string): Past {
-  return /^\d+$/.test(text) ? parseWholeNumber(text) : parseTime(text, 'a revision, or a time');
+  return /^\d+$/.test(text) ? parseWholeNumber(text) : parseTime(text, 'a revision or a time');
 }
 
-/** Parses the first revision of a period, or the last moment before the period. */
+/** Parses the start of a period. A revision is returned as is; an absolute time becomes the millisecond before it. */
 export function parsePastStart(text: string): Past {
   if (/^\d+$/.test(text)) return parseWholeNumber(text);
-  const time = parseExactTime(text, 'a revision, or a time');
+  const time = parseExactTime(text, 'a revision or a time');
   return 'agoMs' in time ? time : { timeMs: Math.max(time.timeMs - 1, 0) };
 }
 
-/** Parses the start of a period to Unix milliseconds, by this machine's clock. */
+/** Parses the start of a period to Unix milliseconds, using the local clock. */
 export function parseSince(text: string): number {
   const time = parseExactTime(text, 'a time');
   return 'agoMs' in time ? Date.now() - time.agoMs : time.timeMs;
@@ -36,22 +36,22 @@ export function parseSince(text: string): number {
 function parseTime(text: string, what: string): PastTime {
   const time = parseExactTime(text, what);
   if ('agoMs' in time || /\d[.,]\d/.test(text)) return time;
-  // A time that is copied from `mokv history` has whole seconds, and includes the change that it stood beside.
+  // `mokv history` prints whole seconds. Round up so that a time copied from it includes the change on that line.
   return { timeMs: Math.min(time.timeMs + 999, Date.now()) };
 }
 
 function parseExactTime(text: string, what: string): PastTime {
   const nowMs = Date.now();
   const time = pastTimeOf(text, nowMs);
-  if (time === undefined) throw new InvalidArgumentError(`It must be ${what} such as ${times}.`);
+  if (time === undefined) throw new InvalidArgumentError(`Expected ${what} such as ${times}.`);
   if ('problem' in time) throw new InvalidArgumentError(time.problem);
   if ('timeMs' in time && time.timeMs > nowMs) {
-    throw new InvalidArgumentError('It must not be in the future.');
+    throw new InvalidArgumentError('The time must not be in the future.');
   }
   return time;
 }
 
-/** The options that read a range as it was. */
+/** Returns the options for reading a range at a past revision or time. */
 export async function readAsOf(
   client: KvClient,
   range: KeyRange,

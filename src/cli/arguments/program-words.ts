@@ -2,12 +2,15 @@ import { quoted } from '../../shared/text/quoted.ts';
 import type { LocalRun } from '../command-context.ts';
 import { printNote } from '../output/output.ts';
 
-/** The `--` before a program is optional, but without it mokv takes the -v of `grep -v` for its own flag. */
+/**
+ * Warns if mokv consumed a flag meant for the program. The `--` before a program is optional, but without it mokv
+ * parses the -v in `grep -v` as its own flag.
+ */
 export async function noteTakenFlags(run: LocalRun, words: readonly string[]): Promise<void> {
   const [program] = words;
   if (program === undefined || run.argv.includes('--')) return;
   const taken = run.argv.slice(run.argv.lastIndexOf(program)).find((word) => /^-./.test(word));
   if (taken === undefined) return;
-  const message = `${quoted(taken)} is a flag of mokv here, and is not passed to ${quoted(program)}`;
+  const message = `${quoted(taken)} was parsed as a mokv flag and is not passed to ${quoted(program)}`;
   await printNote(run, message, 'put -- before the program');
 }

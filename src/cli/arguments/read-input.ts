@@ -19,23 +19,23 @@ import type { CommandContext } from '../command-context.ts';
 import { checkText } from './key-argument.ts';
 
 const limits = {
-  /** The length of a document that is parsed as a whole. */
+  /** Maximum length of a document that is parsed in one piece. */
   documentCharsMax: 32 * 1024 * 1024,
-  /** Enough to tell the format of a file. */
+  /** Enough bytes to detect a file's format. */
   headBytes: 64,
 } as const;
 
 export type InputContext = Pick<CommandContext, 'stdin' | 'signal'>;
 
 export interface InputLine {
-  /** From 1. */
+  /** The 1-based line number. */
   readonly number: number;
   readonly text: string;
 }
 
 /**
- * Reads the lines of a file, or of stdin if the file is `-` or undefined. Skips blank lines and comments. A CR ends a
- * line, too, unless `openQuote` finds an unclosed quote before it.
+ * Reads lines from a file, or from stdin if the file is `-` or undefined. Skips blank lines and comments. A bare CR
+ * also ends a line, unless `openQuote` reports that it is inside quotes.
  */
 export async function* readLines(
   context: InputContext,
@@ -62,7 +62,7 @@ export async function* readLines(
   if (text !== '') yield { number, text };
 }
 
-/** Limits a command of a batch or script that a quote or backslash continues over several lines. */
+/** Limits the size of a batch or script command that spans several lines because of an open quote or a backslash. */
 export function checkOpenCommand(chars: number, lines: number): void {
   if (chars <= limits.documentCharsMax && lines <= storeLimits.recordPartsMax) return;
   throw new MokvError(
@@ -71,7 +71,7 @@ export function checkOpenCommand(chars: number, lines: number): void {
   );
 }
 
-/** Decodes a file or stdin. Yields the lines that each chunk completes, with their ends. */
+/** Decodes a file or stdin and yields the complete lines in each chunk, including line terminators. */
 export function linesOf(
   context: InputContext,
   file: string | undefined,
@@ -163,8 +163,8 @@ async function* chunksOf(
 
 function stdinOf({ stdin }: InputContext, file: string | undefined): Readable {
   if (file === undefined && stdin.isTTY) {
-    throw new MokvError('USAGE', 'there is no input, and stdin is a terminal', {
-      hint: 'name a file, or give - to type it here',
+    throw new MokvError('USAGE', 'no input given, and stdin is a terminal', {
+      hint: 'specify a file, or pass - to read from the terminal',
     });
   }
   return stdin;
@@ -202,8 +202,8 @@ async function rawValue(
 
 async function readStdin({ stdin, signal }: InputContext): Promise<Buffer> {
   if (stdin.isTTY) {
-    throw new MokvError('USAGE', 'there is no value, and stdin is a terminal', {
-      hint: 'give it as in: mokv set KEY VALUE, mokv set KEY @file, or mokv set KEY < file',
+    throw new MokvError('USAGE', 'no value given, and stdin is a terminal', {
+      hint: 'use one of: mokv set KEY VALUE, mokv set KEY @file, or mokv set KEY < file',
     });
   }
   return collect(stdin, signal);
@@ -221,12 +221,12 @@ async function readFileValue(file: string, signal: AbortSignal): Promise<Buffer>
 function unreadable(file: string, error: unknown): MokvError {
   const { message } = fileErrorOf(error, 'read', file);
   return new MokvError('USAGE', message, {
-    hint: `a value that starts with @ names a file; for the text itself write @@${file}`,
+    hint: `a value that starts with @ is read from a file; for literal text, use @@${file}`,
     cause: error,
   });
 }
 
-/** Reads the whole stream. Throws if it is longer than the longest value in Base64. */
+/** Reads the whole stream. Throws once it is too long to be a valid value, even allowing for Base64 encoding. */
 async function collect(stream: Readable, signal: AbortSignal): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
@@ -244,12 +244,12 @@ function decodeBase64(bytes: Buffer): Buffer {
   if (/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/.test(compact)) {
     return Buffer.from(compact, 'base64');
   }
-  throw new MokvError('USAGE', 'the value is not Base64', {
-    hint: 'leave out --base64 for plain text',
+  throw new MokvError('USAGE', 'the value is not valid Base64', {
+    hint: 'omit --base64 for plain text',
   });
 }
 
-/** For bytes that are not text, returns a character that Base64 does not have. */
+/** Decodes the bytes as text. On failure, returns U+FFFD so that Base64 validation fails. */
 function textOf(bytes: Buffer): string {
   try {
     return decodeText(bytes, 'the value');
@@ -260,13 +260,13 @@ function textOf(bytes: Buffer): string {
 
 function valueTooLong(): MokvError {
   return new MokvError('USAGE', 'the value is too long', {
-    hint: `a value has at most ${storeLimits.valueBytesMax} bytes`,
+    hint: `values are limited to ${storeLimits.valueBytesMax} bytes`,
   });
 }
 
 /**
- * Copies stdin to a temporary file that only this user can read, and passes its path to `use`. `checkHead` sees the
- * first bytes, so that an endless stream of something else does not fill the disk.
+ * Copies stdin to a temporary file that only this user can read, and passes its path to `use`. `checkHead` validates
+ * the first bytes, so that an endless stream in the wrong format can't fill the disk.
  */
 export async function withSpooledStdin<Result>(
   { stdin, signal }: CommandContext,
@@ -274,8 +274,8 @@ export async function withSpooledStdin<Result>(
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
   if (stdin.isTTY) {
-    throw new MokvError('USAGE', 'there is nothing to read, stdin is a terminal', {
-      hint: 'name a file, or pipe one in',
+    throw new MokvError('USAGE', 'no input given, and stdin is a terminal', {
+      hint: 'specify a file, or pipe one to stdin',
     });
   }
   const directory = await mkdtemp(join(tmpdir(), 'mokv-stdin-'));

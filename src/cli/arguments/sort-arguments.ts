@@ -2,15 +2,15 @@ import { endOfFlags, flagLength } from './argv.ts';
 
 export interface SortedArguments {
   readonly operands: readonly string[];
-  /** The flags that were asked for. The value is empty if there is none. */
+  /** The recognized flags. A flag without a value maps to an empty string. */
   readonly flags: ReadonlyMap<string, string>;
   /** The other flags with their values, as they were typed. */
   readonly others: readonly string[];
 }
 
 /**
- * Sorts the arguments of a command that commander does not parse. In `names`, `=` ends the flags with a value. After
- * an unknown flag no word is an operand, because it may be the value of that flag.
+ * Splits arguments into flags and operands without commander. In `names`, a trailing `=` marks a flag that takes a
+ * value. Words after an unknown flag are not treated as operands, because they may be its value.
  */
 export function sortArguments(words: readonly string[], names: readonly string[]): SortedArguments {
   const end = endOfFlags(words);
@@ -38,7 +38,7 @@ function takeValue(rest: string[]): string {
   return isFlag(rest[0] ?? '') ? '' : (rest.shift() ?? '');
 }
 
-/** A negative number is no flag, but -0 is one. */
+/** Negative numbers are not flags, except for -0. */
 function isFlag(word: string): boolean {
   return word === '-0' || /^-(?!\d+(\.\d+)?$)./.test(word);
 }

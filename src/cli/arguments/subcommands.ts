@@ -3,7 +3,7 @@ import { closest, distance } from 'fastest-levenshtein';
 import { quoted } from '../../shared/text/quoted.ts';
 import { type CommandContext, shownCommands } from '../command-context.ts';
 
-/** Makes a missing or unknown subcommand an error that names the existing ones. */
+/** Reports a missing or unknown subcommand as an error that lists or suggests valid subcommands. */
 export function refuseUnknownSubcommand(group: Command): void {
   group.allowExcessArguments().action(() => group.error(unknownSubcommand(group).join('\n')));
 }
@@ -13,13 +13,13 @@ function unknownSubcommand(group: Command): readonly [message: string, hint: str
   const [word] = group.args;
   const path = pathOf(group);
   const helpHint = `run 'mokv ${path} --help'`;
-  if (word === undefined) return [`${path} needs one of ${names.join(', ')}`, helpHint];
+  if (word === undefined) return [`${path} requires a subcommand: ${names.join(', ')}`, helpHint];
   const nearest = closest(word, names);
   const hint = distance(word, nearest) < 3 ? `did you mean 'mokv ${path} ${nearest}'?` : helpHint;
   return [`unknown command ${quoted(`${path} ${word}`)}`, hint];
 }
 
-/** Returns the words of the command without "mokv". */
+/** Returns the full command name without the leading "mokv". */
 function pathOf(group: Command): string {
   const { parent } = group;
   return parent?.parent == null ? group.name() : `${pathOf(parent)} ${group.name()}`;
@@ -34,7 +34,7 @@ export function nearestCommand(context: CommandContext, word: string): string | 
   return distance(word, nearest) < Math.min(3, nearest.length / 1.5) ? nearest : undefined;
 }
 
-/** Makes swapped letters comparable: "gte" and "get" have the same sorted letters. */
+/** Used to detect transposed letters: "gte" and "get" sort to the same string. */
 function sortedLetters(word: string): string {
   return [...word].sort().join('');
 }

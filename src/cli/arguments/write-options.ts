@@ -7,22 +7,26 @@ import { limits } from '../../shared/keys/size-limits.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
-/** Makes a write safe to repeat. */
+/** Makes a write safe to retry. */
 export const requestIdFlag = flag(
   '--request-id <id>',
-  'CLIENT/NUMBER or a name of your own: however often it is sent, it is done once',
+  'idempotency key (CLIENT/NUMBER or any name); a retried write is applied only once',
   parseRequestId,
 );
 
 /** `withClient` puts the note into the options of every call. */
-export const noteFlag = flag('-m, --note <text>', "why; 'mokv history' shows it", (text) => {
-  if (Buffer.byteLength(text) <= limits.noteBytesMax) return text;
-  throw new InvalidArgumentError(`It must have at most ${limits.noteBytesMax} bytes.`);
-});
+export const noteFlag = flag(
+  '-m, --note <text>',
+  "reason for the change, shown by 'mokv history'",
+  (text) => {
+    if (Buffer.byteLength(text) <= limits.noteBytesMax) return text;
+    throw new InvalidArgumentError(`Expected at most ${limits.noteBytesMax} bytes.`);
+  },
+);
 
 export const ifRevFlag = flag(
   '--if-rev <n>',
-  'only when the last change of the key was at revision n',
+  'only if the key was last modified at revision n',
   parseWholeNumber,
 );
 
@@ -30,7 +34,7 @@ export function revisionCondition(revision: number | undefined): Condition | und
   return revision === undefined ? undefined : { type: 'revision', revision };
 }
 
-/** Holds if the last change of the key was at this revision. Revision 0 stands for an absent key. */
+/** Returns a comparison that succeeds if the key was last modified at `revision`. 0 means the key is absent. */
 export function isAtRevision(key: string, revision: number): Compare {
   return { key, relation: 'equal', target: { type: 'modRevision', number: revision } };
 }
@@ -40,21 +44,20 @@ export function doneText(revision: number): string {
   return revision === 0 ? 'OK' : `OK rev ${revision}`;
 }
 
-/** A server refuses a longer name of a client. */
+/** The longest client name that a server accepts. */
 const clientBytesMax = 64;
 
 export function parseRequestId(text: string): RequestId {
   const id = requestIdOf(text);
   if (text !== '' && Buffer.byteLength(id.client) <= clientBytesMax) return id;
   throw new InvalidArgumentError(
-    `It must be CLIENT/NUMBER or a name, with at most ${clientBytesMax} bytes.`,
+    `Expected CLIENT/NUMBER or a name of at most ${clientBytesMax} bytes.`,
   );
 }
 
-/** What an increment adds. Throws USAGE. */
+/** Parses the amount to increment by. Throws USAGE if it is invalid. */
 export function incrementOf(text = '1'): bigint {
   const by = counterOf(text.replace(/^\+(?=\d)/, ''));
-  if (by === undefined)
-    throw new MokvError('USAGE', `${quoted(text)} is no whole number of 64 bits`);
+  if (by === undefined) throw new MokvError('USAGE', `${quoted(text)} is not a 64-bit integer`);
   return by;
 }

@@ -14,10 +14,10 @@ import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
 const limits = {
-  /** A process that lasts saves this long after a miss: it may be killed. */
+  /** Delay between a cache miss and saving. A long-running process can't wait until exit, because it may be killed. */
   saveAfterMs: 200,
   checksumBytes: 4,
-  /** The start of what V8 writes names its version and its flags. */
+  /** Length of the header in V8's cached data, which identifies the V8 version and flags. */
   engineBytes: 16,
 } as const;
 
@@ -28,9 +28,9 @@ interface Compiled {
 }
 
 /**
- * Keeps V8's bytecode of scripts on disk. Node's own compile cache takes the code before it has run, and so lacks every
- * function that V8 compiles at its first call. This one takes it afterwards. A process that misses one script saves all
- * of them again, so the first run of each command adds the functions that it needs.
+ * On-disk cache of V8 bytecode. Node's built-in compile cache captures a script before it runs, so it misses every
+ * lazily compiled function; this cache captures scripts afterwards. Any miss causes all loaded scripts to be saved
+ * again, so the first run of each command adds the functions it uses.
  */
 export class CodeCache {
   readonly #engine = engineId();
@@ -57,11 +57,11 @@ export class CodeCache {
     return script;
   }
 
-  /** Never throws: without a cache the program only starts more slowly. */
+  /** Writes the cache. Never throws, because a missing cache only slows down startup. */
   save(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    // With other flags than at the start, V8 writes code that the next start would reject.
+    // If V8's flags have changed since startup, the next process would reject the bytecode.
     if (!this.#hasMissed || engineId() !== this.#engine) return;
     const unfinished = join(this.#directory, `${process.pid}.tmp`);
     try {
@@ -79,20 +79,22 @@ export class CodeCache {
       try {
         rmSync(unfinished);
       } catch {
-        // It was never made.
+        // The temporary file was never created.
       }
     }
   }
 }
 
-/** Under `sudo -E`, root would make directories in a home whose user could then not write them. */
+/**
+ * Detects root running in another user's home (`sudo -E`), where it would create directories that user can't write to.
+ */
 function isInForeignHome(directory: string): boolean {
   if (process.getuid?.() !== 0) return false;
   const found = statSync(directory, { throwIfNoEntry: false });
   return found === undefined ? isInForeignHome(dirname(directory)) : found.uid !== 0;
 }
 
-/** V8 itself compares only the length of the source, and would run damaged bytecode. */
+/** Reads cached bytecode and verifies its checksum. V8 only checks the source length and would run corrupt bytecode. */
 function readIntact(file: string, sourceChecksum: number): Buffer | undefined {
   try {
     const content = readOwn(file);
@@ -100,11 +102,11 @@ function readIntact(file: string, sourceChecksum: number): Buffer | undefined {
     const isIntact = content.readUInt32BE(bytecode.length) === crc32(bytecode, sourceChecksum);
     return isIntact ? bytecode : undefined;
   } catch {
-    return undefined; // absent, unreadable, foreign or too short
+    return undefined; // missing, unreadable, untrusted or truncated
   }
 }
 
-/** Whoever else could have written the file could run code as this user. */
+/** Reads the file only if no other user can write to it, since a writer could run code as the current user. */
 function readOwn(file: string): Buffer {
   const descriptor = openSync(file, 'r');
   try {
@@ -117,7 +119,7 @@ function readOwn(file: string): Buffer {
   }
 }
 
-/** `v8.cachedDataVersionTag` says the same, but its module takes 2 ms to load. */
+/** Identifies the V8 version and flags. Avoids `v8.cachedDataVersionTag`, whose module takes 2 ms to load. */
 function engineId(): string {
   return crc32(new Script('').createCachedData().subarray(0, limits.engineBytes)).toString(16);
 }

@@ -1,6 +1,6 @@
-// Takes the place of ../start.ts in the single executable, which carries the chunks of dist/ as assets
-// (scripts/package/executable.ts). They are loaded from there and never unpacked, so the program runs on a read-only
-// file system, and a node goes on when an upgrade replaces its file.
+// Replaces ../start.ts in the single executable, which embeds the chunks from dist/ as assets
+// (scripts/package/executable.ts). Chunks are never extracted, so mokv works on a read-only file system, and a node
+// keeps running when an upgrade replaces the executable.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -11,19 +11,21 @@ import { startChunks } from './load-chunks.ts';
 const addon = 'classic-level.node';
 
 export function start(): Promise<never> {
-  // A node that could not wait for its threads has left only this to do (src/cli/nodes/serve/leave-threads.ts).
+  // A node that can't wait for its threads re-executes itself just to exit (src/cli/nodes/serve/leave-threads.ts).
   const [, exitCode] = /^mokv-exit-(\d+)$/.exec(process.argv0) ?? [];
   if (exitCode !== undefined) process.exit(Number(exitCode));
   // classic-level.cjs calls this in place of searching node_modules.
   Object.assign(globalThis, { loadLevelDbAddon });
   return startChunks({
-    // As if the executable were their directory, which no real file can have.
+    // Use the executable's path as a virtual directory, so that chunk paths can't collide with real files.
     directory: process.execPath,
     read: (name) => new Uint8Array(getRawAsset(name) as ArrayBuffer),
   });
 }
 
-/** The system loads native code from files only. A package installs one; an executable that is alone writes one. */
+/**
+ * Native addons can only be loaded from files. Uses the installed copy if it matches, or else extracts a temporary one.
+ */
 function loadLevelDbAddon(): unknown {
   const bytes = Buffer.from(getAsset(addon));
   const installed = join(dirname(process.execPath), '../lib/mokv', addon);
@@ -47,7 +49,7 @@ function dlopenCopy(bytes: Buffer): unknown {
 
 function cannotLoad(installed: string, cause: unknown): MokvError {
   return new MokvError('CONFIG', `cannot load LevelDB from ${tmpdir()}: ${messageOf(cause)}`, {
-    hint: `set TMPDIR to a directory from which programs may run, or install ${installed} from the archive`,
+    hint: `set TMPDIR to a directory that allows execution, or install ${installed} from the archive`,
     cause,
   });
 }
@@ -56,7 +58,7 @@ function holds(path: string, bytes: Buffer): boolean {
   try {
     return readFileSync(path).equals(bytes);
   } catch {
-    return false; // the executable was copied without it
+    return false; // the executable was copied without the addon
   }
 }
 

@@ -4,12 +4,12 @@ import { Script } from 'node:vm';
 import { CodeCache } from './code-cache.ts';
 import { flagChange } from './flag-change.ts';
 
-/** Where the built program is: in the package or in the executable. */
+/** Provides the bundled code, from either the npm package or the single executable. */
 export interface Chunks {
-  /** The directory that stack traces name. */
+  /** The directory shown in stack traces. */
   readonly directory: string;
   read(name: string): Uint8Array;
-  /** Loads a package that is not built in. Without it, the package is a chunk of its name. */
+  /** Loads a third-party package. If undefined, packages are loaded from the chunk with the same name. */
   readonly loadPackage?: (name: string) => unknown;
 }
 
@@ -19,8 +19,8 @@ const wrapper = {
 } as const;
 
 /**
- * Runs the built command line, whose chunks are CommonJS (scripts/build/bundle-program.ts). Node's own loaders have
- * no place for the code cache, and none for the assets of an executable.
+ * Runs the bundled CLI from its CommonJS chunks (scripts/build/bundle-program.ts). Uses a custom loader because Node's
+ * loaders support neither our code cache nor assets embedded in an executable.
  */
 export function startChunks({ directory, read, loadPackage }: Chunks): Promise<never> {
   nameProcess();
@@ -40,10 +40,10 @@ export function startChunks({ directory, read, loadPackage }: Chunks): Promise<n
     const filename = join(directory, name);
     const code = Buffer.concat([wrapper.start, read(name), wrapper.end]);
     const script = cache?.compile(code, filename) ?? new Script(code.toString(), { filename });
-    // Exports are getters, with the same short names in every chunk. V8 inlines them only if no other object of the
-    // same prototype has had those names.
+    // Give each exports object its own prototype. Exports are getters with the same minified names in every chunk, and
+    // V8 inlines them only if no other object with that prototype has used those names.
     const module = { exports: Object.create({}) };
-    // Chunks may require each other.
+    // Register the module before running it, to support circular requires.
     modules.set(name, module);
     try {
       script.runInThisContext()(module.exports, load, module, filename, directory);
@@ -56,16 +56,16 @@ export function startChunks({ directory, read, loadPackage }: Chunks): Promise<n
   return (load('./start.cjs') as typeof import('../start.ts')).start();
 }
 
-/** Node calls its process `MainThread` or `node`, which `ps` would show and `pgrep mokv` would not find. */
+/** Sets the process name for `ps` and `pgrep mokv`. Node's default is `MainThread` or `node`. */
 function nameProcess(): void {
   try {
     writeFileSync('/proc/self/comm', 'mokv');
   } catch {
-    // Without /proc nobody sees the name.
+    // Without /proc, the name isn't visible anyway.
   }
 }
 
-/** It is not in the shared temporary directory, where other users could plant code. */
+/** Opens the per-user code cache. Avoids the shared temporary directory, where other users could plant code. */
 function openCodeCache(): CodeCache | undefined {
   const { NODE_DISABLE_COMPILE_CACHE, NODE_COMPILE_CACHE, XDG_CACHE_HOME, HOME } = process.env;
   const cacheHome = NODE_COMPILE_CACHE || XDG_CACHE_HOME || (HOME && join(HOME, '.cache'));

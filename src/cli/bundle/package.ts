@@ -1,4 +1,4 @@
-// Takes the place of ../start.ts in dist/mokv.js.
+// Replaces ../start.ts in dist/mokv.js.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

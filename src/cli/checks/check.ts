@@ -20,25 +20,30 @@ import {
 const checkFormats = ['text', 'nagios', 'prometheus', 'json'] as const;
 
 const flags = [
-  flag('--max-lag <n>', 'entries that a member may lack, even if it is current', parseWholeNumber),
-  flag('--max-contact <duration>', 'how long a member may be silent', parseTtl).default(
-    parseTtl('2s'),
-    '2s',
+  flag(
+    '--max-lag <n>',
+    'maximum replication lag in entries, even for a member that is keeping up',
+    parseWholeNumber,
   ),
+  flag(
+    '--max-contact <duration>',
+    'maximum time since the last contact with a member',
+    parseTtl,
+  ).default(parseTtl('2s'), '2s'),
   flag(
     '--cert-warn <duration>',
-    'time that a certificate must last (by default 14d, or a fifth of its life if that is less)',
+    'warn if a certificate expires within this time (default: 14d, or a fifth of its lifetime if shorter)',
     parseTtl,
   ),
-  flag('--voters <n>', 'how many voters there must be', parseWholeNumber),
+  flag('--voters <n>', 'minimum number of voters', parseWholeNumber),
   flag(
     '--format <format>',
-    'nagios is a plugin with its exit codes 0 to 3; prometheus is for a text file',
+    'report format; nagios uses plugin exit codes 0 to 3, prometheus is for the textfile collector',
   ).choices(checkFormats),
 ];
 
 export const command = defineCommand({
-  sentence: 'Check the cluster for a monitor; exit code 8 when something is not as it should be.',
+  sentence: 'Run cluster checks for a monitoring system; exit 8 if any check fails.',
   examples: [
     'mokv check',
     'mokv check --voters 3 --max-lag 100 --cert-warn 30d',
@@ -53,15 +58,16 @@ export const command = defineCommand({
     const check = z.object({
       name: z.enum(checkNames),
       state,
-      text: z.string().describe('one line for people'),
+      text: z.string().describe('human-readable summary'),
       value: z
         .number()
         .describe(
-          'leader: 0 or 1; quorum: voters in contact; contact: ms; certificate: days; access: sets of rules; audit: nodes without; alarms: how many; backup: age in seconds, -1 for none',
+          'leader: 0 or 1; quorum: reachable voters; contact: ms; certificate: days; access: distinct rule sets; ' +
+            'audit: nodes without an audit log; alarms: count; backup: age in seconds, -1 for none',
         ),
     });
     return z.object({
-      state: state.describe('the worst'),
+      state: state.describe('the worst state of any check'),
       checks: z.array(check),
       findings: findingsSchema,
     });
@@ -91,12 +97,12 @@ async function checkCluster(run: Run<typeof flags>): Promise<void> {
   const wrong = checks.filter((check) => check.state !== 'ok');
   throw new MokvError('UNHEALTHY', wrong.map(({ text }) => text).join('; '), {
     hint: wrong.every(({ name }) => name === 'backup')
-      ? "'mokv events' shows the attempts to save a backup"
-      : "'mokv doctor' says how to fix it",
+      ? "run 'mokv events' to see the backup attempts"
+      : "run 'mokv doctor' for suggested fixes",
   });
 }
 
-/** A cluster that cannot be reached is down. If the caller may not ask, its state is unknown. */
+/** Reports an error to Nagios: CRITICAL if the cluster is unreachable, otherwise UNKNOWN (e.g. permission denied). */
 async function failedPlugin({ stdout }: CommandContext, error: MokvError): Promise<ReportedExit> {
   const [state, exitCode] = unreachableCodes.includes(error.code)
     ? ['CRITICAL', 2]
@@ -122,7 +128,7 @@ function textLine({ name, state, text }: Check): string {
   return `${escapeLine(`${state.padEnd(8)}  ${name}: ${text}`)}\n`;
 }
 
-/** One line: what is wrong stands before the bar, and numbers for graphs after it. */
+/** Formats a Nagios status line: the problems, a pipe character, and then the performance data. */
 function nagiosLine(checks: readonly Check[]): string {
   const state = worstOf(checks);
   const shown = state === 'ok' ? checks : checks.filter((check) => check.state !== 'ok');
@@ -132,15 +138,16 @@ function nagiosLine(checks: readonly Check[]): string {
   return `${escapeLine(`MOKV ${state.toUpperCase()} - ${text} | ${numbers}`)}\n`;
 }
 
-/** The format of the textfile collector of the Prometheus node exporter. */
+/** Formats the checks for the Prometheus node exporter's textfile collector. */
 function prometheusText(checks: readonly Check[]): string {
   const family = (name: string, help: string, numberOf: (check: Check) => number): string => {
     const samples = checks.map((check) => `${name}{check="${check.name}"} ${numberOf(check)}\n`);
     return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${samples.join('')}`;
   };
   return (
-    family('mokv_check_state', '0 is ok, 1 a warning, 2 critical.', ({ state }) => rankOf(state)) +
-    family('mokv_check_value', 'What the check has measured.', ({ value }) => value)
+    family('mokv_check_state', 'Check state: 0 = ok, 1 = warning, 2 = critical.', ({ state }) =>
+      rankOf(state),
+    ) + family('mokv_check_value', 'Value measured by the check.', ({ value }) => value)
   );
 }
 

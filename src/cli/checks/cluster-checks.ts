@@ -15,9 +15,9 @@ export const checkStates = ['ok', 'warning', 'critical'] as const;
 export type CheckState = (typeof checkStates)[number];
 
 export interface Thresholds {
-  /** Committed entries that a member may lack. Undefined: any number, as long as it is not behind. */
+  /** Maximum lag in committed entries. If undefined, any lag is accepted unless the member is marked as behind. */
   readonly maxLag?: number | undefined;
-  /** Milliseconds since a member answered the leader. */
+  /** Maximum time in milliseconds since a member last responded to the leader. */
   readonly maxContact: number;
   readonly voters?: number | undefined;
 }
@@ -26,42 +26,45 @@ export interface Check {
   readonly name: string;
   readonly state: CheckState;
   readonly text: string;
-  /** For graphs: the worst value of all members. */
+  /** The worst value across all members, for graphing. */
   readonly value: number;
 }
 
-/** Without `state`, only findings fail the check. */
+/** If `state` is omitted, the check passes unless it has findings. */
 type Measurement = Pick<Check, 'text' | 'value'> & { readonly state?: CheckState };
 
 type Input = Assessment & Thresholds;
 
-/** In the order in which they are printed. One that does not apply returns undefined. */
+/** The checks in output order. Each returns undefined if it doesn't apply. */
 const measurements: Record<string, (input: Input) => Measurement | undefined> = {
   leader: (input) => ({
-    text: `${input.status.leaderId} leads term ${input.status.term}`,
+    text: `${input.status.leaderId} is leader in term ${input.status.term}`,
     value: Number(input.status.role === 'leader' || isLeaderOutOfReach(input)),
   }),
   quorum: measureQuorum,
   voters: ({ quorum: { voters: value }, voters: wanted = 0 }) =>
     value >= wanted
       ? { text: count(value, 'voter'), value }
-      : { state: 'critical', text: `${count(value, 'voter')}, ${wanted} wanted`, value },
+      : { state: 'critical', text: `${count(value, 'voter')}, expected ${wanted}`, value },
   lag: measureLag,
   contact: measureContact,
   certificate: measureCertificates,
   ready: measureReadiness,
   access: (input) => ({
-    text: 'the same access rules',
+    text: 'access rules match',
     value: agreementOnRules(input).groups.length,
   }),
-  audit: (input) => ({ text: 'audit logs are written', value: findingsOf(input, 'audit').length }),
+  audit: (input) => ({
+    text: 'audit logs are being written',
+    value: findingsOf(input, 'audit').length,
+  }),
   alarms: (input) => ({ text: 'no alarms', value: findingsOf(input, 'alarms').length }),
   backup: newestBackup,
 };
 
 export const checkNames = Object.keys(measurements);
 
-/** Maps an assessment to the fixed set of checks that monitors know. A check's findings decide its state and text. */
+/** Maps an assessment to the fixed set of checks exposed to monitoring. Findings override a check's state and text. */
 export function clusterChecks(assessment: Assessment, thresholds: Thresholds): Check[] {
   return Object.entries(measurements).flatMap(([name, measure]): Check[] => {
     const measured = measure({ ...thresholds, ...assessment });
@@ -84,8 +87,7 @@ function findingsOf({ findings }: Assessment, name: string): Assessment['finding
 
 function measureQuorum(input: Input): Measurement {
   const { healthy: value, needed } = input.quorum;
-  if (isLeaderOutOfReach(input))
-    return { state: 'warning', text: 'the quorum is not known', value };
+  if (isLeaderOutOfReach(input)) return { state: 'warning', text: 'quorum status unknown', value };
   const text = `${healthyVotersText(input.quorum)}, ${needed} needed`;
   return { state: quorumSeverity(input.quorum) ?? 'ok', text, value };
 }
@@ -96,7 +98,7 @@ function measureLag({ status, members, maxLag = Number.POSITIVE_INFINITY }: Inpu
     .map((member) => ({ ...member, lag: member.lag ?? 0 }))
     .toSorted((a, b) => b.lag - a.lag);
   const value = byLag[0]?.lag ?? 0;
-  // The contact check reports a silent member, which is behind even if nothing was written.
+  // Skip unreachable members with no lag: they are always marked as behind, and the contact check reports them.
   const worst = byLag.find(
     ({ lag, behind, state }) =>
       lag > maxLag || (behind && (lag > 0 || countsAs('inContact', state))),
@@ -110,25 +112,27 @@ function measureContact({ status: { role, peers }, maxContact }: Input): Measure
   if (role !== 'leader') return { text: 'unknown', value: 0 };
   const value = Math.max(0, ...peers.map(({ lastContactMs }) => lastContactMs ?? 0));
   const silent = peers.flatMap(({ id, lastContactMs }) => {
-    if (lastContactMs == null) return `${id} never answered`;
-    return lastContactMs > maxContact ? `${id} is silent for ${formatContact(lastContactMs)}` : [];
+    if (lastContactMs == null) return `${id} has never responded`;
+    return lastContactMs > maxContact
+      ? `${id} has not responded for ${formatContact(lastContactMs)}`
+      : [];
   });
   if (silent.length > 0) return { state: 'warning', text: silent.join('; '), value };
   return { text: `last contact ${formatContact(value)} ago`, value };
 }
 
-/** The first certificate that needs attention, or else the first to expire. */
+/** Reports the earliest certificate that is due for renewal, or else the next one to expire. */
 function measureCertificates(input: Input): Measurement {
   const all = memberCertificates(input).toSorted((a, b) => a.expiryMs - b.expiryMs);
   const first = all.find(({ isExpiring }) => isExpiring) ?? all[0];
-  if (first === undefined) return { text: 'no certificate is known', value: 0 };
+  if (first === undefined) return { text: 'no certificates found', value: 0 };
   const leftMs = first.expiryMs - input.now;
   const what = first.use === 'server' ? 'certificate' : nameOfUse(first.use);
-  const text = `the first ${what}, of ${first.id}, ends in ${formatLeft(leftMs)}`;
+  const text = `earliest ${what} (${first.id}) expires in ${formatLeft(leftMs)}`;
   return { text, value: Math.floor(leftMs / 86_400_000) };
 }
 
-/** Counts only nodes that answer. Unlike in `doctor`, a drained node is a warning. */
+/** Counts only nodes that respond. Unlike `doctor`, treats a drained node as a warning. */
 function measureReadiness(input: Input): Measurement {
   const { nodes } = input;
   const unready = [...nodes].flatMap(([id, node]) =>

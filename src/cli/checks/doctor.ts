@@ -19,8 +19,8 @@ import { printResult } from '../output/output.ts';
 const limits = { answerMs: 1000 } as const;
 
 export const command = defineCommand({
-  sentence: 'Look for what is wrong with the cluster, worst first, and say how to fix it.',
-  examples: ['mokv doctor', 'mokv doctor -j', 'mokv doctor -q || page-somebody'],
+  sentence: 'Diagnose cluster problems and suggest fixes, most severe first.',
+  examples: ['mokv doctor', 'mokv doctor -j', 'mokv doctor -q || page-oncall'],
   exitCodes: [0, 2, 5, 6, 8],
   schema: ({ z, findingsSchema }) => z.object({ healthy: z.boolean(), findings: findingsSchema }),
   action: examine,
@@ -48,7 +48,7 @@ async function examine(run: Run): Promise<void> {
   throw new MokvError('UNHEALTHY', `${count(findings.length, 'finding')}: ${problems[0]?.what}`);
 }
 
-/** Adds what takes more calls than Status. Members that do not answer in time are left out. */
+/** Collects the observations that Status doesn't provide. Members that don't respond in time are skipped. */
 async function inspect(
   { cluster, access }: KvClient,
   view: ClusterView,
@@ -64,7 +64,7 @@ async function inspect(
     callEach(withData, ({ at }) => cluster.hash({ index: status.appliedIndex }, { ...call(), at })),
     callEach(targets, ({ at }) => access.whoAmI({ ...call(), at })).then(answersOf),
   ]);
-  // A denied call would be logged and audited whenever an observer runs this command.
+  // Check for admin permission first, or every run by an observer would log and audit a denied call.
   const mayList = identities.some(
     ({ answer }) =>
       answer.takesTokens && answer.rules.some((rule) => /, admin(, allow)?$/.test(rule)),

@@ -25,14 +25,16 @@ const limits = { nodeMs: 2000 } as const;
 const unknown = { drained: null, role: null } as const;
 
 const flags = [
-  flag('--all', 'every node of the cluster, not only the endpoints'),
-  flag('--live', 'it answers, ready or not').conflicts('ready'),
-  flag('--ready', 'it has caught up, knows a leader, is not drained (default)'),
-  flag('--http <addr>', 'ask this metrics port, which needs no certificate').conflicts('all'),
+  flag('--all', 'check every node in the cluster, not just the endpoints'),
+  flag('--live', 'only check that the node responds').conflicts('ready'),
+  flag('--ready', 'check that the node is caught up, has a leader and is not drained (default)'),
+  flag('--http <addr>', 'probe this metrics port instead (no certificate required)').conflicts(
+    'all',
+  ),
 ];
 
 export const command = defineCommand({
-  sentence: 'Tell whether each endpoint, or with --all each node, is ready; exit code 8 if not.',
+  sentence: 'Check that each endpoint (or, with --all, each node) is ready; exit 8 if not.',
   examples: [
     'mokv health',
     'mokv health --all',
@@ -57,25 +59,25 @@ export const command = defineCommand({
 
 function healthSchema({ z }: SchemaParts) {
   return z.object({
-    id: z.string().describe('of the node, or of the endpoint while it does not answer'),
+    id: z.string().describe('node ID, or the endpoint if the node is unreachable'),
     addr: z.string(),
     live: z.boolean(),
     ready: z.boolean(),
-    drained: z.boolean().nullable().describe('null: it does not answer'),
+    drained: z.boolean().nullable().describe('null if the node is unreachable'),
     role: z.string().nullable(),
-    problem: z.string().nullable().describe('why it is not ready; null when it is'),
+    problem: z.string().nullable().describe('why the node is not ready; null if it is ready'),
     reason: z
       .string()
       .nullable()
-      .describe('the same as a code, such as "replaying"; null with --http'),
+      .describe('machine-readable code for the problem, such as "replaying"; null with --http'),
   });
 }
 
 type NodeHealth = output<ReturnType<typeof healthSchema>>;
 
 /**
- * Throws UNHEALTHY when a node is not ready, or with --live does not answer. A node that refuses
- * the caller is an error, not an unhealthy node.
+ * Throws UNHEALTHY if a node is not ready or, with --live, doesn't respond. Authentication and permission errors are
+ * rethrown instead of marking the node unhealthy.
  */
 async function printHealth(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
@@ -108,22 +110,22 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
   }
   if (assessment) for (const { what } of causesOf(assessment)) await printNote(run, what);
   for (const id of assessment ? outOfReach(assessment) : []) {
-    await printNote(run, `${id} answers the leader, but not this client`);
+    await printNote(run, `${id} is reachable from the leader, but not from this client`);
   }
   if (unwell.length === 0) return;
   const what = options.live ? 'not live' : 'not ready';
   const names = unwell.map(({ id }) => id).join(', ');
   throw new MokvError('UNHEALTHY', `${count(unwell.length, 'node')} ${what}: ${names}`, {
-    hint: "'mokv doctor' tells what is wrong",
+    hint: "run 'mokv doctor' to diagnose the problem",
   });
 }
 
-/** Asks as the probes of Kubernetes do, for containers that have no curl. */
+/** Probes /readyz and /livez as Kubernetes does. Intended for containers without curl. */
 async function healthOverHttp(addr: string, timeoutMs: number): Promise<NodeHealth> {
   const at = parseHostPort(addr);
   if (at === undefined) {
-    throw new MokvError('USAGE', `--http: ${quoted(addr)} is no address`, {
-      hint: "give host:port of the node's metrics-port, e.g. 127.0.0.1:4000",
+    throw new MokvError('USAGE', `--http: invalid address ${quoted(addr)}`, {
+      hint: "specify host:port with the node's metrics-port, e.g. 127.0.0.1:4000",
     });
   }
   const signal = AbortSignal.timeout(timeoutMs);
@@ -134,9 +136,9 @@ async function healthOverHttp(addr: string, timeoutMs: number): Promise<NodeHeal
       });
       const reason = (await text(response)).trim();
       if (response.statusCode === 200) return null;
-      return response.statusCode === 503 ? reason : `it answers ${response.statusCode} for ${path}`;
+      return response.statusCode === 503 ? reason : `${path} returned HTTP ${response.statusCode}`;
     } catch (error) {
-      return signal.aborted ? `no answer within ${timeoutMs} ms` : messageOf(error);
+      return signal.aborted ? `no response within ${timeoutMs} ms` : messageOf(error);
     }
   };
   const problem = await problemAt('/readyz');

@@ -17,7 +17,9 @@ import { orFailure, reworded, unreachableCodes } from '../errors.ts';
 import type { Driver } from './bench-load.ts';
 
 const limits = {
-  /** While no server is reachable, calls fail without any I/O, and a loop of them would block the event loop. */
+  /**
+   * When no server is reachable, calls fail without any I/O, so retrying without a pause would block the event loop.
+   */
   pauseAfterFailureMs: 10,
 } as const;
 
@@ -62,7 +64,7 @@ export class GrpcJsDriver implements Driver, Disposable {
     driver[Symbol.dispose]();
     throw reworded(answer, {
       message: `grpc-js cannot reach the cluster: ${answer.message}`,
-      hint: 'if the server certificates lack the name server.mokv.internal, pass --server-name',
+      hint: 'if the server certificates do not include the name server.mokv.internal, pass --server-name',
     });
   }
 
@@ -129,7 +131,7 @@ function channelCredentials(
   return credentials.combineChannelCredentials(tls, bearer);
 }
 
-/** A proxy in front of the cluster may route by the server name. */
+/** Sets the TLS server name (SNI), which a proxy in front of the cluster may use for routing. */
 function serverNameOptions([first]: readonly HostPort[], security: TlsSecurity): ChannelOptions {
   const name = first && tlsOptions(first, security).servername;
   return name ? { 'grpc.ssl_target_name_override': name, 'grpc.default_authority': name } : {};

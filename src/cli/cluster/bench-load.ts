@@ -5,18 +5,18 @@ import { type ErrorCode, MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../errors.ts';
 
 const limits = {
-  /** Keys that are written at the same time before the measurement. */
+  /** Number of concurrent writes while populating the keys before the measurement. */
   preparing: 64,
 } as const;
 
 export interface Load {
-  /** Every key of the benchmark starts with this. */
+  /** Prefix for all benchmark keys. */
   readonly prefix: string;
   readonly keys: number;
   readonly valueBytes: number;
-  /** From 0 to 1. */
+  /** Fraction of operations that are reads, from 0 to 1. */
   readonly readShare: number;
-  /** Callers that each send the next request after the answer to the last one. */
+  /** Number of concurrent clients, each with one request in flight. */
   readonly clients: number;
   readonly durationMs: number;
 }
@@ -30,7 +30,7 @@ export interface LoadResult {
   readonly errors: ReadonlyMap<ErrorCode, number>;
 }
 
-/** What sends the measured requests: mokv's client, or a grpc-js channel. Failures are MokvErrors. */
+/** Sends the measured requests, through mokv's client or a grpc-js channel. Rejects with MokvError on failure. */
 export interface Driver {
   get(key: string, options: { readonly signal: AbortSignal }): Promise<unknown>;
   set(key: string, value: Uint8Array, options: { readonly signal: AbortSignal }): Promise<unknown>;
@@ -57,9 +57,7 @@ export async function prepareKeys(
   await Promise.all(Array.from({ length: Math.min(limits.preparing, load.keys) }, writer));
 }
 
-/**
- * Reads and writes random keys until the time is over or the signal comes. Failures are counted.
- */
+/** Reads and writes random keys until the duration elapses or `signal` aborts. Counts failures instead of throwing. */
 export async function runLoad(
   driver: Driver,
   load: Load,

@@ -8,17 +8,14 @@ import { defineCommand, type GroupDeclaration, type Run } from '../../command-co
 import { fieldLines, isJson, listFormats, printListing, printResult } from '../../output/output.ts';
 import { policyCommand } from './policy.ts';
 
-const userArgument = argument('<who>', 'name of a user');
+const userArgument = argument('<who>', 'user name');
 const accessArguments = [
   argument('<action>', 'read (or consume), write (or produce), admin, observe or peer'),
-  argument(
-    '[key]',
-    'the key in question; not for admin, observe and peer, which are about the cluster',
-  ),
+  argument('[key]', 'key to check; omit for the cluster-wide actions admin, observe and peer'),
 ];
 
 export const command: GroupDeclaration = {
-  sentence: 'Tell who may do what, and change it.',
+  sentence: 'Inspect and manage access rules.',
   examples: [
     'mokv acl whoami',
     'mokv acl explain alice write cfg/a',
@@ -27,34 +24,34 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     whoami: defineCommand({
-      sentence: 'Show who you are, and what the rules say about you.',
+      sentence: 'Show your identity, roles and access rules.',
       examples: ['mokv acl whoami', 'mokv acl whoami --cert alice.pem --key alice-key.pem'],
       exitCodes: [0, 2, 5, 6],
       schema: ({ z }) =>
         z.object({
           user: z.string(),
           roles: z.array(z.string()),
-          rules: z.array(z.string()).describe('lines of the policy'),
-          node: z.string().describe('who answers'),
+          rules: z.array(z.string()).describe('matching policy lines'),
+          node: z.string().describe('the node that responded'),
           credential: z.enum(['certificate', 'token', 'none']),
           token_id: z.string().nullable(),
         }),
       action: printWhoAmI,
     }),
     test: defineCommand({
-      sentence: 'Tell whether a user may do something; exit code 4 when not.',
+      sentence: 'Check whether a user is allowed to perform an action; exit 4 if not.',
       examples: ['mokv acl test alice write cfg/a', 'mokv acl test ops admin -q && echo yes'],
       exitCodes: [0, 2, 4, 5, 6],
       arguments: [userArgument, ...accessArguments],
       schema: ({ z }) =>
         z.object({
           allowed: z.boolean(),
-          rules: z.array(z.string()).describe('lines of the policy'),
+          rules: z.array(z.string()).describe('matching policy lines'),
         }),
       action: testAccess,
     }),
     explain: defineCommand({
-      sentence: 'Tell which rules let a user do something, or which one would.',
+      sentence: 'Explain why a user is allowed or denied an action.',
       examples: ['mokv acl explain alice write cfg/a', 'mokv acl explain ops admin -j'],
       exitCodes: [0, 2, 5, 6],
       arguments: [userArgument, ...accessArguments],
@@ -62,19 +59,22 @@ export const command: GroupDeclaration = {
         z.object({
           allowed: z.boolean(),
           roles: z.array(z.string()),
-          rules: z.array(z.string()).describe('that match'),
+          rules: z.array(z.string()).describe('matching rules'),
           origins: z.array(z.string()).describe('for each rule: file or cluster'),
-          grant_command: z.string().nullable().describe('for a user or role of the cluster'),
-          nearest: z.string().nullable().describe('the rule that comes nearest when none matches'),
+          grant_command: z
+            .string()
+            .nullable()
+            .describe('command that grants access, for a user or role stored in the cluster'),
+          nearest: z.string().nullable().describe('the closest rule, if none matches'),
           grant: z
             .string()
             .nullable()
-            .describe('the line that would grant it; null: it is granted'),
+            .describe('policy line that would grant access; null if already allowed'),
         }),
       action: explainAccess,
     }),
     'who-can': defineCommand({
-      sentence: 'List every user who may do something.',
+      sentence: 'List the users who are allowed to perform an action.',
       examples: ['mokv acl who-can write cfg/a', 'mokv acl who-can admin'],
       exitCodes: [0, 2, 5, 6],
       arguments: accessArguments,
@@ -93,7 +93,7 @@ export const command: GroupDeclaration = {
 interface AccessQuery {
   readonly user: string;
   readonly action: string;
-  /** The key; empty for rights on the cluster. */
+  /** The key, or empty for cluster-wide permissions. */
   readonly object: string;
 }
 
@@ -103,10 +103,10 @@ async function printWhoAmI(run: Run): Promise<void> {
   );
   const { security } = await resolveConnection(run.environment, run.options);
   const credential = tokenId ? 'token' : security.type === 'insecure' ? 'none' : 'certificate';
-  // Scripts read the name from the first line.
+  // When piped, the first line contains only the user name, because scripts parse it.
   const head =
     run.stdout.isTTY && security.type !== 'insecure'
-      ? `${user}, by ${credential} ${tokenId}`.trimEnd()
+      ? `${user}, authenticated by ${credential} ${tokenId}`.trimEnd()
       : user;
   const lines = [head, ...roles.map((role) => `role ${role}`), ...rules];
   await printResult(run, {
@@ -116,8 +116,7 @@ async function printWhoAmI(run: Run): Promise<void> {
 }
 
 /**
- * Throws CONDITION_FAILED when the user may not; PERMISSION_DENIED would mean that the caller may
- * not ask.
+ * Throws CONDITION_FAILED if the user is denied. PERMISSION_DENIED is reserved for a caller who can't run the check.
  */
 async function testAccess(run: Run, user: string, action: string, object = ''): Promise<void> {
   const question = { user, action, object };
@@ -129,7 +128,7 @@ async function testAccess(run: Run, user: string, action: string, object = ''): 
   }
   if (allowed) return;
   throw new MokvError('CONDITION_FAILED', sentence(question, 'may not'), {
-    hint: "'mokv acl explain' with the same words tells why",
+    hint: "run 'mokv acl explain' with the same arguments to see why",
   });
 }
 
@@ -138,7 +137,7 @@ async function explainAccess(run: Run, user: string, action: string, object = ''
   const answer = await withClient(run, ({ access }, call) => access.explain(question, call));
   const { allowed, roles, rules, nearest, grant, grantCommand } = answer;
   const origins = rules.map((_, index) => answer.origins[index] ?? 'file');
-  // In a pipe, a rule of the file stays the line that it is there.
+  // When piped, rules from the policy file are printed verbatim, without their origin.
   const rule = rules.map((line, index) =>
     run.stdout.isTTY || origins[index] !== 'file' ? `${line}  (${origins[index]})` : line,
   );
@@ -164,7 +163,7 @@ async function listWhoCan(run: Run, action: string, object = ''): Promise<void> 
   const { users, origins } = await withClient(run, ({ access }, call) =>
     access.whoCanAndWhy({ action, object }, call),
   );
-  // In a pipe, a line is only a name.
+  // When piped, print only the user names.
   const isTable = (run.options.output ?? (run.stdout.isTTY && 'table')) === 'table';
   await printListing(run, {
     items: users.map((user, index) => ({ user, origin: origins[index] ?? 'file' })),

@@ -19,21 +19,18 @@ import {
   throwFailure,
 } from '../call-nodes.ts';
 
-/** The policy and the model that a node has now. */
+/** A node's current policy and model. */
 export interface NodePolicy extends NodeTarget {
   readonly has: mokv.v1.GetPolicyResponse;
 }
 
-/** The policy that a node should get. */
+/** A policy to be written to a node. */
 export interface PolicyChange extends NodePolicy {
-  /** Without a model, the node keeps its own. */
+  /** If `model` is omitted, the node keeps its current model. */
   readonly wanted: { readonly policy: string; readonly model?: string | undefined };
 }
 
-/**
- * Reads the policy of every node. Rejects unless all nodes answer, or --skip-silent leaves out
- * those that do not.
- */
+/** Reads every node's policy. Rejects if any node is unreachable, unless --skip-silent is set. */
 export async function readPolicies(
   run: Run<{ readonly skipSilent: boolean | undefined }>,
   { cluster, access }: KvClient,
@@ -51,17 +48,17 @@ export async function readPolicies(
   if (silent[0] !== undefined && !run.options.skipSilent) {
     const { id, failure } = silent[0];
     throw new MokvError(failure.code, `${id}: ${failure.message}; nothing was changed`, {
-      hint: 'start the node first, or leave it out with --skip-silent',
+      hint: 'start the node first, or skip it with --skip-silent',
       cause: failure,
     });
   }
   throwFailure(failures.filter((one) => !silent.includes(one)));
-  const notes = silent.map(({ id, failure }) => `${id} is left out: ${failure.message}`);
+  const notes = silent.map(({ id, failure }) => `skipping ${id}: ${failure.message}`);
   await writeLines(run.stderr, notes);
   return answersOf(outcomes).map(({ answer }) => answer);
 }
 
-/** Writes one node after the other, because nodes on one machine may share a file. */
+/** Updates the nodes sequentially, because nodes on the same machine may share a policy file. */
 export async function writeInTurn<Change extends PolicyChange>(
   changes: readonly Change[],
   writeOne: (change: Change) => Promise<NodeReport>,
@@ -72,8 +69,8 @@ export async function writeInTurn<Change extends PolicyChange>(
 }
 
 /**
- * The node refuses when its policy has changed since it was read. If another node has just put the same into a shared
- * file, this writes again, so that the node reads it at once.
+ * Writes a node's policy, failing if it has changed since it was read. If another node has just written the same policy
+ * to a shared file, writes it again so that this node reloads it immediately.
  */
 export async function setAt(
   access: AccessClient,
@@ -91,12 +88,12 @@ export async function setAt(
   return { changed: has.digest !== digest || has.refusal !== '', digest, warnings: first.warnings };
 }
 
-/** A node whose files are unusable differs, even if the rules that it keeps in force do not: it could not start. */
+/** Reports invalid policy files as a difference even if the active rules match, because the node could not restart. */
 export function refusalLines({ refusal }: NodePolicy['has']): string[] {
   return refusal === '' ? [] : [`! ${refusal}`];
 }
 
-/** Shows equal differences only once, with the names of all nodes that have them. */
+/** Formats the diffs, grouping nodes that have the same diff. */
 export function differenceLines(
   differences: readonly { readonly id: string; readonly lines: readonly string[] }[],
 ): string[] {

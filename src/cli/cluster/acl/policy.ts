@@ -30,18 +30,18 @@ import {
 import { syncFlags, syncPolicy } from './sync-policy.ts';
 
 const limits = {
-  /** A node takes no larger message. */
+  /** The largest message that a node accepts. */
   policyBytesMax: 4 * 1024 * 1024 + 64 * 1024,
 } as const;
 
-const fileArgument = argument('<file>', 'the policy; - reads it from stdin');
+const fileArgument = argument('<file>', 'policy file, or - for stdin');
 
-const getFlags = [flag('--node <node>', 'name of the node (by default the one that answers)')];
+const getFlags = [flag('--node <node>', 'node to query (default: the node that responds)')];
 
-const setFlags = [flag('--skip-silent', 'leave out nodes that do not answer; set it there later')];
+const setFlags = [flag('--skip-silent', 'skip unreachable nodes; update them later')];
 
 export const policyCommand: GroupDeclaration = {
-  sentence: 'Show and change the rules; each node has a file of its own.',
+  sentence: 'Manage the policy file on each node.',
   examples: [
     'mokv acl policy get > policy.csv',
     'mokv acl policy diff policy.csv',
@@ -50,8 +50,7 @@ export const policyCommand: GroupDeclaration = {
   ],
   subcommands: {
     get: defineCommand({
-      sentence:
-        'Print the policy of a node as its file has it, or that in force if the file is bad.',
+      sentence: "Print a node's policy file, or its active policy if the file is invalid.",
       examples: ['mokv acl policy get > policy.csv', 'mokv acl policy get --node n2 -j'],
       exitCodes: [0, 2, 3, 5, 6],
       flags: getFlags,
@@ -67,7 +66,7 @@ export const policyCommand: GroupDeclaration = {
       action: printPolicy,
     }),
     set: defineCommand({
-      sentence: 'Write a policy to every node, after every node has accepted it.',
+      sentence: 'Validate a policy on all nodes, then write it to each of them.',
       examples: [
         'mokv acl policy diff policy.csv; mokv acl policy set policy.csv',
         'generate-policy | mokv acl policy set -',
@@ -87,7 +86,7 @@ export const policyCommand: GroupDeclaration = {
       action: setPolicy,
     }),
     validate: defineCommand({
-      sentence: 'Have every node check a policy, and change nothing.',
+      sentence: 'Validate a policy on all nodes without applying it.',
       examples: ['mokv acl policy validate policy.csv'],
       exitCodes: [0, 2, 4, 5, 6],
       arguments: [fileArgument],
@@ -101,7 +100,7 @@ export const policyCommand: GroupDeclaration = {
       action: validatePolicy,
     }),
     diff: defineCommand({
-      sentence: 'Show how a file differs from the policy of each node; exit code 4 when it does.',
+      sentence: "Compare a file with each node's policy; exit 4 if they differ.",
       examples: ['mokv acl policy diff policy.csv', 'mokv acl policy get | mokv acl policy diff -'],
       exitCodes: [0, 2, 4, 5, 6],
       arguments: [fileArgument],
@@ -109,16 +108,14 @@ export const policyCommand: GroupDeclaration = {
         const differing = z.object({
           id: z.string(),
           differs: z.boolean(),
-          lines: z
-            .array(z.string())
-            .describe('- in front of what the node has, + of what the file has'),
+          lines: z.array(z.string()).describe('diff lines: - only on the node, + only in the file'),
         });
         return z.object({ nodes: z.array(differing) });
       },
       action: diffPolicy,
     }),
     sync: defineCommand({
-      sentence: 'Give every node the rules of one, after every node has accepted them.',
+      sentence: "Validate one node's policy on all nodes, then copy it to them.",
       examples: [
         'mokv acl policy sync --dry-run',
         'mokv acl policy sync',
@@ -139,7 +136,7 @@ async function printPolicy(run: Run<typeof getFlags>): Promise<void> {
   const json = `${jsonText({ policy, model, digest, file })}\n`;
   await write(run.stdout, isJson(run.options.output) ? json : policy);
   if (refusal === '' || run.options.quiet) return;
-  const note = `this is the policy in force; when the node last read its files: ${refusal}`;
+  const note = `showing the active policy because the node failed to reload its files: ${refusal}`;
   await writeLines(run.stderr, [note]);
 }
 
@@ -153,8 +150,8 @@ async function validatePolicy(run: Run, file: string): Promise<void> {
 }
 
 /**
- * Writes nothing before every node has reported its policy and accepted the new one. A node refuses
- * the change when somebody else has changed its policy in between.
+ * Writes nothing until every node has returned its current policy and validated the new one. A node rejects the write
+ * if its policy was modified in the meantime.
  */
 async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void> {
   const policy = await policyIn(run, file);
@@ -175,10 +172,7 @@ async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void>
   await printOutcomes(run, outcomes);
 }
 
-/**
- * Throws UNAVAILABLE when a node does not answer, and CONDITION_FAILED when a policy differs from
- * the file.
- */
+/** Throws UNAVAILABLE if a node is unreachable, and CONDITION_FAILED if a policy differs from the file. */
 async function diffPolicy(run: Run, file: string): Promise<void> {
   const wanted = await policyIn(run, file);
   const outcomes = await askEveryNode(run, ({ access }, call) => access.getPolicy(call));
@@ -192,7 +186,7 @@ async function diffPolicy(run: Run, file: string): Promise<void> {
   const differing = nodes.filter(({ differs }) => differs).map(({ id }) => id);
   if (differing.length === 0) return;
   throw new MokvError('CONDITION_FAILED', `${file} differs from ${differing.join(', ')}`, {
-    hint: `'mokv acl policy set ${file}' would put it there`,
+    hint: `run 'mokv acl policy set ${file}' to apply it`,
   });
 }
 
@@ -202,9 +196,9 @@ async function policyIn(context: CommandContext, file: string): Promise<string> 
   if (sizeBytes <= limits.policyBytesMax) return policy;
   throw new MokvError(
     'RESOURCE_EXHAUSTED',
-    `the policy has ${sizeBytes} bytes, more than a call carries`,
+    `the policy is too large for one request (${sizeBytes} bytes)`,
     {
-      hint: 'copy it to the policy file of each node',
+      hint: "copy it directly to each node's policy file",
     },
   );
 }
@@ -215,12 +209,12 @@ function digestSchema({ z }: SchemaParts) {
 
 function syncSchema({ z, nodesSchemas }: SchemaParts) {
   return nodesSchemas({
-    from: z.string().optional().describe('whose rules they are'),
+    from: z.string().optional().describe('the source node'),
     changed: z.boolean().optional(),
     lines: z
       .array(z.string())
       .optional()
-      .describe('- in front of what the node loses, + of what it gets; none when it has the same'),
+      .describe('diff lines: - removed from the node, + added; empty if the rules already match'),
     dry_run: z.literal(true).optional(),
   });
 }

@@ -20,21 +20,24 @@ import {
 } from './node-policies.ts';
 
 export const syncFlags = [
-  flag('--from <node>', 'whose rules are right (by default it offers those of most nodes)'),
-  flag('--dry-run', 'only show what the others would lose and get'),
-  flag('--skip-silent', 'leave out nodes that do not answer; run it again later'),
+  flag(
+    '--from <node>',
+    "node to copy the rules from (default: prompt to use the majority's rules)",
+  ),
+  flag('--dry-run', 'show the changes without applying them'),
+  flag('--skip-silent', 'skip unreachable nodes; sync again later'),
   ...confirmFlags,
 ];
 
 /**
- * Copies the rules of one node to all nodes with different ones. Without --from it proposes the
- * rules of the majority and asks, because these may be the wrong ones.
+ * Copies one node's rules to every node whose rules differ. Without --from, proposes the majority's rules and prompts
+ * for confirmation, because the majority may be wrong.
  */
 export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
   const { options } = run;
   const { from, dryRun = false } = options;
   const isGuess = from === undefined && !dryRun;
-  if (isGuess) requireAnswer(run, 'taking the policy that most nodes have');
+  if (isGuess) requireAnswer(run, "using the majority's policy");
   const { source, steps } = await withClient(run, (client, call) => planOf(run, client, call));
   const preview = differenceLines(steps);
   if (dryRun && !isJson(options.output)) {
@@ -45,9 +48,9 @@ export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
   if (isGuess && !options.yes && differing.length > 0) {
     await writeLines(run.stderr, preview);
     const names = differing.map(({ id }) => id).join(', ');
-    await confirm(run, `Put the policy of ${source} on ${names}?`);
+    await confirm(run, `Copy the policy from ${source} to ${names}?`);
   }
-  // This has a deadline of its own, because the user may have thought about the question for long.
+  // Start a new deadline, because the user may have spent a long time at the prompt.
   const outcomes = await withClient(run, ({ access }, call) =>
     writeInTurn(steps, async (step) => {
       const changed = differs(step) && !dryRun;
@@ -61,9 +64,9 @@ export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
   await printOutcomes(run, outcomes);
 }
 
-/** What the command does on one node. */
+/** The planned change for one node. */
 interface Step extends PolicyChange {
-  /** The lines that the node loses and gets. Empty: its rules already mean the same. */
+  /** The diff to apply. Empty if the node's rules are already equivalent. */
   readonly lines: readonly string[];
 }
 
@@ -89,9 +92,9 @@ async function planOf(
   if (old !== undefined) {
     throw new MokvError(
       'UNIMPLEMENTED',
-      `${old.id} has another model, and its program takes none`,
+      `${old.id} has a different model, and its version does not support updating the model remotely`,
       {
-        hint: `copy the model file of ${source.id} there, or start the newer release on it first`,
+        hint: `copy the model file from ${source.id} to that node, or upgrade the node first`,
       },
     );
   }
@@ -113,8 +116,8 @@ async function sourceOf(
     await writeLines(stderr, differenceLines(steps));
   }
   const ids = groups.map((group) => group.ids.join(', ')).join(' and ');
-  throw new MokvError('USAGE', `most nodes have no rules in common: ${ids} differ`, {
-    hint: "name the node that is right: 'mokv acl policy sync --from NODE'",
+  throw new MokvError('USAGE', `no policy is shared by a majority of nodes: ${ids} differ`, {
+    hint: "choose the source node: 'mokv acl policy sync --from NODE'",
   });
 }
 
@@ -140,10 +143,10 @@ function meaningOf({ policy, model }: NodePolicy['has']): string {
   return `${rulesIn(model)}\n\n${rulesIn(policy)}`;
 }
 
-/** The rules of a file, sorted and without comments, blanks and duplicates. */
+/** Normalizes a file's rules: sorts them and removes comments, whitespace and duplicates. */
 function rulesIn(text: string): string {
   const lines = text.split('\n').map((line) => line.replace(/^\s*[#;].*/, '').trim());
-  // Inside quotes, a blank after a comma is part of a key.
+  // Leave lines with quotes alone, because a space after a comma may be part of a key.
   const bare = lines.map((line) => (line.includes('"') ? line : line.replace(/\s*,\s*/g, ',')));
   return [...new Set(bare)].filter(Boolean).sort().join('\n');
 }
