@@ -5,7 +5,7 @@ import { type Line, plain } from './styled-text.ts';
 
 const noAuthor = 'no author: written by an older release, or copied from etcd';
 
-/** When a change was made, by whom and why. The name of the user is not escaped yet. */
+/** Formats a change's time, user and note. The caller must escape the user name. */
 export function authorLine(author: Author | undefined): Line {
   if (author === undefined) return plain(noAuthor, 'dim');
   const { user, timeMs, note } = author;

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 
-/** Control characters and characters that reorder text. A terminal interprets them. */
+/** Control and bidirectional formatting characters, which a terminal would interpret. */
 const dangerous = /[\p{Cc}\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 
-/** Escapes a value for a terminal. Line ends and tabs stay; bytes that are not UTF-8 become \xNN. */
+/** Escapes a value for a terminal. Newlines and tabs are preserved, and non-UTF-8 bytes become \xNN. */
 export function escapeBytes(bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const text = isUtf8(buffer)

@@ -2,7 +2,7 @@ import { printable, shortenMiddle } from './terminal-text.ts';
 
 const limits = { labelColumns: 32 } as const;
 
-/** The current folder as a prompt shows it. */
+/** Formats the current folder for a prompt. */
 export function folderLabel(folder: string): string {
   return shortenMiddle(printable(folder, 'unicode'), limits.labelColumns, 'unicode');
 }

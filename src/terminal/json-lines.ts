@@ -4,7 +4,7 @@ import type { Line, Span, Tone } from './styled-text.ts';
 import { widthOf } from './terminal-text.ts';
 
 const limits = {
-  /** A longer line is hard to read also where it fits. */
+  /** Longer lines are hard to read even on a wide terminal. */
   lineCells: 80,
   indentCells: 40,
 } as const;
@@ -35,7 +35,7 @@ export function isJsonHead(text: string): boolean {
 }
 
 /**
- * Formats JSON, or its head. Only white space changes: to parse and print the value would round
+ * Pretty-prints JSON, which may be truncated. Only whitespace changes, because parsing and reserializing would round
  * large numbers.
  */
 export function jsonLines(json: string, width: number): readonly Line[] {
@@ -58,13 +58,16 @@ export function jsonLines(json: string, width: number): readonly Line[] {
   return lines;
 }
 
-/** Colours a piece of JSON as it stands. */
+/** Highlights a JSON fragment without reformatting it. */
 export function jsonSpans(json: string): Line {
   const tokens = tokensOf(json, /./gs);
   return tokens.map((text, at) => ({ text, tone: toneAt(tokens, at) }));
 }
 
-/** A line takes a name, its value and a comma, or ends after the bracket of a value that is too long. */
+/**
+ * Finds the end of a line, which holds a field name, its value and a comma. If the value is too long, the line ends
+ * after its opening bracket.
+ */
 function lineEnd(tokens: readonly string[], start: number, cells: number): number {
   const value = tokens[start + 1] === ':' ? start + 2 : start;
   const after = (at: number): number =>
@@ -74,7 +77,7 @@ function lineEnd(tokens: readonly string[], start: number, cells: number): numbe
   return after(closerWithin(tokens, start, cells) ?? value);
 }
 
-/** The place of the bracket that closes the first one, if all up to there fits. */
+/** Returns the index of the matching closing bracket, if everything up to it fits in `cells`. */
 function closerWithin(tokens: readonly string[], start: number, cells: number): number | undefined {
   let left = cells;
   let depth = 0;
@@ -83,7 +86,7 @@ function closerWithin(tokens: readonly string[], start: number, cells: number): 
     left -= text.length > left ? text.length : widthOf(text);
     left -= Number(at > start && hasBlankBefore(tokens, at));
     depth += Number(opens(text)) - Number(closes(text));
-    // The last of a list leaves room for a comma, too, so that it looks like the others.
+    // Reserve a comma's width for the last element too, so that it wraps like its siblings.
     if (closes(text) && depth === 0) return left >= Number(start > 0) ? at : undefined;
   }
   return undefined;

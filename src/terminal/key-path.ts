@@ -1,15 +1,15 @@
-// Paths name keys relative to the current folder of the REPL. A folder is a prefix that ends in `/`; the root is ''.
+// Paths refer to keys relative to the REPL's current folder. A folder is a prefix that ends in `/`, and the root is ''.
 
-/** The key that a path names is `base + rest`. */
+/** A parsed path. The full key is `base + rest`. */
 interface SplitPath {
   readonly base: string;
-  /** The end of the path, which is literal: `a/../b` and `http://host` are valid keys. */
+  /** The remainder of the path, taken literally: `a/../b` and `http://host` are valid keys. */
   readonly rest: string;
 }
 
 /**
- * A path may start with `~/` for the root, with any number of `../`, or with `./`. One that starts with `/` is a full
- * key, as is common in etcd, so it names the same key in every folder.
+ * A path may start with `~/` for the root, any number of `../`, or `./`. A leading `/`, common in etcd keys, denotes a
+ * full key regardless of the current folder.
  */
 export function splitPath(folder: string, path: string): SplitPath {
   if (path.startsWith('/')) return { base: '', rest: path };
@@ -25,13 +25,13 @@ export function resolvePath(folder: string, path: string): string {
   return base + rest;
 }
 
-/** Whether a path starts with the top level of the folder, as a full key from a listing or a hint does. */
+/** Whether a path starts with the current folder's first segment, like a full key copied from a listing or hint. */
 export function looksLikeFullKey(folder: string, path: string): boolean {
   const top = folder.slice(0, folder.indexOf('/') + 1);
   return top.length > 1 && path.startsWith(top) && !/^(~|\.\.?)\/$/.test(top);
 }
 
-/** The path that names a key from this folder. It never starts with `-`, which would make it a flag. */
+/** Returns the path from `folder` to `key`. The result never starts with `-`, which would be parsed as a flag. */
 export function pathTo(folder: string, key: string): string {
   if (!key.startsWith(folder)) return key.startsWith('/') ? key : `~/${key}`;
   const name = key.slice(folder.length);
@@ -39,12 +39,12 @@ export function pathTo(folder: string, key: string): string {
   return isPlain && resolvePath(folder, name) === key ? name : `./${name}`;
 }
 
-/** The folder with this name. */
+/** Converts a name to a folder prefix by adding a trailing slash if needed. */
 export function asFolder(name: string): string {
   return name === '' || name.endsWith('/') ? name : `${name}/`;
 }
 
-/** Whether a path names the same key in every folder. */
+/** Whether a path resolves to the same key from every folder. */
 export function isAbsolutePath(path: string): boolean {
   return /^(\/|~(\/|$))/.test(path);
 }

@@ -5,7 +5,7 @@ const limits = {
   shownChars: 400,
 } as const;
 
-/** Input of a terminal: keys, or pasted text as a whole. */
+/** Terminal input: keystrokes or one complete paste. */
 export type TypedInput =
   | { readonly type: 'keys'; readonly text: string }
   | { readonly type: 'paste'; readonly text: string };
@@ -16,12 +16,12 @@ export const bracketedPaste = { on: '\x1b[?2004h', off: '\x1b[?2004l' } as const
 const start = '\x1b[200~';
 const end = '\x1b[201~';
 
-/** Separates pasted text from keys (bracketed paste of xterm, DEC mode 2004). */
+/** Separates pasted text from keystrokes using xterm bracketed paste (DEC mode 2004). */
 export class PasteFilter {
   #isPasting = false;
   #rest = '';
 
-  /** Joins marks that arrive in pieces. Pasted text is returned as a whole when it ends. */
+  /** Handles paste markers split across chunks. Pasted text is returned only once it is complete. */
   push(text: string): TypedInput[] {
     const inputs: TypedInput[] = [];
     let rest = this.#rest + text;
@@ -45,8 +45,8 @@ export class PasteFilter {
 }
 
 /**
- * How many characters at the end may belong to a mark. Escape alone, or with one more key, counts
- * as a key.
+ * Counts the trailing characters that may start a paste marker. Escape alone, or followed by one character, is treated
+ * as a keystroke.
  */
 function partialMark(text: string): number {
   for (let length = Math.min(start.length - 1, text.length); length > 2; length -= 1) {
@@ -55,11 +55,11 @@ function partialMark(text: string): number {
   return 0;
 }
 
-/** Text that was pasted into the current line. It does not run before Enter. */
+/** Stores text pasted into the current line. Nothing runs until the user presses Enter. */
 export class PastedText {
   readonly #texts = new Map<string, string>();
 
-  /** The text to show in the line: the pasted text, its lines joined into one, or a name for it. */
+  /** Returns the text to insert: the paste itself, its lines joined into one, or a placeholder. */
   shown(text: string): string {
     const lines = text.replace(/\r\n?/g, '\n').replace(/\n+$/, '');
     if (!lines.includes('\n')) return printable(lines);
@@ -73,7 +73,7 @@ export class PastedText {
     return name;
   }
 
-  /** Replaces the names in a line by the pasted texts, and forgets the texts. */
+  /** Replaces the placeholders in a line with the pasted text, then clears the stored pastes. */
   expand(line: string): string {
     let expanded = line;
     for (const [name, text] of this.#texts) expanded = expanded.replace(name, () => text);
@@ -82,7 +82,7 @@ export class PastedText {
   }
 }
 
-/** Removes control characters, which would move the cursor of the line editor. */
+/** Removes control characters, which would move the line editor's cursor. */
 function printable(text: string): string {
   return text.replaceAll('\t', ' ').replace(/\p{Cc}/gu, '');
 }

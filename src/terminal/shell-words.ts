@@ -2,10 +2,10 @@ import { MokvError } from '../shared/errors.ts';
 import { isJson } from '../shared/formats/json.ts';
 import { limits } from '../shared/keys/size-limits.ts';
 
-/** A typed word: its value, and its place in the text. */
+/** A parsed word and its offsets in the input. */
 interface Word {
   readonly value: string;
-  /** Only if the word has quoted shell characters: the value with `_` in their place. */
+  /** The value with quoted shell metacharacters replaced by `_`. Set only if there are any. */
   readonly masked?: string;
   readonly start: number;
   readonly end: number;
@@ -14,14 +14,13 @@ interface Word {
 export interface SplitText {
   /** The words of each command. Only the last command may be empty. */
   readonly commands: readonly (readonly Word[])[];
-  /** The quote or backslash that is open at the end, so that the next line continues it. */
+  /** The unterminated quote or trailing backslash, if the input continues on the next line. */
   readonly open: '"' | "'" | '\\' | undefined;
 }
 
 /**
- * Splits text into commands and words as a shell does. `;` and line ends separate commands, `#`
- * starts a comment, '...' is literal, \x is the character x, and in "..." \n, \r and \t are control
- * characters.
+ * Splits text into commands and words like a shell. `;` and newlines separate commands, `#` starts a comment, '...' is
+ * literal, \x escapes x, and "..." supports \n, \r and \t.
  */
 export function splitText(text: string): SplitText {
   const commands: Word[][] = [[]];
@@ -35,7 +34,7 @@ export function splitText(text: string): SplitText {
     }
     words += 1;
     if (words > limits.recordPartsMax)
-      throw new MokvError('USAGE', `a line has more than ${limits.recordPartsMax} words`);
+      throw new MokvError('USAGE', `line too long: more than ${limits.recordPartsMax} words`);
     const { open, ...word } = readWord(text, at);
     commands.at(-1)?.push(word);
     if (open !== undefined) return { commands, open };
@@ -45,8 +44,8 @@ export function splitText(text: string): SplitText {
 }
 
 /**
- * Splits what a person has typed. A lone, unquoted `|` ends the commands, and `pipe` is the text after it, for /bin/sh
- * to read. Scripts have no pipes.
+ * Splits interactive input. A lone, unquoted `|` ends the commands, and the text after it is returned as `pipe` for
+ * /bin/sh. Scripts do not support pipes.
  */
 export function splitTyped(text: string): SplitText & { readonly pipe?: string } {
   const whole = splitText(text);
@@ -56,12 +55,12 @@ export function splitTyped(text: string): SplitText & { readonly pipe?: string }
     : { ...splitText(text.slice(0, bar.start)), pipe: text.slice(bar.end).trim() };
 }
 
-/** Skips blanks, comments, and line ends after a backslash. */
+/** Skips whitespace, comments and line continuations. */
 function skipBlanks(text: string, from: number): number {
   return endOfRun(/(?:[^\S\n]+|\\\n|#[^\n]*)*/y, text, from);
 }
 
-/** The offset after what a sticky pattern matches at `from`. */
+/** Returns the end offset of a sticky pattern's match at `from`. */
 function endOfRun(pattern: RegExp, text: string, from: number): number {
   pattern.lastIndex = from;
   return from + (pattern.exec(text)?.[0].length ?? 0);
@@ -152,12 +151,12 @@ export function hasBareJson(text: string, commands: SplitText['commands']): bool
     .some((typed) => /^[[{].*"/.test(typed) && isJson(typed));
 }
 
-/** The words with only those shell characters that were not quoted. */
+/** Returns the words with quoted shell metacharacters masked, so that only unquoted ones remain. */
 export function maskedWordsOf(commands: SplitText['commands']): string[][] {
   return commands.map((words) => words.map(({ value, masked = value }) => masked));
 }
 
-/** The words of a command without the count and the `mokv` before it. */
+/** Strips a leading repeat count and `mokv` from a command. */
 export function withoutRepeat(words: readonly string[]): readonly string[] {
   return /^(?:[1-9]\d*|mokv)$/.test(words[0] ?? '') ? withoutRepeat(words.slice(1)) : words;
 }
@@ -178,7 +177,10 @@ export function joinCommands(commands: readonly (readonly string[])[]): string {
   return commands.map((words) => words.map(quoteWord).join(' ')).join('; ');
 }
 
-/** Joins typed lines into one. Operators and JSON stay unquoted, so that the result is rejected if the lines would be. */
+/**
+ * Joins multiline input into one line. Operators and JSON stay unquoted, so that input that was invalid is still
+ * rejected.
+ */
 export function joinLines(text: string): string {
   const retype = ({ value, masked = value, start, end }: Word): string => {
     const typed = text.slice(start, end);

@@ -1,17 +1,17 @@
-/** The meaning of a span. Symbols or words say the same where there are no colours. */
+/** A span's semantic style. Symbols or words convey the same information when color is unavailable. */
 export type Tone = keyof typeof styles;
 
-/** A piece of a line in one tone. */
+/** A run of text with a single style. */
 export interface Span {
   readonly text: string;
   readonly tone: Tone;
-  /** Marks the indentation, possibly empty, with which a wrapped line continues. */
+  /** Marks the (possibly empty) indentation at the start of a wrapped line's continuation. */
   readonly isContinuation?: true;
 }
 
 export type Line = readonly Span[];
 
-/** The names are those of the properties of Ink's `Text`. */
+/** Field names match the props of Ink's `Text`. */
 export interface Style {
   readonly color?: 'red' | 'green' | 'magenta' | 'cyan';
   readonly bold?: boolean;
@@ -20,7 +20,7 @@ export interface Style {
   readonly inverse?: boolean;
 }
 
-/** The colours are readable on light and dark backgrounds, which yellow and blue are not. */
+/** Avoids yellow and blue, which are not readable on both light and dark backgrounds. */
 export const styles = {
   normal: {},
   dim: { dimColor: true },
@@ -29,16 +29,16 @@ export const styles = {
   warning: { color: 'magenta' },
   bad: { color: 'red', bold: true },
   leader: { color: 'cyan', bold: true },
-  // The parts of a value: the name of a field, a string, and a number, boolean or null.
+  // Syntax highlighting: field names, strings, and literals (numbers, booleans and null).
   name: { color: 'cyan' },
   string: { color: 'green' },
   literal: { color: 'magenta' },
-  // A search match, and the current match or the cursor within a text.
+  // `match` is a search match. `current` is the selected match or the text cursor.
   match: { color: 'magenta', bold: true, underline: true },
   current: { color: 'magenta', bold: true, inverse: true },
 } as const satisfies Record<string, Style>;
 
-/** A line in one tone. */
+/** Creates a line with a single style. */
 export function plain(text: string, tone: Tone = 'normal'): Line {
   return [{ text, tone }];
 }

@@ -4,18 +4,18 @@ import { escapeLine } from './escape-control.ts';
 /** The characters that a terminal can show. */
 export type Charset = 'unicode' | 'ascii';
 
-/** Joiners, selectors and line ends. Terminals disagree on the width of text that has them. */
+/** Characters whose width varies between terminals, such as joiners, variation selectors and line separators. */
 const variableWidth =
   /[\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cs}\p{Cn}]|\p{Variation_Selector}|\p{Emoji_Modifier}/gu;
 const beyondAscii = /[^\x20-\x7e]/gu;
 
-/** Escapes text, so that a terminal shows it on one line and as wide as `widthOf` says. */
+/** Escapes text so that it renders on one line, at the width reported by `widthOf`. */
 export function printable(text: string, charset: Charset): string {
   const pattern = charset === 'ascii' ? beyondAscii : variableWidth;
   return escapeLine(text).replace(pattern, escaped);
 }
 
-/** Like `printable`, for text that the user typed or pasted, where line ends and tabs are ordinary. */
+/** Like `printable`, but shows newlines and tabs as readable symbols. For typed or pasted input. */
 export function printableInput(text: string, charset: Charset): string {
   const [lineEnd, tab] = charset === 'ascii' ? ['\\n', '\\t'] : ['↵', '⇥'];
   return printable(text.replaceAll('\n', lineEnd).replaceAll('\t', tab), charset);
@@ -26,7 +26,7 @@ export function widthOf(text: string): number {
   return isAscii(text) ? text.length : stringWidth(text);
 }
 
-/** Cuts text off after `width` cells, with an ellipsis at its end. */
+/** Truncates text to `width` cells, ending with an ellipsis. */
 export function clip(text: string, width: number, charset: Charset): string {
   if (width <= 0) return '';
   if (widthOf(text) <= width) return text;
@@ -34,7 +34,7 @@ export function clip(text: string, width: number, charset: Charset): string {
   return `${headOf(text, width - 1)}${ellipsis}`;
 }
 
-/** Shortens text with an ellipsis in its middle, for names that differ at either end. */
+/** Truncates text in the middle, for names that may differ at either end. */
 export function shortenMiddle(text: string, width: number, charset: Charset): string {
   if (widthOf(text) <= width) return text;
   const head = clip(text, Math.ceil(width / 2), charset);
@@ -46,7 +46,7 @@ export function shortenMiddle(text: string, width: number, charset: Charset): st
   return head + tail;
 }
 
-/** The common beginning of the strings. It never ends within a character. */
+/** Returns the longest common prefix, without splitting a character. */
 export function commonStart([first = '', ...others]: readonly string[]): string {
   let start = '';
   for (const character of first) {
@@ -56,7 +56,7 @@ export function commonStart([first = '', ...others]: readonly string[]): string 
   return start;
 }
 
-/** Cuts or fills text to exactly `width` cells. */
+/** Truncates or pads text to exactly `width` cells. */
 export function padTo(
   text: string,
   width: number,
@@ -68,14 +68,15 @@ export function padTo(
   return align === 'left' ? `${clipped}${blanks}` : `${blanks}${clipped}`;
 }
 
-/** Breaks escaped text into lines of at most `width` cells, after a blank where one is near. */
+/** Wraps escaped text at `width` cells, breaking after a nearby space where possible. */
 export function wrapLine(text: string, width: number): readonly string[] {
-  // A wide character must fit.
+  // Wrapping needs two cells to fit a double-width character.
   if (width < 2) return [clip(text, width, 'ascii')];
   const lines: string[] = [];
   let rest = text;
   for (;;) {
-    // The segmenter is slow on long text. Only a heap of accents has more code units for a cell.
+    // Limit the input, because the segmenter is slow on long text. Only stacked combining marks exceed 32 code units
+    // per cell.
     const near = rest.slice(0, 32 * width);
     const head = headOf(near, width) || near.slice(0, 1);
     if (head.length === rest.length) return [...lines, rest];
@@ -86,7 +87,7 @@ export function wrapLine(text: string, width: number): readonly string[] {
   }
 }
 
-/** Puts blanks in place of tabs, up to the next multiple of 8 cells. */
+/** Expands tabs to spaces, with tab stops every 8 cells. */
 export function expandTabs(text: string): string {
   const cells = text.split('\t');
   const last = cells.pop();

@@ -7,10 +7,13 @@ export interface Stretch {
   readonly end: number;
 }
 
-/** A match has one piece for each line that it wraps onto. */
+/** A search match, with one range for each wrapped line that it spans. */
 export type Match = readonly (Stretch & { readonly line: number })[];
 
-/** Finds text in any case among escaped lines. With `wildcards`, `*` is any text and `?` any character. */
+/**
+ * Builds a case-insensitive pattern for searching escaped lines. With `wildcards`, `*` matches any text and `?` any
+ * character.
+ */
 export function searchPattern(
   text: string,
   charset: Charset,
@@ -18,13 +21,13 @@ export function searchPattern(
 ): RegExp | undefined {
   const literal = (part: string): string =>
     printable(part, charset).replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-  // Only the text after the last `*` is marked, because `.*` would backtrack for long on a long name.
+  // Highlight only the text after the last `*`, because `.*` would backtrack heavily on long names.
   const last = text.split('*').findLast((part) => part !== '') ?? '';
   const source = syntax === 'literal' ? literal(text) : last.split('?').map(literal).join('.');
   return source === '' ? undefined : new RegExp(source, 'giu');
 }
 
-/** All matches in reading order, including those that wrapping has split. */
+/** Finds all matches in reading order, including matches split across wrapped lines. */
 export function findMatches(lines: readonly Line[], pattern: RegExp | undefined): readonly Match[] {
   if (pattern === undefined) return [];
   let text = '';
@@ -47,7 +50,7 @@ export function findMatches(lines: readonly Line[], pattern: RegExp | undefined)
   });
 }
 
-/** Gives the stretches of a line another tone. They must be in order and must not overlap. */
+/** Highlights ranges of a line. The ranges must be sorted and must not overlap. */
 export function highlight(
   line: Line,
   stretches: readonly (Stretch & { readonly tone?: Tone })[],
@@ -61,7 +64,7 @@ export function highlight(
   return [...marked, ...sliceLine(line, stretches.at(-1)?.end ?? 0)];
 }
 
-/** Highlights the matches in the lines, and the one at the index `current` differently. */
+/** Highlights all matches, with a distinct style for the match at index `current`. */
 export function highlightMatches(
   lines: readonly Line[],
   matches: readonly Match[],
@@ -74,7 +77,7 @@ export function highlightMatches(
   return lines.map((line, at) => highlight(line, byLine.get(at) ?? []));
 }
 
-/** Shortens text to `width` cells around a stretch, which stays whole if it fits. */
+/** Truncates text to `width` cells around a range, keeping the range intact if it fits. */
 export function clipAround(
   text: string,
   { start, end }: Stretch,

@@ -8,7 +8,7 @@ import { yamlLines } from './yaml-lines.ts';
 
 type ShownFormat = 'json' | 'yaml' | 'text' | 'hex';
 
-/** A value in escaped lines of at most `width` cells. */
+/** Renders a value as escaped lines of at most `width` cells. */
 export function valueLines(
   value: ValuePreview,
   format: ValueFormat,
@@ -31,7 +31,7 @@ export function wrapSpans(
   return wrapped(escaped(line, charset), width);
 }
 
-/** What `auto` means for a value. */
+/** Resolves the `auto` format by inspecting the value. */
 export function formatOf(value: ValuePreview, format: ValueFormat): ShownFormat {
   if (format !== 'auto') return format;
   const text = decodedText(value);
@@ -67,7 +67,7 @@ function asYaml(value: ValuePreview, text: string): readonly Line[] | undefined 
   const texts = splitLines(text);
   const lines = yamlLines(texts);
   if (lines !== undefined || !isCut(value)) return lines;
-  // The head may end within the name of a field.
+  // A truncated value may end in the middle of a field name, so retry without the last line.
   return yamlLines(texts.slice(0, -1))?.concat([plain(texts.at(-1) ?? '')]);
 }
 
@@ -75,7 +75,7 @@ function splitLines(text: string): readonly string[] {
   return text.replace(/\r?\n$/, '').split(/\r?\n/);
 }
 
-/** Offset, bytes and their characters as `xxd` has them: 16 bytes take 63 cells, and 8 take 35. */
+/** Renders an `xxd`-style hex dump. A row of 16 bytes needs 63 cells, and a row of 8 needs 35. */
 function hexLines(head: Uint8Array, width: number): readonly Line[] {
   const bytes = Buffer.from(head);
   const digits = Math.max((bytes.length - 1).toString(16).length, 4);
@@ -93,7 +93,7 @@ function hexLines(head: Uint8Array, width: number): readonly Line[] {
   return lines.length === 0 ? [plain('')] : lines;
 }
 
-/** Also joins neighbours of one tone, which leaves less to draw. */
+/** Escapes a line and merges adjacent spans with the same style to reduce rendering work. */
 function escaped(line: Line, charset: Charset): Line {
   const spans: Span[] = [];
   for (const { text, tone } of line) {
@@ -105,7 +105,7 @@ function escaped(line: Line, charset: Charset): Line {
   return spans;
 }
 
-/** The rest of a line keeps its indentation, so that the structure stays visible. */
+/** Wraps a line, indenting its continuations to keep the structure visible. */
 function wrapped(line: Line, width: number): readonly Line[] {
   const text = textOf(line);
   if (width < 4) return wrapLine(text, width).map((part) => plain(part));

@@ -8,10 +8,10 @@ import type { Pipe } from './pipe.ts';
 
 type Streams = Pick<CommandContext, 'stdout' | 'stderr'>;
 
-/** The bytes that end a record: the line end, and NUL under -0. */
+/** Record terminators: newline, and NUL with -0. */
 const recordEnds: readonly (number | undefined)[] = [0x0a, 0];
 
-/** Where the commands of a shell print: into the program after a `|`, into the file of `.output`, or on the screen. */
+/** Routes REPL command output to the program after a `|`, the `.output` file, or the screen. */
 export class ShellOutput {
   readonly #stderr: OutputStream;
   readonly #screen: SeparatedOutput;
@@ -31,7 +31,7 @@ export class ShellOutput {
     return this.#pipe;
   }
 
-  /** Whether the stdout of the shell takes no more. */
+  /** Whether the REPL's stdout is no longer writable. */
   get isClosed(): boolean {
     return this.#screen.failure !== undefined;
   }
@@ -40,12 +40,12 @@ export class ShellOutput {
     return ((this.#pipe ?? this.#file)?.output ?? this.#screen).forCommand(signal, isRaw);
   }
 
-  /** Ends the line of a value on the screen that has no line end. */
+  /** Prints a newline if the last value on the screen did not end with one. */
   endLine(): Promise<void> {
     return this.#screen.endLine();
   }
 
-  /** Sends what `work` prints into the pipe. */
+  /** Redirects output to the pipe while `work` runs. */
   async into(pipe: Pipe, work: () => Promise<number>): Promise<number> {
     const output = new SeparatedOutput({ stdout: pipe.input, stderr: this.#stderr });
     this.#pipe = { ...pipe, output };
@@ -58,7 +58,7 @@ export class ShellOutput {
 
   /** Creates a file that only its owner can read, because values may be secret. An existing file keeps its mode. */
   async openFile(path: string): Promise<void> {
-    // Without a buffer, the command whose output does not fit is the one that fails.
+    // Unbuffered, so that a write error is reported for the command that caused it.
     const stdout = createWriteStream(path, { mode: 0o600, highWaterMark: 0 });
     await once(stdout, 'open').catch(failedTo('write', path));
     this.closeFile();
@@ -71,7 +71,7 @@ export class ShellOutput {
     this.#file = undefined;
   }
 
-  /** If the file takes no more, closes it and throws why. */
+  /** If a write to the output file failed, closes the file and throws the error. */
   dropFailedFile(): void {
     const file = this.#file;
     if (file?.output.failure === undefined) return;
@@ -81,14 +81,14 @@ export class ShellOutput {
 }
 
 /**
- * Keeps the outputs of commands apart. A value has no line end of its own, so one is written when something else
- * follows. The last value of all stays byte for byte what it is, and so does raw output.
+ * Separates the output of consecutive commands. Values have no trailing newline, so a newline is inserted when more
+ * output follows. The final value and raw output are left unchanged.
  */
 class SeparatedOutput {
   readonly #streams: Streams;
-  /** Whether messages appear among the data, as on a terminal and under `2>&1`. */
+  /** Whether stderr is interleaved with stdout, as on a terminal or with `2>&1`. */
   readonly #isMixed: boolean;
-  /** The stream of the command whose last line has no end. */
+  /** The stream of the command whose last line has no trailing newline. */
   #unfinished: OutputStream | undefined;
   #isUnfinishedRaw = false;
   readonly #failed = new AbortController();
@@ -99,12 +99,12 @@ class SeparatedOutput {
     this.#isMixed = stdout.isTTY === true || (fileOf(stdout) ?? 1) === (fileOf(stderr) ?? 2);
   }
 
-  /** Why stdout takes no more; undefined while it does. */
+  /** The error that made stdout unwritable, if any. */
   get failure(): unknown {
     return this.#failed.signal.reason;
   }
 
-  /** The streams of one command, and a signal that also stops it when stdout takes no more. */
+  /** Returns the streams for one command, and a signal that also aborts if a write to stdout fails. */
   forCommand(
     signal: AbortSignal,
     isRaw: boolean,
@@ -120,7 +120,7 @@ class SeparatedOutput {
       if (this.#isMixed) await this.endLine();
       await writeRaw(stderr, chunk);
     });
-    // A script has one signal, which would keep a record of each signal that is made from it.
+    // Reuse the combined signal: a script shares one signal, which tracks every signal derived from it.
     if (this.#joined?.[0] !== signal) {
       this.#joined = [signal, AbortSignal.any([signal, this.#failed.signal])];
     }
@@ -149,7 +149,7 @@ class SeparatedOutput {
   }
 }
 
-/** Keeps the output of a command until the previous commands have printed theirs. */
+/** Buffers a command's output until earlier commands have finished printing. */
 export class HeldOutput {
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
@@ -165,7 +165,9 @@ export class HeldOutput {
   }
 }
 
-/** A stream that looks to a command like `target`. It has no buffer, so a write that is awaited has arrived. */
+/**
+ * Creates a stream with the same TTY properties as `target`. It is unbuffered, so awaiting a write waits for delivery.
+ */
 function streamLike(target: OutputStream, take: (chunk: Buffer) => Promise<void>): OutputStream {
   const stream = new Writable({
     highWaterMark: 0,
@@ -175,7 +177,7 @@ function streamLike(target: OutputStream, take: (chunk: Buffer) => Promise<void>
   return Object.assign(stream, { isTTY, columns });
 }
 
-/** Names the file or pipe that a stream of the process writes to. */
+/** Identifies the file or pipe behind a stream by device and inode. */
 function fileOf(stream: OutputStream): string | undefined {
   if (!('fd' in stream) || typeof stream.fd !== 'number') return undefined;
   const { dev, ino } = fstatSync(stream.fd);

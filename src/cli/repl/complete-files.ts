@@ -3,11 +3,11 @@ import { escapeLine } from '../../terminal/escape-control.ts';
 
 const limits = { filesMax: 200 } as const;
 
-/** The paths that start with `typed`. Directories end in `/`, and hidden files need their dot to be typed. */
+/** Lists the paths that start with `typed`. Directories end in `/`. Hidden files match only if the dot is typed. */
 export async function filesStartingWith(typed: string): Promise<string[]> {
   const directory = typed.slice(0, typed.lastIndexOf('/') + 1);
   const start = typed.slice(directory.length);
-  // An error would disturb the line that the user is typing.
+  // Ignore errors, since printing them would disrupt the line being typed.
   const names = await readdir(directory || '.').catch((): string[] => []);
   const paths = names
     .filter((name) => name.startsWith(start) && (start !== '' || !name.startsWith('.')))

@@ -13,8 +13,8 @@ import { transactionMarks } from './transaction.ts';
 const limits = { candidatesMs: 150 } as const;
 
 /**
- * Completes the last word of a line as the shell scripts do. Without candidates when the cluster
- * does not answer within `waitMs`.
+ * Completes the last word of a line, like the shell completion scripts. Returns no candidates if the cluster does not
+ * respond within `waitMs`.
  */
 export async function completeLine(
   context: CommandContext,
@@ -35,9 +35,7 @@ export async function completeLine(
   };
 }
 
-/**
- * A prefix of keys, or a flag that needs a value, continues; any other candidate ends with a blank.
- */
+/** Quotes a candidate and appends a space, unless it is a key prefix or a flag that still needs a value. */
 function quoteCandidate(candidate: string): string {
   return /[/=]$/.test(candidate) ? quoteWord(candidate) : `${quoteWord(candidate)} `;
 }
@@ -82,7 +80,7 @@ async function dotCandidates(
   return settingCandidates([name.slice(1), ...rest]);
 }
 
-/** The names of mokv that may follow; undefined if an argument does. */
+/** Returns the mokv command names that can follow `words`, or undefined if an argument comes next. */
 async function namesAfter(
   context: CommandContext,
   words: readonly string[],
@@ -100,7 +98,7 @@ async function namesAfter(
   return below.length > 0 ? below.flatMap((path) => path.slice(-1)) : undefined;
 }
 
-/** The names of other tools are offered only where none of mokv fits, and only those that lead somewhere. */
+/** Returns the supported command names from other tools. They are offered only when no mokv command matches. */
 function foreignNamesAfter(words: readonly string[]): readonly string[] {
   const start = words.map((word) => `${word.toLowerCase()} `).join('');
   const names = [...foreignCommands].flatMap(([name, { usage }]) =>
@@ -109,7 +107,7 @@ function foreignNamesAfter(words: readonly string[]): readonly string[] {
   return [...new Set(names)];
 }
 
-/** The names that begin like the word, in the letter case in which it was begun. */
+/** Returns the names that start with `current`, converted to the letter case that the user is typing. */
 function inCaseOf(current: string, names: readonly string[]): readonly string[] {
   const isUpper = current !== current.toLowerCase() && current === current.toUpperCase();
   return names
@@ -130,7 +128,7 @@ async function commandCandidates(
   return (await filesStartingWith(current.slice(1))).map((path) => `@${path}`);
 }
 
-/** The words that may follow in a setting: the rest of its name, or its values. */
+/** Returns the next word of a setting's name, or its possible values once the name is complete. */
 function settingCandidates(words: readonly string[]): readonly string[] {
   return settingNames.flatMap((name): readonly string[] => {
     const parts = name.split(' ');

@@ -8,7 +8,7 @@ import { write } from '../output/output.ts';
 import type { Session } from './session.ts';
 import { applySetting, settingChoices, settingMeanings, settingNames } from './settings.ts';
 
-/** A session, and the means to run other commands in it. Both return the exit code. */
+/** A session with functions that run other commands in it. Both functions return the exit code. */
 export interface Shell {
   readonly session: Session;
   runCommand(words: readonly string[]): Promise<number>;
@@ -18,7 +18,7 @@ export interface Shell {
 interface DotCommand {
   readonly usage: string;
   readonly meaning: string;
-  /** One that runs other commands resolves with their exit code. */
+  /** A dot command that runs other commands resolves with their exit code. */
   readonly run: (shell: Shell, words: readonly string[]) => Promise<number> | Promise<void>;
 }
 
@@ -37,24 +37,24 @@ const settingCommands = Object.fromEntries(
 const dotCommands: Readonly<Record<string, DotCommand>> = {
   help: {
     usage: '.help [COMMAND]',
-    meaning: 'this list, or the help of a command',
+    meaning: 'show this list, or help for a command',
     run: help,
   },
-  show: { usage: '.show', meaning: 'settings and connection', run: show },
+  show: { usage: '.show', meaning: 'show settings and connection', run: show },
   ...settingCommands,
   output: {
     usage: '.output [FILE]',
-    meaning: 'write data to a file, or stop that',
+    meaning: 'send output to a file, or reset it',
     run: redirect,
   },
   read: {
     usage: '.read FILE',
-    meaning: 'run a file, up to its first error',
+    meaning: 'run a script; stop on error',
     run: read,
   },
   context: {
     usage: '.context NAME',
-    meaning: 'go on with another cluster',
+    meaning: 'switch to another cluster',
     run: ({ session }, words) => session.useContext(exactlyOne('context', words)),
   },
   clear: {
@@ -64,14 +64,14 @@ const dotCommands: Readonly<Record<string, DotCommand>> = {
   },
   quit: {
     usage: '.quit',
-    meaning: 'leave, as Ctrl-D does',
+    meaning: 'exit (same as Ctrl-D)',
     run: async ({ session }) => session.leave(),
   },
 };
 
 export const dotCommandNames: readonly string[] = Object.keys(dotCommands);
 
-/** The arguments in the usage of a dot command; undefined when there is no such command. */
+/** Returns the argument part of a dot command's usage, or undefined for an unknown command. */
 export function dotCommandArguments(name: string): string | undefined {
   const command = Object.hasOwn(dotCommands, name) ? dotCommands[name] : undefined;
   return command?.usage.slice(`.${name}`.length).trim();
@@ -93,7 +93,7 @@ export async function runDotCommand(shell: Shell, words: readonly string[]): Pro
   const command = Object.hasOwn(dotCommands, name) ? dotCommands[name] : undefined;
   if (command !== undefined) return (await command.run(shell, rest)) ?? 0;
   throw new MokvError('USAGE', `unknown command ${quoted(`.${name}`)}`, {
-    hint: "'.help' lists the commands of the shell",
+    hint: "run '.help' to list the REPL commands",
   });
 }
 
@@ -103,11 +103,11 @@ async function help(shell: Shell, words: readonly string[]): Promise<number> {
   await write(
     shell.session.context.stdout,
     `${twoColumns(rows, '  ')}
-  Tab              completes commands, flags, keys and nodes
-  Up, Ctrl-R       recall lines; one that starts with a blank is not saved
-  Ctrl-A, Ctrl-E   go to the start and the end; Ctrl-W and Ctrl-U delete
-  Ctrl-C           stops a command, or drops the line
-  Ctrl-L, Ctrl-D   clear the screen; leave
+  Tab              complete commands, flags, keys and nodes
+  Up, Ctrl-R       browse history; lines starting with a space are not saved
+  Ctrl-A, Ctrl-E   move to the start or end of the line; Ctrl-W, Ctrl-U delete
+  Ctrl-C           cancel the command, or discard the line
+  Ctrl-L, Ctrl-D   clear the screen; exit
 
 'help' lists the other commands, transactions (multi, exec) and repeats.
 `,
@@ -145,14 +145,18 @@ function read({ runFile }: Shell, words: readonly string[]): Promise<number> {
 function exactlyOne(name: string, words: readonly string[]): string {
   const word = atMostOne(name, words);
   if (word !== undefined) return word;
-  throw new MokvError('USAGE', `.${name} needs ${dotCommands[name]?.usage.split(' ')[1] ?? ''}`, {
-    hint: "'.help' lists the commands of the shell",
-  });
+  throw new MokvError(
+    'USAGE',
+    `missing argument for .${name}: ${dotCommands[name]?.usage.split(' ')[1] ?? ''}`,
+    {
+      hint: "run '.help' to list the REPL commands",
+    },
+  );
 }
 
 function atMostOne(name: string, words: readonly string[]): string | undefined {
   if (words.length < 2) return words[0];
-  throw new MokvError('USAGE', `.${name} takes one word, and ${words.length} are given`, {
-    hint: 'put quotes around a name with blanks',
+  throw new MokvError('USAGE', `.${name} accepts 1 argument, received ${words.length}`, {
+    hint: 'quote names that contain spaces',
   });
 }

@@ -8,10 +8,7 @@ import { withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { findForeign, lineInShell, operandsIn, translate } from '../other-tools/translate.ts';
 import { dotCommandArguments } from './dot-commands.ts';
 
-/**
- * The arguments that may follow when the cursor is at the end of a line, such as " <key> [value]".
- * Empty when there is no hint.
- */
+/** Returns the inline hint shown at the end of a line, such as " <key> [value]", or an empty string. */
 export async function hintFor(context: CommandContext, line: string): Promise<string> {
   const { commands, open, pipe } = splitTyped(line);
   const words = withoutRepeat((commands.at(-1) ?? []).map(({ value }) => value));
@@ -28,7 +25,7 @@ function dotArgumentsAfter([name = '', ...rest]: readonly string[]): string {
   return rest.length > 0 ? '' : (dotCommandArguments(name.slice(1).toLowerCase()) ?? '');
 }
 
-/** For a command of another tool: the operands that it lacks, or else the command of mokv for it. */
+/** Returns the hint for another tool's command: its missing operands, or the equivalent mokv command. */
 function foreignHint(words: readonly string[]): string | undefined {
   try {
     const translation = translate(words);
@@ -49,7 +46,7 @@ async function argumentsAfter(context: CommandContext, words: readonly string[])
   if (command === undefined) return '';
   if (pending?.required) return /<.*>/.exec(pending.flags)?.[0] ?? '';
   if (command.commands.length > 0) return command.commands.map((one) => one.name()).join('|');
-  // The value of `--prefix [prefix]` stands in place of an argument.
+  // The value of `--prefix [prefix]` replaces a positional argument.
   const instead = command.options.filter((one) => one.optional && one.attributeName() in given);
   const missing = command.registeredArguments.slice(argumentCount + instead.length);
   return missing.map(usageOf).join(' ');

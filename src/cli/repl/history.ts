@@ -14,10 +14,7 @@ const limits = {
   fileBytesMax: 64 * 1024 * 1024,
 } as const;
 
-/**
- * The typed lines, in memory and in a file that only its owner can read. Lines with secrets are not
- * saved.
- */
+/** Command history, kept in memory and in a file that only its owner can read. Lines with secrets are not saved. */
 export class History {
   readonly #path: string | undefined;
   readonly #entries: string[];
@@ -40,7 +37,7 @@ export class History {
     return this.#entries;
   }
 
-  /** Adds an entry; one with several lines is joined into one line. */
+  /** Adds an entry. A multiline entry is joined into one line. */
   async add(text: string): Promise<void> {
     const entry = onOneLine(text);
     if (entry.trim() === '' || entry === this.#entries[0]) return;
@@ -53,7 +50,7 @@ export class History {
   }
 }
 
-/** The file of the history; undefined when none is kept. */
+/** Returns the history file's path, or undefined if history is not saved. */
 export function historyPath(environment: Environment): string | undefined {
   const { historyFile, stateHome, home } = environment;
   if (historyFile !== undefined) return historyFile === '/dev/null' ? undefined : historyFile;
@@ -62,8 +59,8 @@ export function historyPath(environment: Environment): string | undefined {
 }
 
 /**
- * Returns the oldest entry first. Shortens a file with more than twice the maximum of entries, and
- * removes secrets that older versions of mokv have saved.
+ * Reads the entries, oldest first. Trims a file that exceeds twice the entry limit, and removes secrets saved by older
+ * mokv versions.
  */
 async function readEntries(path: string): Promise<string[]> {
   const text = await readSmallText(path, { bytesMax: limits.fileBytesMax }).catch(
@@ -82,15 +79,13 @@ async function readEntries(path: string): Promise<string[]> {
 
 function onOneLine(text: string): string {
   if (!text.includes('\n')) return text;
-  // A pipe is cut off: on one line, it would pass all later commands to /bin/sh.
+  // Drop any pipe: once the lines are joined, it would pass all later commands to /bin/sh.
   const end = splitTyped(text).commands.flat().at(-1)?.end ?? 0;
   const start = text.startsWith(' ') ? ' ' : '';
   return `${start}${joinLines(text.slice(0, end))}`;
 }
 
-/**
- * A line that starts with a blank is not saved, as in other shells; nor is a line with a secret.
- */
+/** Lines that start with a space are not saved, as in other shells. Neither are lines that contain a secret. */
 function mayBeSaved(entry: string): boolean {
   if (/^\s/.test(entry) || entry.length > limits.savedEntryChars || hasSecret(entry)) return false;
   return splitText(entry).commands.every((command) => {
@@ -100,7 +95,7 @@ function mayBeSaved(entry: string): boolean {
   });
 }
 
-/** No command of mokv takes a password on its line, but people type it there, as in other tools. */
+/** No mokv command accepts a password on the command line, but users of other tools type one out of habit. */
 function hasPassword(words: readonly string[]): boolean {
   const flag = /^(--secret|-a|--user|--(new-user-)?pass(word)?|--?token)(=|$)/;
   const ofUser = /(^| )user (passwd \S+ [^-]|add [^-]\S*(:| [^-]))/;
@@ -109,7 +104,7 @@ function hasPassword(words: readonly string[]): boolean {
   );
 }
 
-/** Also recognizes the command when flags stand between the words or the first word is misspelt. */
+/** Also matches when flags appear between the words or the first word is misspelled. */
 function hasGossipKey(words: readonly string[]): boolean {
   const after = words.slice(words.indexOf('keys') + 1);
   return words.includes('keys') && after.some((word) => /^(install|use|remove)$/.test(word));

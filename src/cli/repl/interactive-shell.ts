@@ -18,9 +18,7 @@ import { type Keyboard, TerminalInput } from './terminal-input.ts';
 import type { TerminalOutput } from './terminal-output.ts';
 
 const limits = {
-  /**
-   * How long the first prompt waits for the name of the node; later prompts get it when it arrives.
-   */
+  /** How long the first prompt waits for the node name. If the name arrives later, the prompt is updated. */
   firstAnswerMs: 1000,
 } as const;
 
@@ -34,7 +32,7 @@ interface InteractiveShellOptions {
   readonly input: Keyboard;
   /** The terminal, for the line editor. */
   readonly output: OutputStream;
-  /** Ends the shell. */
+  /** Aborting this signal exits the REPL. */
   readonly signal: AbortSignal;
   report(error: unknown): Promise<void>;
 }
@@ -50,9 +48,9 @@ export class InteractiveShell {
   readonly #lines: string[] = [];
   /** Previous lines of an entry whose quote is still open. */
   #unfinished = '';
-  /** Stops the running commands; undefined while none run. */
+  /** Cancels the running commands. Undefined when idle. */
   #running: AbortController | undefined;
-  /** The stdin of a command that waits for a line. */
+  /** The stdin of the command that is waiting for input. */
   #waitingInput: PromptedInput | undefined;
   #askedAt = 0;
 
@@ -73,7 +71,7 @@ export class InteractiveShell {
     this.#watch = new ServerLinkMonitor(session, (now, before) => this.#linkChanged(now, before));
   }
 
-  /** Resolves when the user leaves or the signal comes. */
+  /** Resolves when the user exits or the signal is aborted. */
   async run(): Promise<void> {
     const { output, history, signal } = this.#options;
     const leave = (): void => this.#leave();
@@ -101,7 +99,7 @@ export class InteractiveShell {
 
   async lend<Result>(work: () => Promise<Result>): Promise<Result> {
     const { output, session } = this.#options;
-    // The line editor would draw its prompt over the other program.
+    // Detach the resize listeners, or the line editor would redraw its prompt over the other program.
     const redraws = output.listeners('resize') as (() => void)[];
     output.removeAllListeners('resize').write(bracketedPaste.off);
     this.#input.stopReading();
@@ -116,7 +114,7 @@ export class InteractiveShell {
     }
   }
 
-  /** The pager starts when the command has ended, because a slow reader would make it miss its deadline. */
+  /** Starts the pager only after the command finishes, because a slow reader could cause the command to time out. */
   async page(work: () => Promise<number>): Promise<number> {
     const { screen, output, session } = this.#options;
     screen.hold();
@@ -137,7 +135,7 @@ export class InteractiveShell {
 
   #take(text: string): void {
     const { history, screen } = this.#options;
-    // Node's editor has added the line as it was typed; this replaces its list with the history.
+    // readline has added the raw line to its own history, so replace that list with ours.
     this.#editor.history = history.entries;
     screen.forgetLastLine();
     if (this.#waitingInput !== undefined) {
@@ -149,7 +147,7 @@ export class InteractiveShell {
     if (this.#running === undefined) void this.#runLines();
   }
 
-  /** Returns the stdin that has waited for a line, if one has. */
+  /** Stops waiting for input and returns the stdin that was waiting, if any. */
   #endWaiting(): PromptedInput | undefined {
     const input = this.#waitingInput;
     this.#waitingInput = undefined;
@@ -231,7 +229,7 @@ export class InteractiveShell {
   #linkChanged(now: ServerLink, before: ServerLink): void {
     if (this.#running !== undefined || this.#options.session.isOver) return;
     const isBack = now.type === 'connected' && before.type === 'lost';
-    if (isBack) this.#editor.printAbove(`connected to ${now.node} again\n`);
+    if (isBack) this.#editor.printAbove(`reconnected to ${now.node}\n`);
     const { failure } = this.#watch;
     if (now.type === 'lost' && before.type === 'unknown' && failure !== undefined) {
       const { environment } = this.#options.session.context;
@@ -250,7 +248,7 @@ export class InteractiveShell {
   }
 }
 
-/** The stdin of a command in a shell. When the command reads, the user is asked for a line. */
+/** The stdin of a REPL command. Reading from it prompts the user for a line. */
 export class PromptedInput extends Readable {
   readonly isTTY = true;
   readonly #requestLine: (input: PromptedInput) => void;

@@ -22,14 +22,14 @@ import type { Session } from './session.ts';
 import { rejectShellSyntax } from './shell-syntax.ts';
 
 const limits = {
-  /** The duration of a slower command is printed. */
+  /** Commands that take at least this long have their duration printed. */
   slowMs: 500,
   repeatsMax: 1_000_000,
 } as const;
 
 type Commands = readonly (readonly string[])[];
 
-/** Runs what a person has typed, whose last command may feed a program. */
+/** Runs interactive input. The last command may be piped to a program. */
 export async function runTyped(
   session: Session,
   text: string,
@@ -39,8 +39,11 @@ export async function runTyped(
   const { commands, pipe } = splitTyped(text);
   const words = wordsOf(commands);
   if (hasBareJson(text, commands)) {
-    const hint = `put it into single quotes, as in '{"a":1}'`;
-    return fail(session, new MokvError('USAGE', 'the JSON would lose its double quotes', { hint }));
+    const hint = `wrap the JSON in single quotes, e.g. '{"a":1}'`;
+    return fail(
+      session,
+      new MokvError('USAGE', 'unquoted JSON would lose its double quotes', { hint }),
+    );
   }
   try {
     await rejectShellSyntax(session.options.context, maskedWordsOf(commands), 'typed');
@@ -49,13 +52,12 @@ export async function runTyped(
   }
   if (pipe === undefined) return runInSequence(session, words, signal);
   return attempt(session, async () => {
-    // Several lines are mostly a pasted script, which has no pipes, and which the prompt does not show.
+    // Reject pipes in multiline input. It is usually a pasted script, which the prompt does not display, and scripts do
+    // not support pipes.
     if (pipe === '' || commands.at(-1)?.length === 0 || text.includes('\n')) {
-      throw new MokvError(
-        'USAGE',
-        '| must stand between a command and a program, in a single line',
-        { hint: "write '|' for a key or value" },
-      );
+      throw new MokvError('USAGE', 'invalid pipe: expected COMMAND | PROGRAM on a single line', {
+        hint: "quote it as '|' to use it in a key or value",
+      });
     }
     const exit = await runInSequence(session, words.slice(0, -1), signal);
     return exit !== 0 || session.isOver ? exit : runPiped(session, words.slice(-1), pipe);
@@ -76,7 +78,7 @@ function runPiped(session: Session, commands: Commands, script: string): Promise
   return terminal.lend(() => pipeAtTerminal(context, script, feed));
 }
 
-/** Runs the commands of a script as its text arrives. */
+/** Runs a script's commands as its text streams in. */
 export async function runScriptText(
   session: Session,
   chunks: ScriptText,
@@ -116,7 +118,7 @@ async function runTogether(session: Session, commands: Commands): Promise<number
 /** The key of a `set KEY VALUE` or `get KEY`; undefined for any other command. */
 function keyOf(session: Session, words: readonly string[]): string | undefined {
   const { timing, readonly } = session.settings;
-  // Two paths may name the same key.
+  // Different relative paths can resolve to the same key.
   if (session.hasPaths) return undefined;
   if (session.isInTransaction || timing === 'on' || readonly === 'on') return undefined;
   const [first = '', key, ...rest] = words;
@@ -178,8 +180,11 @@ function shellOf(session: Session): Shell {
 
 async function repeat(session: Session, count: number, words: readonly string[]): Promise<number> {
   if (count > limits.repeatsMax) {
-    const hint = `at most ${limits.repeatsMax} times`;
-    return reportError(new MokvError('USAGE', `${count} is too often`, { hint }), session.context);
+    const hint = `the maximum is ${limits.repeatsMax}`;
+    return reportError(
+      new MokvError('USAGE', `repeat count ${count} is too large`, { hint }),
+      session.context,
+    );
   }
   for (let turn = 0; turn < count; turn += 1) {
     const exit = await runWords(session, words, turn > 0);
@@ -188,7 +193,7 @@ async function repeat(session: Session, count: number, words: readonly string[])
   return 0;
 }
 
-/** Runs a command, and reports its error or that of its output. */
+/** Runs a command and reports any error from the command or its output stream. */
 async function attempt(session: Session, command: () => Promise<number>): Promise<number> {
   try {
     if (session.output.isClosed) {
@@ -197,7 +202,7 @@ async function attempt(session: Session, command: () => Promise<number>): Promis
     }
     const exit = await command();
     session.output.dropFailedFile();
-    // A reader that has enough, such as head, stops the command as a signal would. That is no failure.
+    // A reader that exits early, such as head, interrupts the command like SIGINT. Treat that as success.
     const isCutOff = session.output.isClosed && exit === exitCodeOfSignal('SIGINT');
     return isCutOff ? 0 : exit;
   } catch (error) {

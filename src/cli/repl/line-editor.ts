@@ -15,7 +15,7 @@ interface LineEditorEvents {
   hint(line: string): Promise<string>;
 }
 
-/** Members that the types of Node leave out; all supported versions have them. */
+/** Members that are missing from Node's type definitions but exist in all supported versions. */
 type Server = REPLServer & {
   /** The newest entry comes first. */
   history: string[];
@@ -25,8 +25,8 @@ type Server = REPLServer & {
 };
 
 /**
- * Uses Node's REPL as a line editor with history, search and completion. Its own handling of lines
- * and of Ctrl-C is removed: it would run a line while another one runs, and exit after two Ctrl-C.
+ * Uses Node's REPL as a line editor with history, search and completion. The built-in line and Ctrl-C handlers are
+ * removed, because they would run lines concurrently and exit on a second Ctrl-C.
  */
 export class LineEditor {
   readonly #server: Server;
@@ -59,13 +59,13 @@ export class LineEditor {
     this.#server.history = [...entries];
   }
 
-  /** Shows the prompt and the typed text on the line of the cursor. */
+  /** Draws the prompt and the current input on the cursor's line. */
   prompt(text: string): void {
     this.#server.setPrompt(text);
     this.#server.prompt(true);
   }
 
-  /** Continues after a prompt that is already on the screen. */
+  /** Reads input using a prompt that is already on the screen. */
   promptOver(text: string): void {
     this.#server.setPrompt(text);
     this.#server.prevRows = this.#server.getCursorPos().rows;
@@ -129,7 +129,7 @@ export class LineEditor {
     if (this.#isSearching || line === '' || !this.#isAtEnd()) return;
     const hint = await this.#events.hint(line);
     const room = (this.#output.columns ?? 80) - this.#server.getCursorPos().cols - 1;
-    // The cursor goes back by one column for each character, which holds only for ASCII.
+    // Replace non-ASCII characters, because moving the cursor back assumes one column per character.
     const shown = hint.replace(/[^ -~]/gu, '?').slice(0, Math.max(room, 0));
     if (shown === '' || turn !== this.#hintTurn) return;
     this.#output.write(`\x1b[2m${shown}\x1b[22m\x1b[${shown.length}D`);
@@ -146,7 +146,7 @@ function isSearchKey({ ctrl, name }: Key): boolean {
   return Boolean(ctrl) && (name === 'r' || name === 's');
 }
 
-/** Follows Node's own search: typed text continues it, and any other key ends it. */
+/** Mirrors Node's history search: typing continues the search, and any other key exits it. */
 function staysInSearch(text: string | undefined, { ctrl, meta, name }: Key): boolean {
   if (name === 'backspace' || (ctrl && (name === 'h' || name === 'w'))) return true;
   const ends = ctrl || meta || name === 'return' || name === 'enter' || name === 'escape';

@@ -7,13 +7,13 @@ import { takingCtrlC } from '../programs/take-signal.ts';
 
 const pagedCommands = 'get list ls tree history ttl diff export events schema help'.split(' ');
 
-/** Whether the output of a command is text that may be long, and that ends by itself. */
+/** Whether a command's output should be paged: it is text, may be long, and is not an endless stream. */
 export function isPaged(name: string, { argv, environment }: CommandContext): boolean {
   const follows = name === 'events' && argv.some((word) => /^(-[a-z]*f|--follow)/.test(word));
   return pagedCommands.includes(name) && !follows && !formatsOf(argv, environment).includes('raw');
 }
 
-/** Whether the text leaves a row of the window for the prompt. */
+/** Whether the text fits in the window with one row left for the prompt. */
 export function fitsWindow(text: Buffer, { rows, columns }: OutputStream): boolean {
   if (!rows || !columns) return true;
   const heights = text
@@ -25,13 +25,16 @@ export function fitsWindow(text: Buffer, { rows, columns }: OutputStream): boole
   return heights.reduce((sum, height) => sum + height) < rows;
 }
 
-/** Shows the text in $PAGER, else in less. @returns false if there is no such program. */
+/**
+ * Shows the text in $PAGER, falling back to less.
+ * @returns false if the pager cannot be run.
+ */
 export async function runPager(
   { environment, signal }: Pick<CommandContext, 'environment' | 'signal'>,
   input: Uint8Array,
 ): Promise<boolean> {
   const pager = environment.pager ?? 'command -v less >/dev/null || exit 127; exec less';
-  // As under git, less shows colours (R), and leaves its last page on the screen (X).
+  // Configure less as git does: show colors (R) and leave the last page on the screen (X).
   const script = `trap : INT; export LESS="-R \${LESS--FX}"; ${pager}`;
   const exit = await takingCtrlC(() =>
     runChild({ words: ['/bin/sh', '-c', script], input }, signal),

@@ -5,10 +5,10 @@ import { Launcher } from '../programs/launcher.ts';
 import { runChild } from '../programs/run-child.ts';
 import { takingCtrlC } from '../programs/take-signal.ts';
 
-/** The program after a `|`, as the command before it sees it. */
+/** The write end of a pipe to the program after a `|`. */
 export interface Pipe {
   readonly input: OutputStream;
-  /** Aborted when the program has ended. What is written after that is dropped. */
+  /** Aborted when the program exits. Later writes are discarded. */
   readonly ended: AbortSignal;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;
@@ -17,7 +17,7 @@ export interface Pipe {
 /** Writes to the pipe, and returns an exit code. */
 type Feed = (pipe: Pipe) => Promise<number>;
 
-/** Runs a line of /bin/sh on the terminal, which the caller has given up. */
+/** Runs a /bin/sh command attached to the terminal. The caller must release the terminal first. */
 export function pipeAtTerminal(
   context: CommandContext,
   script: string,
@@ -25,14 +25,17 @@ export function pipeAtTerminal(
 ): Promise<number> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
-  // With the trap, sh waits for a program that outlives Ctrl-C, as less does.
+  // The trap makes sh wait for a program that survives Ctrl-C, such as less.
   return takingCtrlC(
     () => runPipe({ ...context, signal }, `trap : INT; ${script}`, feed),
     () => stop.abort('SIGINT'),
   );
 }
 
-/** Returns the exit code of `feed` if that fails, else that of the program. With `output` it gets no terminal. */
+/**
+ * Returns the exit code of `feed` if it fails, otherwise the program's. If `output` is set, the program writes there
+ * and has no terminal.
+ */
 export async function runPipe(
   { environment, signal }: CommandContext,
   script: string,
@@ -41,7 +44,7 @@ export async function runPipe(
 ): Promise<number> {
   const input = new PassThrough();
   const ended = new AbortController();
-  // `| xargs mokv delete` must reach the cluster of this shell, and not the default one.
+  // Export the connection settings so that `| xargs mokv delete` targets the REPL's cluster, not the default cluster.
   const keys = Object.keys(variableNames) as (keyof typeof variableNames)[];
   const variables = Object.fromEntries(keys.map((key) => [variableNames[key], environment[key]]));
   const child = { words: ['/bin/sh', '-c', script], variables, input };

@@ -10,7 +10,7 @@ import type { Session } from './session.ts';
 
 const limits = { pollMs: 2000, statusMs: 1500, endpointMs: 600 } as const;
 
-/** The connection to the server, as the prompt shows it. */
+/** The connection state shown in the prompt. */
 export type ServerLink =
   | { readonly type: 'unknown' }
   | {
@@ -24,7 +24,7 @@ export type ServerLink =
 type NodeRole = 'leader' | 'follower' | 'candidate' | 'non-voter';
 
 export interface PromptState {
-  /** The name of the context in use; undefined without one. */
+  /** The name of the current context, if any. */
   readonly context: string | undefined;
   readonly production: boolean;
   readonly readOnly: boolean;
@@ -34,7 +34,7 @@ export interface PromptState {
   readonly folder?: string;
 }
 
-/** The link to the server that sent this status. */
+/** Derives the connection state from a server's status response. */
 export function linkTo(status: mokv.v1.StatusResponse): ServerLink {
   const { nodeId, leaderId, servers, role } = status;
   const isVoter = servers.find(({ id }) => id === nodeId)?.voter ?? false;
@@ -51,8 +51,8 @@ function roleNamed(role: string): NodeRole {
 }
 
 /**
- * For example "prod n1* RO config/> ": the context, the connected node with a star if it leads, the
- * access, and the current folder.
+ * Formats a prompt such as "prod n1* RO config/> ": the context, the connected node (starred if it is the leader), the
+ * access mode, and the current folder.
  */
 export function promptText(state: PromptState): string {
   const { context, production, readOnly, isInTransaction, link, folder } = state;
@@ -82,18 +82,21 @@ function linkWords(link: ServerLink): string[] {
 
 type WatchedSession = Pick<Session, 'context' | 'connection'>;
 
-/** Asks the server regularly for its name and its leader. */
+/** Polls the server for its node name and current leader. */
 export class ServerLinkMonitor {
   readonly #session: WatchedSession;
   readonly #onChange: (now: ServerLink, before: ServerLink) => void;
   readonly #timer: NodeJS.Timeout;
   readonly #closed = new AbortController();
   #link: ServerLink = { type: 'unknown' };
-  /** Index of the endpoint that answered last. */
+  /** Index of the endpoint that last responded. */
   #endpoint = 0;
   #isPolling = false;
   #failure: MokvError | undefined;
-  /** Each denied request is an audit record and a cluster event, so it is not repeated with the same credentials. */
+  /**
+   * The connection that was denied. Polling stops for these credentials, because each denial creates an audit record
+   * and a cluster event.
+   */
   #denied: Session['connection'] | undefined;
 
   constructor(session: WatchedSession, onChange: (now: ServerLink, before: ServerLink) => void) {
@@ -111,7 +114,7 @@ export class ServerLinkMonitor {
     return this.#failure;
   }
 
-  /** Resolves after the answer or the timeout. */
+  /** Polls once. Resolves when the server responds or the request times out. */
   async refresh(): Promise<void> {
     if (this.#isPolling || this.#denied === this.#session.connection) return;
     this.#isPolling = true;
@@ -144,9 +147,7 @@ export class ServerLinkMonitor {
     }
   }
 
-  /**
-   * Asks the endpoint that answered last, then the others, then any server that the client knows.
-   */
+  /** Tries the endpoint that last responded, then the other endpoints, then any server known to the client. */
   async #statusOf(cluster: ClusterClient, call: CallLimits): Promise<mokv.v1.StatusResponse> {
     const endpoints = this.#session.connection.endpoints.value.map(parseEndpoint);
     for (let turn = 0; turn < endpoints.length; turn += 1) {

@@ -15,7 +15,10 @@ import { shellHelp } from './shell-help.ts';
 
 const existsAnswers: Readonly<Record<number, string>> = { 0: 'yes\n', 3: 'no\n' };
 
-/** Runs a command of mokv or of another tool. `isRepeated`: its translation has been shown. */
+/**
+ * Runs a mokv command, or translates and runs another tool's command. `isRepeated` suppresses printing the translation
+ * again.
+ */
 export async function runCommand(
   session: Session,
   typed: readonly string[],
@@ -38,7 +41,7 @@ export async function runCommand(
   return 0;
 }
 
-/** A typed `ls` shows one level, and leaves the flags that it lacks to `list`. */
+/** Rewrites `ls` to `list` if the line has a flag that the interactive, single-level `ls` does not support. */
 async function withListForLs(words: readonly string[]): Promise<readonly string[]> {
   const at = commandIndex(words);
   const isList = words[at] === 'ls' && (await import('./folders/ls.ts')).needsList(words);
@@ -56,23 +59,24 @@ async function runOwn(session: Session, words: readonly string[]): Promise<numbe
   const { name = '' } = splitCommandLine(words);
   const entry = findCommand({ commands }, name);
   if (entry !== undefined && !session.offers(entry)) {
-    throw new MokvError('USAGE', `${quoted(name)} is no command of the shell`, {
-      hint: `run 'mokv ${name}' outside of it`,
+    throw new MokvError('USAGE', `command ${quoted(name)} is not available in the REPL`, {
+      hint: `run 'mokv ${name}' from your shell`,
     });
   }
-  // These also run within a transaction, and are how a script starts to use paths.
+  // Folder commands also run inside a transaction. They always receive the folder, so that a script can enable relative
+  // paths.
   if (isFolderCommand(entry))
     return runNamed(session, name, { ...context, folder: session.folder, argv: words });
   const isChange = session.transactions.commitsChanges(words) || mayChange(context, words);
   if (isChange) session.refuseIfReadOnly(name);
   if (await session.transactions.take(context, words)) return 0;
-  // A reader that has enough, such as head, stops a read. A change goes on to its end.
+  // Cancel a read when the pipe's consumer (such as head) exits early. Writes run to completion.
   const signal =
     session.output.pipe && !isChange
       ? AbortSignal.any([context.signal, session.output.pipe.ended])
       : context.signal;
   const exit = await runNamed(session, entry?.name ?? name, { ...context, signal, argv: words });
-  // Nobody sees the exit code of a command in a shell, and that is all the answer of exists.
+  // `exists` reports its result only as an exit code, which the REPL does not show, so print yes or no.
   const answer = name === 'exists' && context.stdout.isTTY ? existsAnswers[exit] : undefined;
   await write(context.stderr, answer ?? '');
   return exit;
@@ -96,7 +100,7 @@ async function runNamed(session: Session, name: string, context: CommandContext)
   return exit;
 }
 
-/** The dashboard borrows the terminal of an interactive REPL. Without one, `top` prints lines. */
+/** Hands the REPL's terminal to the dashboard. Without a terminal, `top` prints plain lines. */
 function runTop(session: Session, context: CommandContext): Promise<number> {
   const { terminal, settings } = session;
   const flags = settings.readonly === 'on' ? ['--read-only'] : [];

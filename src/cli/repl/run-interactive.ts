@@ -16,7 +16,7 @@ import { defaultSettings } from './settings.ts';
 import type { Keyboard } from './terminal-input.ts';
 import { TerminalOutput } from './terminal-output.ts';
 
-/** Runs a shell at a terminal until the user leaves, and returns the exit code. */
+/** Runs the interactive REPL until the user exits, and returns the exit code. */
 export async function runInteractive(
   outer: CommandContext,
   home: HostPort | undefined,
@@ -30,7 +30,7 @@ export async function runInteractive(
     environment: { ...environment, context: connection.context.value },
     stdout: screen.stdout,
     stderr: screen.stderr,
-    // Each command has a stdin of its own.
+    // Each command gets its own stdin.
     get stdin() {
       return new PromptedInput((input) => shell.requestLine(input));
     },
@@ -39,7 +39,7 @@ export async function runInteractive(
     await reportError(error, context);
   };
 
-  /** The REPL also works without its settings and history files. */
+  /** Report errors from the settings and history files but continue, since the REPL works without them. */
   const reportExpected = async (error: unknown): Promise<undefined> => {
     if (!(error instanceof MokvError)) throw error;
     await report(error);
@@ -79,7 +79,7 @@ export async function runInteractive(
   }
 }
 
-/** The file of the settings; undefined without a home directory. */
+/** Returns the settings file's path, or undefined if there is no home directory. */
 function settingsPath(environment: Environment): string | undefined {
   const contexts = contextFilePath(environment);
   return contexts && join(dirname(contexts), 'replrc');

@@ -23,14 +23,14 @@ import { Session } from './session.ts';
 import { defaultSettings } from './settings.ts';
 
 const limits = {
-  /** The user can type on meanwhile, so Tab may wait longer than in the shell. */
+  /** Longer than in the REPL, because completion in the dashboard does not block typing. */
   completionMs: 2000,
   connectMs: 2000,
 } as const;
 
-/** Stays with the cluster on the screen, and leaves the terminal to the dashboard. */
+/** The dashboard's REPL session. It cannot switch clusters or take over the terminal. */
 class DashboardSession extends Session {
-  /** It ends with the dashboard, and not at an `exit` in a line or a script. */
+  /** Ignores `exit`, because the session lasts as long as the dashboard. */
   override leave(): void {}
 
   override offers(entry: CommandEntry): boolean {
@@ -38,15 +38,15 @@ class DashboardSession extends Session {
   }
 
   override async useContext(): Promise<void> {
-    throw new MokvError('USAGE', 'the dashboard stays with its cluster', {
-      hint: "'mokv top -c NAME' shows another",
+    throw new MokvError('USAGE', 'cannot switch contexts in the dashboard', {
+      hint: "run 'mokv top -c NAME' to view another cluster",
     });
   }
 }
 
 function refuseExec(words: readonly string[]): void {
   if (!words.some((word) => /^--exec(=|$)/.test(word))) return;
-  throw new MokvError('USAGE', '--exec needs a terminal of its own');
+  throw new MokvError('USAGE', '--exec requires its own terminal');
 }
 
 export async function openCommandShell(outer: CommandContext): Promise<CommandShell> {
@@ -61,18 +61,18 @@ class ConsoleShell implements CommandShell {
   readonly #session: Session;
   readonly #stdout = new LineStream(() => this.#terminal, 'normal');
   readonly #stderr = new LineStream(() => this.#terminal, 'dim');
-  /** Completion has clients of its own, whose attempts belong to no line. */
+  /** Completion uses separate clients, so that its RPC attempts are not attributed to a command. */
   readonly #clients = new ClientPool();
   readonly #closing = new AbortController();
   readonly #stopConnecting: () => Promise<unknown>;
-  /** Takes the output of the line that runs; undefined between lines. */
+  /** Receives the running command's output. Undefined when idle. */
   #terminal: LineTerminal | undefined;
   #editing: Promise<number> | undefined;
 
   constructor(outer: CommandContext, connection: ResolvedConnection, history: History) {
     this.history = history;
     this.#outer = outer;
-    // Without colours, and without progress bars, which move the cursor.
+    // Disable colors, and also progress bars because they move the cursor.
     const environment = { ...outer.environment, mokvNoColor: '1', term: 'dumb' };
     const settings = defaultSettings();
     this.#session = new DashboardSession({
@@ -82,8 +82,8 @@ class ConsoleShell implements CommandShell {
         stdout: this.#stdout,
         stderr: this.#stderr,
         get stdin() {
-          // As a terminal, it lets commands ask.
-          return Object.assign(noInput('there is no input in here'), { isTTY: true });
+          // Pretend to be a TTY so that commands can prompt for confirmation.
+          return Object.assign(noInput('stdin is not available in the dashboard'), { isTTY: true });
         },
         ask: async (question) => (await this.#terminal?.ask?.(question)) ?? '',
         onError: (message) => this.#terminal?.onError?.(message),
@@ -110,7 +110,7 @@ class ConsoleShell implements CommandShell {
   async run(line: string, terminal: LineTerminal): Promise<number> {
     const { open } = splitTyped(line);
     if (open !== undefined) {
-      terminal.onLine(plain(`mokv: ${open} is not closed`, 'bad'));
+      terminal.onLine(plain(`mokv: unterminated ${open}`, 'bad'));
       return 2;
     }
     await this.#stopConnecting();
@@ -118,7 +118,8 @@ class ConsoleShell implements CommandShell {
     // A line that was waiting when the user quit must not open new connections.
     if (signal.aborted) return exitCodeOfSignal('SIGINT');
     const onLine = (one: Line): void => {
-      // A signal has ended the screen, and an interrupted `edit` has yet to say where the text is.
+      // A signal closed the dashboard during `edit`. Write to stderr so that the user still sees where the text was
+      // saved.
       if (this.#editing === undefined || !this.#outer.signal.aborted) terminal.onLine(one);
       else this.#outer.stderr.write(`${escapeLine(textOf(one))}\n`);
     };
@@ -132,7 +133,7 @@ class ConsoleShell implements CommandShell {
       for (const stream of [this.#stdout, this.#stderr]) stream.endLine();
       if (this.isInTransaction())
         terminal.onLine(
-          plain('mokv: not sent yet: exec sends the transaction, discard forgets it', 'dim'),
+          plain('mokv: not sent yet: exec commits the transaction, discard aborts it', 'dim'),
         );
       this.#terminal = undefined;
       this.#editing = undefined;
@@ -141,7 +142,7 @@ class ConsoleShell implements CommandShell {
   }
 
   complete(line: string): ReturnType<CommandShell['complete']> {
-    // The signal of the session is that of the last line, which may have been stopped.
+    // Don't use the session's signal: it belongs to the last command and may already be aborted.
     const own = { clients: this.#clients, signal: this.#closing.signal };
     return completeLine({ ...this.#session.context, ...own }, line, limits.completionMs);
   }
@@ -171,15 +172,18 @@ class ConsoleShell implements CommandShell {
   #lend(work: () => Promise<number>): Promise<number> {
     this.#editing = this.#terminal?.lend?.(work);
     if (this.#editing !== undefined) return this.#editing;
-    throw new MokvError('USAGE', 'an editor needs a terminal of its own');
+    throw new MokvError('USAGE', 'the editor requires its own terminal');
   }
 }
 
-/** Lets the picker learn the nodes before the first line. @returns a function that ends the call. */
+/**
+ * Connects early so that the picker discovers the nodes before the first command.
+ * @returns a function that cancels the call.
+ */
 function connectAhead(context: CommandContext): () => Promise<unknown> {
   const stop = new AbortController();
   const options = { timeout: limits.connectMs };
-  // A line that meets the same failure reports it.
+  // Ignore errors here. A command that hits the same error will report it.
   const ended = withClient({ ...context, signal: stop.signal, options }, (client, call) =>
     client.getServers(call),
   ).catch(() => undefined);
@@ -189,13 +193,16 @@ function connectAhead(context: CommandContext): () => Promise<unknown> {
   };
 }
 
-/** A history that cannot be read is no reason to show no dashboard; `mokv repl` says what is wrong with it. */
+/**
+ * Falls back to in-memory history if the file is unreadable, so that the dashboard still starts. `mokv repl` reports
+ * the error.
+ */
 async function openHistory({ environment }: CommandContext): Promise<History> {
   const saved = await History.open(historyPath(environment)).catch(ignoreMokvError);
   return saved ?? History.open(undefined);
 }
 
-/** Counts as a terminal, so that tables are aligned and a command says what it has done. */
+/** A line-based output stream that acts as a TTY, so that commands align tables and print confirmations. */
 class LineStream extends Writable implements OutputStream {
   readonly isTTY = true;
   readonly #terminal: () => LineTerminal | undefined;
@@ -217,7 +224,7 @@ class LineStream extends Writable implements OutputStream {
     for (const line of lines) this.#terminal()?.onLine(line);
   };
 
-  /** Passes on a last line that has no line end. */
+  /** Flushes a final line that has no trailing newline. */
   endLine(): void {
     if (this.#begun !== '') this.#terminal()?.onLine(plain(expandTabs(this.#begun), this.#tone));
     this.#begun = '';

@@ -3,11 +3,11 @@ import { decodeLines } from '../../shared/formats/text.ts';
 import { maskedWordsOf, type SplitText, splitText, wordsOf } from '../../terminal/shell-words.ts';
 import { checkOpenCommand } from '../arguments/read-input.ts';
 
-/** The text of a script in pieces that may end anywhere. */
+/** Script text, in chunks with arbitrary boundaries. */
 export type ScriptText = AsyncIterable<string | Uint8Array> | Iterable<string>;
 
 const limits = {
-  /** The maximum of commands that run at the same time. */
+  /** Maximum number of concurrent commands. */
   togetherMax: 64,
 } as const;
 
@@ -17,20 +17,17 @@ interface ScriptRun {
     commands: ScriptEntry['commands'],
     masked: ScriptEntry['masked'],
   ) => Promise<number>;
-  /**
-   * Runs commands at the same time, prints their output in sequence, and returns the first exit
-   * code that is not 0.
-   */
+  /** Runs commands concurrently, prints their output in order, and returns the first nonzero exit code. */
   readonly runTogether: (commands: readonly (readonly string[])[]) => Promise<number>;
-  /** The only key that a command uses. Undefined: the command must wait for the previous ones. */
+  /** Returns the single key that a command uses, or undefined if the command must wait for earlier commands. */
   readonly keyOf: (words: readonly string[]) => string | undefined;
-  /** Reports an error of the script itself and returns the exit code. */
+  /** Reports an error in the script itself and returns the exit code. */
   readonly report: (error: MokvError) => Promise<number>;
   /** Reports the line at which a script stopped. */
   readonly stopped: (line: number) => Promise<void>;
-  /** Whether the shell was asked to end. */
+  /** Whether the REPL has been asked to exit. */
   readonly isOver: () => boolean;
-  /** Continues after errors; the exit code is that of the first error. */
+  /** Whether to continue after an error. The first error determines the exit code. */
   readonly continues: boolean;
 }
 
@@ -57,7 +54,7 @@ export async function runScript(chunks: ScriptText, script: ScriptRun): Promise<
   return exit;
 }
 
-/** One entry, or several entries with one command each that run at the same time. */
+/** One entry, or several single-command entries that run concurrently. */
 type Step = readonly [ScriptEntry, ...ScriptEntry[]];
 
 async function* stepsOf(chunks: ScriptText, script: ScriptRun): AsyncGenerator<Step, void, void> {
@@ -80,9 +77,8 @@ function runStep(step: Step, script: ScriptRun): Promise<number> {
 }
 
 /**
- * How many of the first entries may run at the same time because each uses another key; at least
- * one. Entries run at the same time only if errors do not stop the script: otherwise each command
- * must know that the previous one succeeded.
+ * Counts the leading entries that can run concurrently because they use distinct keys (at least 1). If the script stops
+ * on errors, nothing runs concurrently, since each command depends on the previous one succeeding.
  */
 function togetherCount(entries: readonly ScriptEntry[], { continues, keyOf }: ScriptRun): number {
   const keys = new Set<string>();
@@ -97,15 +93,15 @@ function togetherCount(entries: readonly ScriptEntry[], { continues, keyOf }: Sc
 
 interface ScriptEntry {
   readonly commands: readonly (readonly string[])[];
-  /** The same commands from `maskedWordsOf`. */
+  /** `commands` with quoted characters masked; see `maskedWordsOf`. */
   readonly masked: readonly (readonly string[])[];
-  /** The quote that the end of the script leaves open; only the last entry has one. */
+  /** The unterminated quote at the end of the script, if any. Set only on the last entry. */
   readonly open: SplitText['open'];
-  /** The line on which the entry starts, from 1. */
+  /** The entry's first line number (1-based). */
   readonly line: number;
 }
 
-/** Yields the entries that each piece of the text completes. */
+/** Yields the entries completed by each chunk. */
 async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEntry[], void, void> {
   let pending: string[] = [];
   let open: SplitText['open'];
@@ -119,7 +115,7 @@ async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEnt
       checkOpenCommand(chars, pending.push(text));
       const split = splitIfComplete(pending, open);
       open = split.open;
-      // A line end in quotes stays as it is. After a backslash, CRLF and CR mean what LF does.
+      // Normalize CRLF and CR to LF after a continuation backslash. Line endings inside quotes are preserved.
       if (open === '\\') pending[pending.length - 1] = text.replace(lineEnd, '\n');
       if (open !== undefined) continue;
       entries.push(entryOf(split, line - pending.length + 1));
@@ -138,7 +134,7 @@ function entryOf({ commands, open }: SplitText, line: number): ScriptEntry {
 
 const lineEnd = /\r?\n$|\r$/;
 
-/** Looks only at the last line while that leaves the command open, so that a long command takes linear time. */
+/** Parses only the newest line until the command is complete, so that long commands take linear time. */
 function splitIfComplete(lines: readonly string[], before: SplitText['open']): SplitText {
   if (before === undefined) return splitLines(lines);
   const { open } = splitLines([before === '\\' ? '' : before, ...lines.slice(-1)]);
@@ -150,8 +146,8 @@ function splitLines(lines: readonly string[]): SplitText {
 }
 
 function unclosed(open: NonNullable<SplitText['open']>): MokvError {
-  const what = open === '\\' ? 'a backslash' : `the quote ${open}`;
-  return new MokvError('USAGE', `${what} at the end goes on with nothing`, {
-    hint: 'close it, or put a backslash before it to mean the character itself',
+  const what = open === '\\' ? 'trailing backslash' : `unterminated quote ${open}`;
+  return new MokvError('USAGE', `unexpected end of input: ${what}`, {
+    hint: 'complete the command, or escape the character with a backslash',
   });
 }

@@ -11,15 +11,15 @@ import type { ScriptText } from './run-script.ts';
 import { Session } from './session.ts';
 
 export interface ShellRun {
-  /** Commands to run instead of those from stdin. */
+  /** Commands to run instead of reading stdin. */
   readonly commands: string | undefined;
-  /** Continues after commands that fail. */
+  /** Whether to continue after a command fails. */
   readonly continues: boolean;
   /** The address of the node that runs in this process. */
   readonly home?: HostPort;
 }
 
-/** Runs a shell until its commands or its user end it, and returns the exit code. */
+/** Runs the REPL until the input ends or the user exits, and returns the exit code. */
 export async function runShell(context: CommandContext, shell: ShellRun): Promise<number> {
   const { stdin, stdout, environment } = context;
   const { commands, home } = shell;
@@ -31,13 +31,13 @@ export async function runShell(context: CommandContext, shell: ShellRun): Promis
   const lines = untilAborted(stdin, context.signal);
   // A command that read stdin would consume the commands after it.
   const taken = noInput(
-    'there is no value, and stdin holds the commands',
-    'give it as in: set KEY VALUE or set KEY @file',
+    'cannot read a value from stdin: the script is being read from it',
+    "use 'set KEY VALUE' or 'set KEY @file'",
   );
   return runScriptIn({ ...context, stdin: taken }, lines, shell);
 }
 
-/** Ends at the signal, even if the other end of stdin neither writes nor closes it. */
+/** Yields chunks until the signal is aborted, even if stdin stays open and idle. */
 async function* untilAborted(
   chunks: AsyncIterable<string | Uint8Array>,
   signal: AbortSignal,
@@ -68,7 +68,7 @@ async function runScriptIn(
 }
 
 function reportOpenTransaction(context: CommandContext): Promise<number> {
-  const hint = "'exec' sends it, 'discard' forgets it";
-  const error = new MokvError('USAGE', 'the commands ended within a transaction', { hint });
+  const hint = "finish with 'exec' to commit or 'discard' to abort";
+  const error = new MokvError('USAGE', 'the script ended with an open transaction', { hint });
   return reportError(error, context);
 }

@@ -9,10 +9,7 @@ import { reworded } from '../errors.ts';
 import { asDotCommand } from './dot-commands.ts';
 import { applySetting, defaultSettings, type Settings, settingLines } from './settings.ts';
 
-/**
- * Reads the settings of the last session: one command such as `.mode json` on each line. Throws
- * CONFIG for any other line.
- */
+/** Reads the saved settings, one command per line, such as `.mode json`. Throws CONFIG for an invalid line. */
 export async function readSettings(path: string | undefined): Promise<Settings> {
   const settings = defaultSettings();
   for (const words of wordsOf(splitText(await textOf(path)).commands)) {

@@ -16,20 +16,23 @@ import { defaultSettings, type Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';
 import { Transactions } from './transaction.ts';
 
-/** What a shell can do with its terminal. Both return the exit code of `work`. */
+/** Operations on the REPL's terminal. Both return the exit code of `work`. */
 interface OwnTerminal {
-  /** Leaves the keyboard and the screen to the programs that `work` runs. */
+  /** Hands the keyboard and screen over to the programs that `work` runs. */
   lend(work: () => Promise<number>): Promise<number>;
-  /** Shows the output of `work` when it is complete, in a pager if it is long. A shell within another screen has none. */
+  /**
+   * Shows the output of `work` once it finishes, in a pager if it is long. Absent when the REPL is embedded in the
+   * dashboard.
+   */
   page?(work: () => Promise<number>): Promise<number>;
 }
 
 interface SessionOptions {
-  /** Its environment has the connection that the flags of the shell name. */
+  /** The base command context. Its environment includes the connection settings from the REPL's flags. */
   readonly context: CommandContext;
 
   readonly connection: ResolvedConnection;
-  /** A script has none: with the defaults it does the same for every user. */
+  /** Omitted for scripts, which use the defaults so that they behave the same for every user. */
   readonly settings?: Settings;
   /** The address of the node that runs in this process. */
   readonly home?: HostPort | undefined;
@@ -37,25 +40,25 @@ interface SessionOptions {
   readonly trace?: ClientPool['trace'];
   /** Whether a user types the commands. */
   readonly isInteractive: boolean;
-  /** How the user allows changes, if not with `.readonly off`. */
+  /** Overrides the default hint (`.readonly off`) on how to enable writes. */
   readonly readOnlyHint?: () => string | undefined;
-  /** Throws if this shell cannot run the command. */
+  /** Throws if the command is not supported in this session. */
   checkCommand?(words: readonly string[]): void;
   saveSettings?(): Promise<void>;
   clearScreen?(): void;
 }
 
-/** What a shell keeps from one command to the next. interpreter.ts runs lines in it. */
+/** REPL state that persists between commands. See interpreter.ts for command execution. */
 export class Session {
   readonly options: SessionOptions;
   readonly settings: Settings;
   readonly output: ShellOutput;
   readonly transactions: Transactions;
-  /** Stops the commands of the line that runs. */
+  /** Cancels the commands on the current line. */
   signal: AbortSignal;
-  /** The milliseconds that the user has spent at questions, in pagers and in editors, which are not those of a command. */
+  /** Time spent in prompts, pagers and editors, which is excluded from command timings. */
   awayMs = 0;
-  /** Whether the line that runs was generated with full keys, so that `cd` must not affect it. */
+  /** Whether the current line was generated with full keys, so the current folder must not apply to it. */
   hasFullKeys = false;
   readonly #clients: ClientPool;
   #environment: Environment;
@@ -106,7 +109,10 @@ export class Session {
     };
   }
 
-  /** Notes commands that failed or were skipped. At a terminal, the prompt shows that the folder is unchanged. */
+  /**
+   * Marks the folder as unknown if a `cd` failed or was skipped. Not needed on a terminal, where the prompt shows the
+   * folder.
+   */
   noteNotRun(commands: readonly (readonly string[])[]): void {
     if (this.options.terminal !== undefined || !commands.some(isCd)) return;
     this.#hasRunCd = true;
@@ -127,7 +133,7 @@ export class Session {
     return withFolderCommands(this.options.context.commands, this.#isTyped);
   }
 
-  /** Whether the shell was asked to end. */
+  /** Whether the REPL has been asked to exit. */
   get isOver(): boolean {
     return this.#isOver;
   }
@@ -141,7 +147,7 @@ export class Session {
     const { mode, consistency, 'complete keys': completeKeys } = this.settings;
     const environment = {
       ...this.#environment,
-      // Hints are typed in here, where only the word mokv may precede a command.
+      // Commands in hints must start with plain `mokv`, the only program name that the REPL accepts.
       program: undefined,
       ...(mode === 'auto' ? {} : { output: mode }),
       ...(consistency === 'linearizable' ? {} : { consistency }),
@@ -155,14 +161,14 @@ export class Session {
       commands: this.commands.filter((entry) => this.offers(entry)),
       folder: this.hasPaths ? this.folder : undefined,
       environment,
-      // The keyboard belongs to the program after a pipe, so nobody could answer a question.
-      ...(this.output.pipe && { stdin: noInput('a command before | has no input') }),
+      // Disable prompts in a pipeline, because the program after the pipe owns the keyboard.
+      ...(this.output.pipe && { stdin: noInput('a command before | cannot read stdin') }),
       ...this.output.forCommand(this.signal, isRaw),
       clients: this.#clients,
     };
   }
 
-  /** The terminal that a command may use. It has none in a script and before a pipe. */
+  /** The terminal available to the current command. Undefined in scripts and pipelines. */
   get terminal(): OwnTerminal | undefined {
     return this.output.pipe === undefined && this.#scriptDepth === 0
       ? this.options.terminal
@@ -175,12 +181,12 @@ export class Session {
 
   refuseIfReadOnly(name: string): void {
     if (this.settings.readonly === 'off') return;
-    const message = `the shell is read-only, and ${quoted(name)} may change something`;
-    const hint = this.options.readOnlyHint?.() ?? "'.readonly off' lets it";
+    const message = `cannot run ${quoted(name)} in read-only mode`;
+    const hint = this.options.readOnlyHint?.() ?? "run '.readonly off' to allow writes";
     throw new MokvError('USAGE', message, { hint });
   }
 
-  /** Runs the commands of a file, which get neither pager nor editor. */
+  /** Runs `work` in script mode, where the pager and editor are unavailable. */
   async asScript(work: () => Promise<number>): Promise<number> {
     this.#scriptDepth += 1;
     try {

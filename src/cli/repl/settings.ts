@@ -15,15 +15,15 @@ export const settingChoices = {
 type SettingName = keyof typeof settingChoices;
 export type Settings = { [Name in SettingName]: (typeof settingChoices)[Name][number] };
 
-/** The meaning of each setting, for `.help`. */
+/** Setting descriptions for `.help`. */
 export const settingMeanings: Readonly<Record<SettingName, string>> = {
-  mode: 'how commands print; auto lets each choose',
-  consistency: 'stale: read the memory of the node',
-  timing: 'show the time of fast commands, too',
-  'complete keys': 'complete keys, which asks the cluster',
-  hints: 'show what a command takes as you type',
+  mode: 'output format; auto varies by command',
+  consistency: "stale: read the node's local state",
+  timing: 'show the duration of every command',
+  'complete keys': 'complete keys (queries the cluster)',
+  hints: 'show argument hints as you type',
   pager: 'show long output in $PAGER or less',
-  readonly: 'refuse commands that change something',
+  readonly: 'reject commands that make changes',
 };
 
 /** Settings that apply to one session only. */
@@ -44,12 +44,12 @@ export function applySetting(settings: Settings, words: readonly string[]): void
   const values = words.slice(name.split(' ').length);
   const value = settingChoices[name].find((choice) => choice === values[0]);
   if (value === undefined || values.length !== 1) {
-    const given = values.length === 0 ? 'no value' : quoted(values.join(' '));
-    throw new MokvError('USAGE', `${name} takes one of ${settingChoices[name].join(', ')}`, {
-      hint: `${given} is none of them`,
+    const given = values.length === 0 ? '(none)' : quoted(values.join(' '));
+    throw new MokvError('USAGE', `invalid value for ${name}: ${given}`, {
+      hint: `expected one of ${settingChoices[name].join(', ')}`,
     });
   }
-  // TypeScript cannot know that the value belongs to this name.
+  // TypeScript cannot correlate the value's type with `name`, so a plain assignment would not compile.
   Object.assign(settings, { [name]: value });
 }
 
@@ -57,12 +57,12 @@ export const settingNames = Object.keys(settingChoices) as readonly SettingName[
 
 function unknownSetting(words: readonly string[]): MokvError {
   const name = words[0] ?? '';
-  return new MokvError('USAGE', `there is no setting ${quoted(name)}`, {
-    hint: `there is ${settingNames.join(', ')}`,
+  return new MokvError('USAGE', `unknown setting ${quoted(name)}`, {
+    hint: `available settings: ${settingNames.join(', ')}`,
   });
 }
 
-/** The lines of the settings file. */
+/** Serializes the non-default settings for the settings file. */
 export function settingLines(settings: Settings): string {
   const defaults = defaultSettings();
   return settingNames

@@ -7,8 +7,8 @@ import {
 import type { Environment } from '../environment.ts';
 
 /**
- * Returns the environment in which the commands of a shell reach the cluster that its flags name. A
- * context from a flag takes precedence over the variables.
+ * Applies the REPL's connection flags to the environment used by its commands. A context given by flag overrides
+ * environment variables.
  */
 export function environmentFor(environment: Environment, options: AddressOptions): Environment {
   const { context, endpoints = options.addr, cacert, cert, key, tokenFile, serverName } = options;
@@ -18,18 +18,21 @@ export function environmentFor(environment: Environment, options: AddressOptions
   const replacesAll = context !== undefined || insecure !== undefined;
   return {
     ...environment,
-    // As variables, the credential of a flag and another one would contradict each other.
+    // Clear inherited credentials, which would conflict with credentials given by flag.
     ...((replacesAll || cert || key || tokenFile) && { token: undefined, tokenFile: undefined }),
     ...(tokenFile && { cert: undefined, key: undefined }),
     ...(replacesAll && { access: undefined }),
     ...chosen({ context, endpoints }, context !== undefined),
     ...chosen(identity, replacesAll),
-    // The certificates of flags replace an insecure setting of a variable, and the other way round.
+    // Certificate flags override an insecure setting from the environment, and vice versa.
     ...chosen({ insecure }, context !== undefined || isIdentityGiven),
   };
 }
 
-/** Like `environmentFor`, but it also rejects flags that contradict a variable, and keeps a `mokv dev` cluster in use. */
+/**
+ * Like `environmentFor`, but also rejects flags that conflict with an environment variable, and preserves a `mokv dev`
+ * connection.
+ */
 export async function shellEnvironment(
   environment: Environment,
   options: AddressOptions,
@@ -57,7 +60,10 @@ export function withDevSettings(
   return { ...environment, ...Object.fromEntries(ofDev) };
 }
 
-/** The context to show as the name of the cluster. Endpoints from a flag or a variable may be those of any other. */
+/**
+ * Returns the context name to display. Outside production it is hidden if a flag or variable overrides the endpoints,
+ * which may belong to another cluster.
+ */
 export function shownContext({
   context,
   endpoints,
@@ -66,7 +72,7 @@ export function shownContext({
   return production || !/^(flag|env)/.test(endpoints.source) ? context.value : undefined;
 }
 
-/** The flags that are given; with `replacesAll` also the undefined ones. */
+/** Returns the flags that are set. With `replacesAll`, includes unset flags so that they clear inherited values. */
 function chosen<Flags extends object>(flags: Flags, replacesAll: boolean): Partial<Flags> {
   return replacesAll
     ? flags

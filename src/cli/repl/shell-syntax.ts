@@ -12,8 +12,8 @@ import { translate } from '../other-tools/translate.ts';
 type Source = 'typed' | 'script';
 
 /**
- * Throws USAGE if a command would take the syntax of a POSIX shell for arguments, as in `delete a && get b`. The
- * commands come from `maskedWordsOf`.
+ * Throws USAGE if a command would treat POSIX shell syntax as arguments, as in `delete a && get b`. Expects the output
+ * of `maskedWordsOf`.
  */
 export async function rejectShellSyntax(
   context: CommandContext,
@@ -31,7 +31,7 @@ export async function rejectShellSyntax(
         'USAGE',
         `unsupported shell syntax ${quoted(word)}; the line was not run`,
         {
-          hint: `${alternativeTo(word)}; quote it if it is text`,
+          hint: `${alternativeTo(word)}; quote it if it is literal text`,
         },
       );
     }
@@ -43,7 +43,8 @@ function nativeCommands(words: readonly string[]): readonly (readonly string[])[
     const translation = translate(words);
     return translation?.operations ?? [translation?.words ?? words];
   } catch (error) {
-    // An operator is the likely cause, and makes a better message than a wrong argument count.
+    // If translation fails, check the raw words: a shell operator is the likely cause, and reporting it is clearer than
+    // a wrong argument count.
     if (error instanceof MokvError) return [words];
     throw error;
   }
@@ -62,21 +63,24 @@ async function findSyntax(
     return [...names, ...values].find(isSyntax) ?? embedded ?? joining;
   }
   if (!isWrite) return names.slice(1, -1).find((name) => /^[&|<>]+$/.test(name));
-  // As the only key, `|` has no complete command before it.
+  // A lone `|` is the key itself, since no complete command precedes it.
   if (names.join() === '|') return undefined;
-  // In `delete a -m why&& get b`, a value hides the operator.
+  // Also check values, which can hide an operator, as in `delete a -m why&& get b`.
   const checked = isVariadic && names.length > 1 ? [...names, ...values] : names;
   const redirection = names.find((name) => name === words.at(-1) && /^[^<]*\w>/.test(name));
   return checked.find(isSyntax) ?? joining ?? redirection;
 }
 
-/** Matches an operator at either end of a word, or one inside it that is rare in text. Tags such as `<b>` are text. */
+/**
+ * Matches a shell operator at either end of a word, or inside it if the operator is rare in ordinary text. Tags such as
+ * `<b>` do not match.
+ */
 function isSyntax(word: string): boolean {
   const untagged = word.replace(/<[^<>&|`$]+>/g, '_');
   return /^(\d?[<>]|[&|])|[&|<>]$|&&|\|\||>[>&/]|\$\(|`/.test(untagged);
 }
 
-/** Finds the word that starts another command in `delete a|grep b`, but none in `delete user|a user|b`. */
+/** Finds a word that chains another command, as in `delete a|grep b`. Does not match `delete user|a user|b`. */
 function findJoiningWord(names: readonly string[]): string | undefined {
   const lastPlain = names.findLastIndex((name) => !hasShellCharacter(name));
   return names.find((name, index) => index < lastPlain && /[&|][a-z][\w-]*$/i.test(name));
@@ -123,9 +127,9 @@ function isFreeText(argument: Argument | undefined): boolean {
 }
 
 function alternativeTo(word: string): string {
-  if (/\$\(|`/.test(word)) return 'there is no command substitution';
+  if (/\$\(|`/.test(word)) return 'command substitution is not supported';
   if (word.includes('>')) return "'.output FILE' writes to a file";
   if (word.includes('<')) return "'set KEY @FILE' and '.read FILE' read files";
   if (/&|\|\|/.test(word)) return "'A; B' runs B if A succeeds";
-  return "only a typed ' | ' with spaces is a pipe";
+  return "pipes are interactive only and need spaces around ' | '";
 }

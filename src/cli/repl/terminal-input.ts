@@ -4,20 +4,19 @@ import { type TypedInput as Input, PasteFilter } from '../../terminal/paste.ts';
 
 const interrupt = '\x03';
 
-/** The stdin of a terminal. */
+/** A TTY input stream. */
 export type Keyboard = Readable & { setRawMode(isRaw: boolean): unknown };
 
 interface TerminalInputEvents {
-  /** Called with pasted text as a whole. */
+  /** Called once with the complete pasted text. */
   paste(text: string): void;
-  /** Called for Ctrl-C while the input is held. */
+  /** Called for Ctrl-C while input is being buffered. */
   interrupt(): void;
 }
 
 /**
- * The keyboard, as the line editor reads it. While a command runs, the input is held: keys wait,
- * except that Ctrl-C discards the keys before it. Pasted text does not reach the line editor as
- * keys.
+ * Keyboard input for the line editor. While a command runs, keystrokes are buffered, and Ctrl-C discards the buffer.
+ * Pasted text is delivered as an event instead of as keystrokes.
  */
 export class TerminalInput extends Readable {
   readonly isTTY = true;
@@ -34,7 +33,7 @@ export class TerminalInput extends Readable {
     this.#events = events;
     source.on('data', this.#take);
     source.on('end', () => this.push(null));
-    // The terminal is gone.
+    // Treat a disconnected terminal as end of input.
     source.on('error', () => this.push(null));
   }
 
@@ -43,7 +42,7 @@ export class TerminalInput extends Readable {
     try {
       this.#source.setRawMode(isRaw);
     } catch {
-      // The terminal is gone; the running commands should still end in order.
+      // The terminal has disconnected. Ignore the error so that running commands can still shut down cleanly.
     }
     return this;
   }
@@ -52,7 +51,7 @@ export class TerminalInput extends Readable {
     this.#isHeld = true;
   }
 
-  /** Passes the waiting keys on until the input is held again. */
+  /** Forwards buffered keystrokes until `hold` is called again. */
   release(): void {
     this.#isHeld = false;
     const waiting = this.#waiting.splice(0);
@@ -95,8 +94,8 @@ export class TerminalInput extends Readable {
   }
 
   /**
-   * Passes one line at a time, because the next line may have to wait until its command has run.
-   * Tab is passed alone, because Node takes it for pasted text when other keys come with it.
+   * Forwards one line at a time, because later lines may have to wait for this line's command. Tab is sent separately,
+   * because Node treats it as pasted text when it arrives with other keys.
    */
   #passKeys(text: string): void {
     const piece = /^(?:\t|[^\t\r\n]*[\r\n]|[^\t\r\n]+)/.exec(text)?.[0] ?? text;

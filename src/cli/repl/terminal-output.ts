@@ -5,11 +5,11 @@ import { writeRaw } from '../output/output.ts';
 import { paintLines } from '../output/styled-output.ts';
 
 const limits = {
-  /** More output is printed as it comes. */
+  /** Buffered output beyond this size is flushed to the terminal instead of paged. */
   heldBytes: 256 * 1024 * 1024,
 } as const;
 
-/** The stdout and stderr of commands. It remembers their unfinished last line, and can hold them back for a pager. */
+/** The stdout and stderr for REPL commands. Tracks the unterminated last line and can buffer output for a pager. */
 export class TerminalOutput {
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
@@ -21,19 +21,20 @@ export class TerminalOutput {
     this.stderr = new WatchedStream(stderr, paint, (chunk) => this.#see(this.#passMessage(chunk)));
   }
 
-  /** A prompt must not overwrite this text. */
+  /** The unterminated last line of output, which a prompt must not overwrite. */
   get lastLine(): string {
     return this.#lastLine;
   }
 
   /** Starts a new line unless the cursor is already on one. */
   freshLine(): void {
-    // What `watch --exec` runs writes unseen. A row of blanks wraps only if that has left text before the cursor.
+    // Output from `watch --exec` bypasses this class, so the cursor column is unknown. A full row of spaces wraps to a
+    // new line only if the cursor is past column 0.
     const blanks = `${' '.repeat(this.stdout.columns ?? 80)}\r`;
     this.stdout.write(this.#lastLine === '' ? blanks : '\n');
   }
 
-  /** Called when the line editor has drawn and ended the last line. */
+  /** Called after the line editor has finished the last line with a newline. */
   forgetLastLine(): void {
     this.#lastLine = '';
   }
@@ -42,7 +43,7 @@ export class TerminalOutput {
     this.#held = { data: [], messages: [], bytes: 0 };
   }
 
-  /** Returns what has not been printed since `hold`. */
+  /** Stops buffering and returns the output buffered since `hold`. */
   release(): { readonly data: Buffer; readonly messages: Buffer } {
     const { data = [], messages = [] } = this.#held ?? {};
     this.#held = undefined;
@@ -56,7 +57,7 @@ export class TerminalOutput {
     return Buffer.concat(this.#held.bytes > limits.heldBytes ? this.#held.data.splice(0) : []);
   }
 
-  /** A message waits only for the data before it. */
+  /** Buffers stderr only if earlier stdout data is buffered, to preserve their order. */
   #passMessage(chunk: Buffer): Buffer {
     if (!this.#held?.data.length) return chunk;
     this.#held.messages.push(chunk);
@@ -73,7 +74,7 @@ export class TerminalOutput {
 
 class WatchedStream extends Writable {
   readonly #target: OutputStream;
-  /** Returns what shall be printed now. */
+  /** Filters a chunk, returning the bytes to print now. */
   readonly #pass: (chunk: Buffer) => Buffer;
   readonly show: OutputStream['show'];
 
@@ -93,7 +94,7 @@ class WatchedStream extends Writable {
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
-    // Writes at once, so that the output of the line editor comes after it.
+    // Write immediately so that later line editor output stays in order.
     if (this.#target.write(this.#pass(chunk))) done();
     else this.#target.once('drain', done);
   }

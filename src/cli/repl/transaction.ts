@@ -21,7 +21,7 @@ const limits = {
 
 export const transactionMarks: readonly string[] = ['multi', 'exec', 'discard'];
 
-/** Collects the operations between `multi` and `exec`, which are done at one revision or not at all. */
+/** Queues the operations between `multi` and `exec`, and applies them atomically at one revision. */
 export class Transactions {
   readonly #isInteractive: boolean;
   /** Undefined outside of a transaction. */
@@ -41,12 +41,18 @@ export class Transactions {
     return markOf(words) === 'exec' && (this.#operations ?? []).some(({ type }) => type !== 'get');
   }
 
-  /** A user sees that a command was refused and can type it again. A script that goes on would commit the rest. */
+  /**
+   * Aborts a script's transaction after a rejected command, since continuing would commit only part of it. An
+   * interactive user can retype the command instead.
+   */
   noteFailure(): void {
     this.#hasFailure = !this.#isInteractive;
   }
 
-  /** Handles `multi`, `exec`, `discard` and the commands between them. @returns whether the words were one of these. */
+  /**
+   * Handles `multi`, `exec`, `discard` and the commands between them.
+   * @returns whether the command was handled.
+   */
   async take(context: CommandContext, words: readonly string[]): Promise<boolean> {
     const mark = markOf(words);
     const operations = this.#operations;
@@ -64,14 +70,19 @@ export class Transactions {
     return true;
   }
 
-  /** Adds all commands to the open transaction, or none. Outside of one they are a transaction of their own. */
+  /**
+   * Adds all of the commands to the open transaction, or none on error. If no transaction is open, runs them as their
+   * own transaction.
+   */
   async run(context: CommandContext, commands: readonly (readonly string[])[]): Promise<void> {
     const operations = [...(this.#operations ?? [])];
     for (const words of commands)
       operations.push(...(await resolveKeys(context, await operationsOf(context, words))));
     if (operations.length > sharedLimits.txnListMax) {
-      const message = `a transaction has at most ${sharedLimits.txnListMax} operations`;
-      throw new MokvError('USAGE', message, { hint: "'batch' does any number, each on its own" });
+      const message = `a transaction can have at most ${sharedLimits.txnListMax} operations`;
+      throw new MokvError('USAGE', message, {
+        hint: "use 'batch' to run any number of operations non-atomically",
+      });
     }
     if (!this.isOpen) return execute(context, operations);
     this.#operations = operations;
@@ -84,16 +95,13 @@ function markOf(words: readonly string[]): string | undefined {
 }
 
 function notInTransaction(mark: string): MokvError {
-  return new MokvError('USAGE', `there is no transaction to ${mark}`, {
-    hint: "'multi' begins one",
+  return new MokvError('USAGE', `cannot ${mark}: no transaction in progress`, {
+    hint: "start a transaction with 'multi'",
   });
 }
 
 function incomplete(): MokvError {
-  return new MokvError(
-    'USAGE',
-    'the transaction is discarded, because a command in it was refused',
-  );
+  return new MokvError('USAGE', 'transaction discarded because one of its commands was rejected');
 }
 
 type KeyOperation = Extract<AnyOperation, { readonly key: string }>;
@@ -127,7 +135,7 @@ async function operationsOf(
   return [{ type: 'set', key: checkKey(key), value, ttlMs, keepTtl: flags.has('--keep-ttl') }];
 }
 
-/** The stdin of a shell is that of all its commands. */
+/** Rejects `-` (read from stdin) as a value, because all REPL commands share one stdin. */
 function hasValue(operands: readonly string[], isLiteral: boolean): boolean {
   return operands.length === 2 && (operands[1] !== '-' || isLiteral);
 }
@@ -141,15 +149,15 @@ function ttlOf(text: string | undefined): number | undefined {
 }
 
 function noTtl(text: string, cause: unknown): MokvError {
-  return new MokvError('USAGE', `${quoted(text)} is no time to live`, {
+  return new MokvError('USAGE', `invalid TTL ${quoted(text)}`, {
     hint: messageOf(cause),
     cause,
   });
 }
 
 function noOperation(words: readonly string[]): MokvError {
-  return new MokvError('USAGE', `${quoted(words.join(' '))} cannot stand in a transaction`, {
-    hint: 'get, set, delete, incr and ttl --set can; conditions need txn',
+  return new MokvError('USAGE', `${quoted(words.join(' '))} is not allowed in a transaction`, {
+    hint: "only get, set, delete, incr and ttl --set are supported; use 'txn' for conditions",
   });
 }
 

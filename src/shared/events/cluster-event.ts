@@ -1,7 +1,7 @@
 /**
- * Every cluster event by its code: the `type` on the wire, the template of its `text`, and the fields that the text
- * omits. Scripts and released dashboards match on types and texts, so neither may change. To reword what people read,
- * edit format-event.ts.
+ * All cluster events, keyed by code. Each entry has the wire `type`, the `text` template, and any fields not in the
+ * text. Scripts and released dashboards match on types and texts, so neither may change. To change the displayed
+ * wording, edit format-event.ts.
  */
 export const catalog = {
   started: ['start', '{node} started, mokv {build}'],
@@ -107,7 +107,7 @@ export type CatalogEvent = {
 /** The part of an audit record that observers may read. */
 export interface AdminAction {
   readonly code: 'admin';
-  /** The path of an RPC, `node/...` if a node acted by itself, or `data/...` for an offline command. */
+  /** The RPC path, `node/...` for a node's automatic action, or `data/...` for an offline command. */
   readonly method: string;
   readonly outcome: string;
   /** A user, a node or a system user, depending on the method. */
@@ -120,7 +120,7 @@ export interface AdminAction {
 /** `cause` is free text, for display only. */
 export type ClusterEvent = (CatalogEvent | AdminAction) & { readonly cause?: string | undefined };
 
-/** An event as the Events RPC sends it, and as a node stores it. */
+/** An event in the form stored by nodes and sent by the Events RPC. */
 export interface WireEvent {
   readonly type: string;
   readonly text: string;

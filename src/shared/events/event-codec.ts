@@ -38,7 +38,7 @@ function stringify(values: object): Record<string, string> {
   return Object.fromEntries(present.map(([name, value]) => [name, `${value}`]));
 }
 
-/** Returns undefined for an event that this version does not know. */
+/** Returns undefined for an event that this version does not recognize. */
 export function decodeEvent(wire: WireEvent): ClusterEvent | undefined {
   for (const fields of wire.fields?.code ? [wire.fields] : inferFields(wire)) {
     const { code, method, outcome, actor, origin, ...object } = fields;

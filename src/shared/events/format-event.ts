@@ -7,7 +7,7 @@ import {
 } from './cluster-event.ts';
 import { decodeEvent } from './event-codec.ts';
 
-/** The sentence that people read. An event of a newer version keeps its own text. */
+/** Formats an event for display. Unrecognized events from newer versions keep their wire text. */
 export function formatEvent(wire: WireEvent): string {
   const event = decodeEvent(wire);
   const sentence = event?.code === 'admin' ? formatAction(event) : event && reword(event);
@@ -20,7 +20,7 @@ export function withDetails(text: string, details: readonly (string | undefined)
   return list === '' ? text : `${text} (${list})`;
 }
 
-/** Returns undefined where the text in the catalog reads well. */
+/** Returns the display text for an event, or undefined to use its wire text. */
 function reword(event: CatalogEvent): string | undefined {
   switch (event.code) {
     case 'stopping':
@@ -31,7 +31,7 @@ function reword(event: CatalogEvent): string | undefined {
     case 'deposed':
       return `${event.node} stepped down`;
     case 'transferred':
-      return `${event.node} took over as leader, as ${event.actor} asked`;
+      return `${event.node} took over as leader, requested by ${event.actor}`;
     case 'members-listed':
       return `the members are ${event.members}`;
     case 'member-added':
@@ -86,7 +86,7 @@ function formatAction(action: AdminAction): string | undefined {
     ChangeSubject: `${isNew ? 'create' : 'change'} ${subject}`,
     RemoveSubject: `remove ${subject}`,
     CreateToken: `create a token for ${subject}`,
-    RevokeToken: `revoke a token of ${subject}`,
+    RevokeToken: `revoke a token for ${subject}`,
     SaveSnapshot: 'download a snapshot',
     RestoreSnapshot: `${object.dry_run ? 'validate' : 'restore'} a snapshot`,
     Restore: 'restore the data directory from a backup',

@@ -12,8 +12,8 @@ const causePatterns = [
 ];
 
 /**
- * Nodes up to 0.3.0 send no code and few fields, so this recovers them from the text. No other code may parse an event's
- * text. Returns every possible reading, in the order of the catalog.
+ * Infers an event's code and fields from its text, because nodes up to 0.3.0 send no code and few fields. Event text
+ * must not be parsed anywhere else. Returns all matching interpretations in catalog order.
  */
 export function inferFields({
   type,

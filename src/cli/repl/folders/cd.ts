@@ -49,7 +49,7 @@ async function destinationOf(run: Run<typeof cdFlags>, path: string): Promise<st
   const target = targetOf(run, path, asFolder);
   if (run.options.force) return target.prefix;
   if (run.folder?.isTyped) return checkedFolder(run, target);
-  // What a script means must not depend on which keys exist.
+  // Skip the existence check in scripts, whose behavior must not depend on which keys exist.
   if (path !== '/') return target.prefix;
   throw new MokvError('USAGE', '"cd /" is ambiguous in a script', {
     hint: "use 'cd' for the root, or 'cd -f /' for the keys that start with /",
@@ -74,7 +74,7 @@ function checkedFolder(run: Run<typeof cdFlags>, target: Target): Promise<string
       return target.prefix;
     }
     if (found !== undefined) return found;
-    const hint = `no key that you can read is in it; to enter it anyway: cd -f ${shellWord(target.path)}`;
+    const hint = `the folder has no keys that you can read; to enter it anyway: cd -f ${shellWord(target.path)}`;
     throw await folderNotFound(run, client, call, { ...target, otherwise: hint });
   });
 }

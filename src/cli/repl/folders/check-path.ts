@@ -9,7 +9,7 @@ import {
 } from '../../../terminal/key-path.ts';
 import type { Place } from '../../keys/key-to-paste.ts';
 
-/** Rejects a path that may not name what the user means. `kind` is its name in the message, such as "key". */
+/** Rejects an ambiguous path. `kind` is the noun used in the error message, such as "key". */
 export function checkPath(place: Place, kind: string, path: string): void {
   if (!isAbsolutePath(path)) checkFolderIsKnown(place);
   const folder = place.folder?.prefix ?? '';
@@ -18,14 +18,14 @@ export function checkPath(place: Place, kind: string, path: string): void {
       hint: "'.' is the current folder, and '~' is the root",
     });
   }
-  // Listings print full keys, and people paste them.
+  // Catch full keys pasted from a listing, which would otherwise resolve relative to the folder.
   if (!looksLikeFullKey(folder, path)) return;
   const nested = quoted(resolvePath(folder, path));
   throw new MokvError(
     'USAGE',
     `${quoted(path)} looks like a full key, but keys are relative here`,
     {
-      hint: `write ${shellWord(pathTo(folder, path))}, or ${shellWord(`./${path}`)} if you mean ${nested}`,
+      hint: `use ${shellWord(pathTo(folder, path))}, or ${shellWord(`./${path}`)} if you mean ${nested}`,
     },
   );
 }

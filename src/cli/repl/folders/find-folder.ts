@@ -15,7 +15,7 @@ import { checkPath } from './check-path.ts';
 
 export const folderArgument = argument(
   '[folder]',
-  'a name, .. for the parent, or ~/name from the root',
+  'folder name, .. for the parent, or ~/name from the root',
 );
 
 /** The argument of `cd`, `ls` or `tree`. */
@@ -30,22 +30,25 @@ export function targetOf(place: Place, path: string, toPrefix: (name: string) =>
   return { path, prefix: toPrefix(resolvePath(place.folder?.prefix ?? '', path)) };
 }
 
-/** The prefix of the target; undefined if it has no keys. A typed `/` without keys means the root. */
+/**
+ * Returns the target's prefix, or undefined if it has no keys. In interactive mode, `/` falls back to the root if no
+ * key starts with it.
+ */
 export async function findFolder(
   run: LocalRun,
   client: KvClient,
   read: ReadOptions,
   { path, prefix }: Target,
 ): Promise<string | undefined> {
-  // The way up stays open, even if the cluster is down or the keys are gone.
+  // Always allow moving to a parent folder, even if the cluster is down or the keys were deleted.
   const isAbove = run.folder?.prefix.startsWith(prefix) && /^\.[./]*$/.test(path);
   if (prefix === '' || isAbove || (await hasKey(client, { prefix }, read))) return prefix;
   if (path !== '/' || !run.folder?.isTyped) return undefined;
-  await printWarning(run, 'no key starts with "/", so using the root, which is written ~');
+  await printWarning(run, 'no key starts with "/"; using the root (~) instead');
   return '';
 }
 
-/** The error for a target without keys. `otherwise` is the hint if no similar name exists. */
+/** Creates the error for a folder with no keys. `otherwise` is the hint to use if no similar name exists. */
 export async function folderNotFound(
   run: LocalRun,
   client: KvClient,

@@ -4,7 +4,7 @@ import type { CommandEntry } from '../../command-context.ts';
 
 const common = { group: 'Keys', readOnly: true } as const;
 
-/** The commands that only the REPL has. */
+/** Commands that are available only in the REPL. */
 const folderCommands: readonly CommandEntry[] = [
   {
     ...common,

@@ -35,7 +35,7 @@ const kinds: Readonly<Record<string, Kind>> = {
 
 type Options = Record<string, unknown>;
 
-/** The same command, with its keys, prefixes and patterns relative to the current folder. */
+/** Wraps a command so that its keys, prefixes and patterns resolve relative to the current folder. */
 export function inFolder(entry: CommandEntry): CommandEntry {
   const load: CommandEntry['load'] = async () => ({
     command: withPaths(entry.name, (await entry.load()).command),
@@ -47,7 +47,7 @@ function withPaths(
   name: string,
   command: Declaration | GroupDeclaration,
 ): Declaration | GroupDeclaration {
-  // These are encryption keys.
+  // The arguments of `gossip keys` are encryption keys, not paths.
   if (name === 'gossip keys') return command;
   if ('subcommands' in command) {
     const subcommands = Object.entries(command.subcommands).map(([word, one]) => [
@@ -70,7 +70,10 @@ function withPaths(
   return { ...command, action };
 }
 
-/** These commands read keys from their input. To prefix those would be as surprising as to leave the folder. */
+/**
+ * Rejects commands that read keys from their input while in a folder. Prefixing the keys and writing outside the folder
+ * would both be surprising.
+ */
 function rejectFullKeyInput(run: LocalRun, { name, options }: Input): void {
   const isImport = name === 'import' && options.prefix === undefined;
   if (!(isImport || name === 'txn' || name === 'batch')) return;
@@ -80,19 +83,19 @@ function rejectFullKeyInput(run: LocalRun, { name, options }: Input): void {
   const message = `${name} reads full keys, which may be outside the current folder ${quoted(folder)}`;
   throw new MokvError('USAGE', message, {
     hint: isImport
-      ? "add '--prefix .' to put them under this folder, or '--prefix ~' to keep their names"
+      ? "add '--prefix .' to import the keys into this folder, or '--prefix ~' to keep their names"
       : `run it at the root: ${lineAtRoot(run, `${name} FILE`)}`,
   });
 }
 
-/** Only --all deletes every key. */
+/** Rejects a delete whose path resolves to the root. Deleting every key requires --all. */
 function rejectRoot(place: Place, { values, options }: Input): void {
   const root = [...values.flat(), options.prefix]
     .filter((path) => typeof path === 'string')
     .find((path) => path !== '' && resolvePath(place.folder?.prefix ?? '', path) === '');
   if (root === undefined) return;
   throw new MokvError('USAGE', `${quoted(root)} is the root; nothing was deleted`, {
-    hint: `to delete every key of the cluster: ${lineAtRoot(place, 'delete --all')}`,
+    hint: `to delete every key in the cluster: ${lineAtRoot(place, 'delete --all')}`,
   });
 }
 
@@ -103,7 +106,9 @@ interface Input {
   readonly options: Readonly<Options>;
 }
 
-/** The placeholder of each argument. Under -r, all arguments are trees, including the file argument of `diff`. */
+/**
+ * Returns each argument's placeholder. With -r, every argument is a key tree, including the file argument of `diff`.
+ */
 function placeholdersOf(command: Declaration, { recursive }: Options): string[] {
   return (command.arguments ?? []).map((one) => (recursive ? 'tree' : one.name()));
 }
@@ -130,7 +135,10 @@ function resolveInput(
     : { values: values.with(at, prefix), options };
 }
 
-/** Whether the line names no key and no prefix. A command that lacks its key, such as a bare `delete`, must still fail. */
+/**
+ * Whether the command applies to all keys because it specifies no key or prefix. False if a required key is missing, so
+ * that a bare `delete` still fails.
+ */
 function reachesAllKeys(
   placeholders: readonly string[],
   { name, values, options }: Input,
@@ -144,7 +152,7 @@ function reachesAllKeys(
   return !needsKey || (options.all ?? options.match ?? options.undo) !== undefined;
 }
 
-/** Resolves the keys of operations that join a transaction. */
+/** Resolves the keys of operations being queued in a transaction. */
 export async function resolveKeys<
   Operation extends { readonly type: string; readonly key: string },
 >(context: CommandContext, operations: readonly Operation[]): Promise<readonly Operation[]> {
@@ -159,7 +167,7 @@ export async function resolveKeys<
   return resolved;
 }
 
-/** Resolves the paths of one command, and remembers the results to show them. */
+/** Resolves one command's paths and records the results for display. */
 class Paths {
   readonly folder: string;
   /** The folder in which --match searches. */
@@ -172,7 +180,7 @@ class Paths {
     this.#place = place;
   }
 
-  /** Returns any other value as it is. */
+  /** Resolves `value` if its placeholder denotes a path. Other values are returned unchanged. */
   resolve(placeholder: string, value: unknown): unknown {
     const kind = kinds[placeholder];
     if (kind === undefined) return value;
@@ -191,7 +199,7 @@ class Paths {
     return full;
   }
 
-  /** The prefix of a command that names none. */
+  /** Returns the default prefix for a command that does not specify one. */
   impliedPrefix(): string {
     if (this.#patternBase !== undefined) return this.#patternBase;
     checkFolderIsKnown(this.#place);

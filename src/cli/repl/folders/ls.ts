@@ -32,8 +32,8 @@ import { findFolder, folderNotFound, targetOf } from './find-folder.ts';
 const limits = { entriesOnScreen: 1000, gapColumns: 2 } as const;
 
 const flags = [
-  flag('-a, --all', 'has no effect, because no name is hidden'),
-  flag('-l, --long', 'show values, and how many keys each folder has'),
+  flag('-a, --all', 'ignored; ls always shows hidden names'),
+  flag('-l, --long', 'show values and the key count of each folder'),
   flag(
     '--limit <n>',
     `print at most n entries (on a terminal: ${limits.entriesOnScreen})`,
@@ -51,8 +51,8 @@ export const command = defineCommand({
   sentence: 'List the keys and folders directly in a folder.',
   examples: ['ls', 'ls -l config/api', 'ls *.json'],
   exitCodes: [0, 2, 3, 5, 6],
-  notes: `A pipe gets full keys. 'list' prints all levels. In a script, and with a flag
-that only list has, ls is an alias of list.`,
+  notes: `Piped output contains full keys. Use 'list' to print all levels. In a script, or
+with a flag that only list supports, ls is an alias for list.`,
   arguments: [argument('[entry]', 'a folder or a pattern')],
   flags,
   action: ls,
@@ -92,7 +92,7 @@ async function ls(typed: Run<typeof flags>, path: string | undefined): Promise<v
     const last = shown.at(-1);
     if (last === undefined || entries.length === shown.length) return;
     const after = keyToPaste(run, nameOf(last), 'KEY');
-    const hint = `for the next ones, add --after ${after}`;
+    const hint = `to see more, add --after ${after}`;
     await printNote(run, `only the first ${limit} entries are shown`, hint);
   });
 }
@@ -110,7 +110,7 @@ async function selectionAt(
   if (!hasPatternCharacters(path)) {
     const otherwise = path.endsWith('/')
       ? undefined
-      : `for names that start with it: ls ${shellWord(`${path}*`)}`;
+      : `to list names with this prefix: ls ${shellWord(`${path}*`)}`;
     throw await folderNotFound(run, client, read, { ...target, otherwise });
   }
   const { base, rest } = splitPath(run.folder?.prefix ?? '', path);
@@ -130,7 +130,7 @@ async function reportEmpty(
   await printNote(run, error.message);
 }
 
-/** Only a person gets names without their folder: a program after a pipe does not know the folder. */
+/** Prints relative names on a terminal. Piped output uses full keys, because the consumer has no current folder. */
 async function print(
   run: Run<typeof flags>,
   entries: readonly ListedEntry[],

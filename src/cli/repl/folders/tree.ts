@@ -14,7 +14,7 @@ import { findFolder, folderArgument, folderNotFound, targetOf } from './find-fol
 
 const limits = {
   entries: 200,
-  /** One folder gets at most this part of the entries, so that a large one does not hide its siblings. */
+  /** Maximum fraction of the entries for one folder, so that a large folder does not crowd out its siblings. */
   folderShare: 1 / 4,
   concurrentReads: 8,
 } as const;
@@ -26,7 +26,7 @@ const flags = [
 ];
 
 export const command = defineCommand({
-  sentence: 'Show a folder as a tree. Folders that do not fit show their number of keys.',
+  sentence: 'Show a folder as a tree, with key counts for collapsed folders.',
   examples: ['tree', 'tree config -L 2'],
   exitCodes: [0, 2, 3, 5, 6],
   arguments: [folderArgument],
@@ -38,7 +38,7 @@ export const command = defineCommand({
 interface TreeNode {
   /** The full key or prefix. */
   readonly name: string;
-  /** Undefined for a key. */
+  /** Number of keys in the folder. Undefined if this node is a key. */
   readonly keys?: number;
   /** Undefined until the folder is read. */
   children?: readonly TreeNode[];
@@ -54,11 +54,15 @@ async function tree(run: Run<typeof flags>, path: string | undefined = '.'): Pro
     const options = { ...read, ...noteIfRestricted(run, underPrefix(name)) };
     const isCut = await expand(client, root, run.options, options);
     await writeStyledLines(run, [plain(name || '~', 'name'), ...linesOf(root, '')]);
-    if (isCut) await printNote(run, 'the tree is incomplete', 'name a folder, or raise --limit');
+    if (isCut)
+      await printNote(run, 'the tree is incomplete', 'specify a folder, or increase --limit');
   });
 }
 
-/** Reads level by level, so that the limit cuts off the deepest entries. @returns whether it cut off any. */
+/**
+ * Reads breadth-first, so that the limit drops the deepest entries.
+ * @returns whether the tree was truncated.
+ */
 async function expand(
   client: KvClient,
   root: TreeNode,
