@@ -3,43 +3,43 @@ import { MokvError } from '../../shared/errors.ts';
 import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { contains, intersection, type KeyRange, rangeOfName } from '../kv/key-range.ts';
 
-/** What something was done to, by its names; never a value or a secret. */
+/** Identifies the target of an audited action. Never contains stored values or secrets. */
 export type AuditObject = Readonly<Record<string, string | number | boolean | readonly string[]>>;
 
 export interface AuditedCaller {
   /** Undefined when the caller could not be authenticated. */
   readonly user: string | undefined;
   readonly peer: string;
-  /** The same object for the calls of a connection that have the same token, or none. */
+  /** Calls on the same connection with the same token (or no token) share this object. */
   readonly auth: {
     readonly token?: { readonly id: string; readonly hash: string };
     readonly sslPeerCertificate?: Pick<PeerCertificate, 'serialNumber' | 'fingerprint256'>;
   };
 }
 
-/** One thing that somebody did or tried to do. */
+/** An audited action, whether or not it succeeded. */
 export interface AuditedAct {
   readonly kind: 'admin' | 'write' | 'read';
   readonly caller: AuditedCaller;
   readonly method: string;
-  /** What the method did to the key, where it can do several things. */
+  /** The operation on the key, for methods that support several. */
   readonly operation?: string | undefined;
   readonly object: AuditObject;
-  /** The code of the error, or OK. */
+  /** The error code, or OK. */
   readonly outcome: string;
   readonly revision?: number | undefined;
 }
 
-/** The audit log as the services need it; audit/audit-log.ts is the real one. */
+/** The services' interface to the audit log, implemented in audit/audit-log.ts. */
 export interface AuditRecorder {
-  /** The keys whose writes are recorded; undefined for none. */
+  /** The keys whose writes are audited; undefined if none are. */
   readonly writes: KeyScope | undefined;
   readonly reads: KeyScope | undefined;
-  /** Never throws, and waits for nothing. */
+  /** Never throws or blocks. */
   record(act: AuditedAct): void;
 }
 
-/** The keys with one of several prefixes. */
+/** A set of keys defined by a list of prefixes. */
 export class KeyScope {
   readonly #ranges: readonly KeyRange[];
 
@@ -47,13 +47,13 @@ export class KeyScope {
     this.#ranges = prefixes.map((prefix) => rangeOfName({ prefix }));
   }
 
-  /** Returns undefined without prefixes. A star at the end of a prefix, as in a policy, changes nothing. */
+  /** Returns undefined for an empty list. A trailing `*`, as used in policies, is ignored. */
   static of(patterns: readonly string[]): KeyScope | undefined {
     if (patterns.length === 0) return undefined;
     return new KeyScope(patterns.map((pattern) => pattern.replace(/\*$/, '')));
   }
 
-  /** Whether it has the key, or can have a key of the range. */
+  /** Whether the scope contains the key or overlaps the range. */
   meets(keys: ByteString | KeyRange): boolean {
     return this.#ranges.some((range) =>
       typeof keys === 'string' ? contains(range, keys) : intersection(range, keys),
@@ -61,7 +61,7 @@ export class KeyScope {
   }
 }
 
-/** The outcome in the record of a call that ended with this error, or without any. */
+/** Returns a call's audit outcome: its error code, or OK. */
 export function outcomeOf(error: unknown): string {
   if (error === undefined) return 'OK';
   return error instanceof MokvError ? error.code : 'INTERNAL';

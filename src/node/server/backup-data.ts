@@ -10,8 +10,8 @@ import type { LocalNode, Spool } from './local-node.ts';
 type BackupSource = Pick<LocalNode, 'views' | 'spools'>;
 
 /**
- * The chunks of a backup, encoded at the pace of their consumer. When views pin too much memory, the rest is written to
- * a spool at full speed and read from there. Only a backup without a spool can be cancelled.
+ * Encodes backup chunks on demand. When views pin too much memory, the remainder is written to a spool file at full
+ * speed and served from there. Memory pressure cancels a backup only if it cannot be spooled.
  */
 export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
   readonly #node: BackupSource;
@@ -21,12 +21,12 @@ export class BackupData implements AsyncIterable<Uint8Array>, Disposable {
   #spool: Spool | undefined;
   /** Settles when the next chunk is in the spool; undefined unless the spool is being filled. */
   #spooling: Promise<void> | undefined;
-  /** The chunk that the spool rejected. */
+  /** The chunk that could not be written to the spool. */
   #rejected: Uint8Array | undefined;
   #whyNoSpool = 'too many other backups are in progress';
   #isDisposed = false;
 
-  /** Empties the view. */
+  /** Takes ownership of `view` and drains it. */
   constructor(node: BackupSource, view: StoreView, consumer: Reader) {
     this.#node = node;
     this.#view = view;

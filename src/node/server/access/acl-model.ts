@@ -2,13 +2,13 @@ import { MokvError } from '../../../shared/errors.ts';
 
 const limits = { matcherCharsMax: 1000, nestingMax: 8 } as const;
 
-/** The choices that a model file has. Everything else about mokv's access control is fixed. */
+/** The options that a Casbin model file can set. The rest of mokv's access control model is fixed. */
 export interface AclModel {
   /** Whether the matcher calls g(r.sub, p.sub), so that `g` lines of the policy grant roles. */
   readonly roles: boolean;
   /** Whether policy lines end with allow or deny. A matching deny wins. */
   readonly denies: boolean;
-  /** The model for Casbin, which has the same meaning in one canonical form. */
+  /** The model in canonical form, as passed to Casbin. */
   readonly text: string;
 }
 
@@ -19,7 +19,7 @@ interface Definition {
 
 type Definitions = ReadonlyMap<string, Definition>;
 
-/** The sections of a model and the name of the one definition in each. */
+/** Maps each model section to the name of its single definition. */
 const sections: Readonly<Record<string, string>> = {
   request_definition: 'r',
   policy_definition: 'p',
@@ -32,11 +32,13 @@ const allowOverride = 'some(where (p.eft == allow))';
 const denyOverride = 'some(where (p.eft == allow)) && !some(where (p.eft == deny))';
 
 /**
- * Reads a Casbin model. It accepts the request (sub, obj, act), the effects "some allow" and "some allow, no deny",
- * and a matcher that compares user, object and action, joined by &&. `r.obj == p.obj`, which mökv's model contains, is
- * read as `keyMatch(r.obj, p.obj)`: the object of a policy line is a key, or a prefix that ends with `*`. Other
- * functions of Casbin (regexMatch, eval, ...) are refused, because they could run for seconds or match more than they
- * seem to. @throws CONFIG with file and line.
+ * Parses a Casbin model. Supports the request (sub, obj, act), the effects "some allow" and "some allow, no deny", and
+ * a matcher that compares user, object and action, joined by &&.
+ *
+ * `r.obj == p.obj`, used by mökv's model, is treated as `keyMatch(r.obj, p.obj)`: a rule's object is a key or a prefix
+ * ending in `*`. Other Casbin functions (regexMatch, eval, ...) are rejected because they can run for seconds or match
+ * more than intended.
+ * @throws CONFIG with the file and line.
  */
 export function parseAclModel(text: string, file: string): AclModel {
   const definitions = parseSections(text, file);
@@ -151,7 +153,7 @@ function comparedField(clause: string): string | undefined {
   return left === right ? left : undefined;
 }
 
-/** The clauses that && joins, with redundant parentheses removed. */
+/** Splits an && expression into its clauses, removing redundant parentheses. */
 function conjunction(text: string, depth: number): string[] {
   const parts = splitOutside(text);
   if (parts.length > 1) return parts.flatMap((part) => conjunction(part, depth));
@@ -159,7 +161,7 @@ function conjunction(text: string, depth: number): string[] {
   return inner === undefined || depth >= limits.nestingMax ? [text] : conjunction(inner, depth + 1);
 }
 
-/** Splits at each && that no parenthesis encloses. */
+/** Splits at each && outside parentheses. */
 function splitOutside(text: string): string[] {
   const parts: string[] = [];
   let depth = 0;
@@ -205,6 +207,6 @@ function refused(
   reason: string,
 ): MokvError {
   return new MokvError('CONFIG', `${file}${at === undefined ? '' : `:${at.line}`}: ${reason}`, {
-    hint: 'start from the model.conf that mokv ships; it lists what a model may contain',
+    hint: 'start from the model.conf shipped with mokv, which documents the supported syntax',
   });
 }

@@ -4,20 +4,20 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { AuditedCaller } from '../audit.ts';
 
-/** The fields of a certificate that decide who its owner is. TLS has already verified its chain. */
+/** The certificate fields that identify the caller. TLS has already verified the chain. */
 export type CallerCertificate = Pick<PeerCertificate, 'ca' | 'subject' | 'valid_from' | 'valid_to'>;
 
-/** Who is at the other end of a call. */
+/** The caller's credentials. */
 export interface AuthContext {
-  /** The certificate that the client has shown in its TLS handshake. */
+  /** The certificate that the client presented in the TLS handshake. */
   readonly sslPeerCertificate?: PeerCertificate;
-  /** The valid token or log-in of the call. It names the user in place of the certificate. */
+  /** The call's validated API or login token. Its user takes precedence over the certificate's. */
   readonly token?: { readonly user: string; readonly id: string; readonly hash: string };
-  /** The refusal is for a missing or invalid token, and does not apply to the methods that anybody may call. */
+  /** Set if `refusal` is due to a missing or invalid token. Methods that need no authentication ignore it. */
   readonly isUnauthenticated?: true;
-  /** The error for the call, whatever its certificate contains. */
+  /** If set, the call fails with this error regardless of its certificate. */
   readonly refusal?: MokvError | undefined;
-  /** The caller whom another node of the cluster has authenticated. No connection of a client has it. */
+  /** The caller as authenticated by the node that forwarded the call. Never set on client connections. */
   readonly forwarded?: AuditedCaller;
 }
 
@@ -35,9 +35,9 @@ type Identity =
   | { readonly type: 'refused'; readonly error: MokvError };
 
 /**
- * Finds the user of a call from its token or the certificate of its connection. A token never makes up for a bad
- * certificate. A certificate is read once per connection. Its expiry is checked for every call, because a connection may
- * outlive its certificate.
+ * Identifies the caller by token or client certificate. An invalid certificate is rejected even with a valid token.
+ * Certificates are parsed once per connection, but expiry is checked on every call because a connection can outlive its
+ * certificate.
  */
 export class Authentication {
   readonly #now: () => number;
@@ -68,7 +68,10 @@ export class Authentication {
   }
 }
 
-/** The user that a verified certificate names. @throws UNAUTHENTICATED */
+/**
+ * Returns the user name in a verified certificate.
+ * @throws UNAUTHENTICATED
+ */
 export function userOfCertificate(certificate: CallerCertificate, nowMs: number): string {
   return checkedUser(identityOf(certificate), nowMs);
 }
@@ -86,10 +89,10 @@ function checkedUser(identity: Identity, nowMs: number): string {
 
 function identityOf(certificate: CallerCertificate): Identity {
   const name: unknown = certificate.subject.CN;
-  if (certificate.ca) return refused('the certificate is one of a certificate authority');
+  if (certificate.ca) return refused('a CA certificate cannot be used as a client certificate');
   if (Array.isArray(name)) return refused('the certificate has more than one CN');
   if (typeof name !== 'string') return refused('the certificate has no CN');
-  if (!isUserName(name)) return refused(`the CN ${quoted(name)} is no user name`);
+  if (!isUserName(name)) return refused(`the CN ${quoted(name)} is not a valid user name`);
   return {
     type: 'user',
     user: name,
@@ -104,6 +107,6 @@ function refused(reason: string): Identity {
 
 function unauthenticated(reason: string): MokvError {
   return new MokvError('UNAUTHENTICATED', reason, {
-    hint: `use a client certificate whose one CN is the user: ${userNameRule}`,
+    hint: `use a client certificate with the user name as its only CN: ${userNameRule}`,
   });
 }

@@ -19,69 +19,69 @@ import {
 } from './rule-files.ts';
 
 export interface AclText extends Omit<PolicyText, 'modelFile'> {
-  /** Why the files cannot be used, if so. The texts are then those in force. */
+  /** Why the files on disk were rejected. If set, the other fields hold the active rules instead. */
   readonly refusal?: string;
 }
 
 export interface AuthorizationOptions {
   readonly files: RuleFiles;
-  /** A file that gets a copy of each policy in force. */
+  /** Where to save a copy of the active policy. */
   readonly copyFile?: string;
   readonly log: Logger;
-  /** Called when a changed file could not be used. The earlier policy stays in force. */
+  /** Called when a changed file fails to load. The previous policy stays active. */
   onReloadFailed(): void;
   /** Called when a changed file has taken effect, but not after `replace`. */
   onFilesChanged(text: AclText, before: AclText): void;
 }
 
-/** Rules that are to replace those of the files. */
+/** Replacement contents for the policy and model files. */
 export interface NewRules {
   readonly policy: string;
-  /** Undefined if the model file stays as it is. */
+  /** Undefined leaves the model file unchanged. */
   readonly model?: string | undefined;
-  /** Makes `compile` refuse the rules if the files could not take them. */
+  /** If set, `compile` also checks that the files are writable. */
   readonly isToBeWritten?: boolean;
 }
 
-/** The access rules in force, as the node reports them. */
+/** Status of the active access rules. */
 export interface RulesInForce {
   /** Nodes with the same rules have the same digest. */
   readonly digest: string;
-  /** Why the present files are not in force; undefined when they are. */
+  /** Why the files on disk were rejected; undefined if they are active. */
   readonly refusal: string | undefined;
-  /** Whether anybody may administer the cluster. */
+  /** Whether at least one user has the admin permission. */
   readonly hasAdmin: boolean;
 }
 
 export interface Authorization {
-  /** The policy in force. Read it again for each decision, so that a revoked right ends at once. */
+  /** The active policy. Do not cache it: revocations must take effect immediately. */
   readonly policy: Policy;
   readonly inForce: RulesInForce;
-  /** Reads the files again. Rejects with CONFIG or FILE_PERMISSION; the earlier policy then stays in force. */
+  /** Reloads the files. On failure, rejects with CONFIG or FILE_PERMISSION and keeps the previous policy. */
   reload(): Promise<void>;
   /**
-   * The current content of the files, or the rules in force if the node refuses that content. So the shell, which empties
-   * the file for `mokv acl policy get > policy.csv`, gets the policy back into it.
+   * Returns the file contents, or the active rules if the files are invalid. The fallback makes `mokv acl policy get >
+   * policy.csv` work even though the shell truncates the file first.
    */
   files(): Promise<AclText>;
-  /** Compiles rules without putting them in force. Rejects with CONFIG or FILE_PERMISSION. */
+  /** Compiles rules without activating them. Rejects with CONFIG or FILE_PERMISSION. */
   compile(rules: NewRules): Promise<Policy>;
   /**
-   * Writes the rules to the files, each of them whole or not at all, and puts them in force. The caller has checked
-   * that `author` may still administer the cluster under them. Rejects with CONFIG or FILE_PERMISSION.
+   * Writes each file atomically and activates the new rules. The caller must have checked that `author` remains an
+   * admin under them. Rejects with CONFIG or FILE_PERMISSION.
    */
   replace(rules: NewRules, author: string): Promise<void>;
   close(): void;
 }
 
 /**
- * Loads the access control files and follows their changes. @throws CONFIG if either file cannot be used, because a
- * node without a policy must not start.
+ * Loads the access control files and watches them for changes.
+ * @throws CONFIG if either file is unusable, because a node must not start without a policy.
  */
 export async function openAuthorization(options: AuthorizationOptions): Promise<Authorization> {
   const { files, log } = options;
   const watcher = watchFiles([files.modelFile, files.policyFile], () => void followChange());
-  /** Names that are certainly users, even when a role has the same name. */
+  /** Names known to be users, even if a role has the same name. */
   const users = new Set(['root']);
   let rules = await readRules(files).catch((error: unknown) => {
     watcher.close();
@@ -100,7 +100,7 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
     if (!isAdministered || hasAdmin(next.policy, users, rules.policy)) return next;
     throw withoutAdmin(files.policyFile);
   };
-  /** `written` is what this node has just put into the files. */
+  /** `written` is set when this node has just written the files itself. */
   const readAgain = async (written?: PolicyText) => {
     const before = rules;
     rules = await readSuccessor().catch((error: unknown) => {
@@ -128,7 +128,7 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
     });
   const compile = async ({ policy, model, isToBeWritten }: NewRules): Promise<Rules> => {
     const text = { ...files, policy, model: model ?? (await readText(files.modelFile)) };
-    // A mistake is not in the file of this node.
+    // Attribute errors to the submitted policy, not to this node's policy file.
     const next = await compileRules({ ...text, policyFile: 'the new policy' }, rules.text.policy);
     if (isToBeWritten) await plannedChanges(text);
     return { ...next, text };
@@ -158,7 +158,7 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
   };
 }
 
-/** Logs what is odd about rules that have taken effect, and keeps the copy. It never rejects. */
+/** Logs policy warnings and saves a copy of the newly active policy. Never rejects. */
 async function record(
   { log, copyFile }: AuthorizationOptions,
   { policy, text }: Rules,
@@ -172,14 +172,14 @@ async function record(
 
 /** A policy without an admin is nearly always a mistake, and could only be corrected by hand on each node. */
 function withoutAdmin(policyFile: string): MokvError {
-  return new MokvError('CONFIG', `${policyFile} leaves nobody who may admin the cluster`, {
-    hint: `add a line such as: p, root, ${clusterObject}, admin; a node that starts takes the file as it is`,
+  return new MokvError('CONFIG', `${policyFile} would leave the cluster without an admin`, {
+    hint: `add a line such as: p, root, ${clusterObject}, admin; this check is skipped at startup`,
   });
 }
 
 type Subjects = Pick<Policy, 'subjects' | 'isInDoubt'>;
 
-/** The error names the user, the action and the object, and what would grant the right. */
+/** Builds an error with the user, action and object, and a hint on how to grant the permission. */
 export function permissionDenied(
   policy: Subjects,
   user: string,
@@ -191,13 +191,16 @@ export function permissionDenied(
   return denial(policy, { user, action, object }, what);
 }
 
-/** Like permissionDenied, for a method that needs the right on any one key. */
+/** Like `permissionDenied`, for a method that requires the permission on at least one key. */
 export function noKeyAllowed(policy: Subjects, user: string, action: Action): MokvError {
   const hint = `to grant all keys, add to the policy file: p, ${user}, *, ${action}`;
   return denial(policy, { user, action, object: '' }, 'any key', hint);
 }
 
-/** A user of the cluster hears the words of `mokv user`, and any other those of the policy file. */
+/**
+ * Builds a denial error. Uses `mokv user` terms (read, write) for cluster users and policy file terms (consume,
+ * produce) for all others.
+ */
 export function denial(
   policy: Subjects,
   question: Question,
@@ -206,9 +209,9 @@ export function denial(
 ): MokvError {
   const { user, action, object } = question;
   if (policy.isInDoubt(user)) {
-    const message = `this node is out of touch, and cannot tell whether "${user}" may ${wordOf(action)} ${what}`;
+    const message = `this node is stale and cannot determine whether "${user}" may ${wordOf(action)} ${what}`;
     return new MokvError('UNAVAILABLE', message, {
-      hint: 'ask another server',
+      hint: 'try another server',
       metadata: { reason: 'behind' },
     });
   }
@@ -223,7 +226,10 @@ export function denial(
   );
 }
 
-/** Undefined unless the user is one of the cluster. It names only a key that is safe to paste into a shell. */
+/**
+ * Returns the command that grants the permission, or undefined if the user is not a cluster user. The key is included
+ * only if it is safe to paste into a shell.
+ */
 export function grantCommand(
   { subjects }: Subjects,
   { user, action, object }: Question,

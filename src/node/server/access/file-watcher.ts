@@ -10,10 +10,10 @@ const limits = {
 
 export interface FollowFilesOptions {
   readonly files: readonly string[];
-  /** Names the content of the files in the log, for example "server certificate". */
+  /** Description of the files for log messages, e.g. "server certificate". */
   readonly what: string;
   readonly log: Logger;
-  /** Reads the files and applies them. Rejects with CONFIG or FILE_PERMISSION, and then changes nothing. */
+  /** Reads and applies the files. On failure, rejects with CONFIG or FILE_PERMISSION and changes nothing. */
   load(): Promise<void>;
 }
 
@@ -23,7 +23,7 @@ export interface FollowedFiles {
   close(): void;
 }
 
-/** Loads the files again when they have changed. If they are invalid, the earlier ones stay in force. */
+/** Reloads the files when they change. If they are invalid, the previous contents stay active. */
 export function followFiles({ files, what, log, load }: FollowFilesOptions): FollowedFiles {
   const [file = ''] = files;
   const reload = () =>
@@ -42,10 +42,9 @@ export interface FileWatcher {
 }
 
 /**
- * Calls back when one of the files has changed and then stayed the same for one poll, so that a file which is still
- * being written is not read. It polls because events get lost for files replaced by rename, for symbolic links of
- * mounted secrets and on network file systems. Changes are relative to the state at this call, so load the files after
- * it.
+ * Calls `changed` once a file has changed and then been stable for one poll, which avoids reading partial writes. Uses
+ * polling because file events are unreliable with atomic renames, symlinked secret mounts and network file systems. The
+ * baseline is taken during this call, so load the files afterwards.
  */
 export function watchFiles(
   files: readonly string[],
@@ -82,7 +81,7 @@ function stateNow(file: string): string {
   try {
     return stateText(statSync(file, { bigint: true }));
   } catch {
-    return missing; // the function that loads the file reports why it cannot be read
+    return missing; // the loader reports the read error
   }
 }
 

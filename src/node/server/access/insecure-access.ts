@@ -4,7 +4,7 @@ import type { Authentication } from './authentication.ts';
 import type { Authorization } from './authorization.ts';
 import { compilePolicy } from './policy.ts';
 
-/** The user of every call on a node without TLS, where no certificate names one. */
+/** The user for all calls on a node without TLS. */
 export const anonymousUser = 'anonymous';
 
 export const anonymousAuthentication: Pick<Authentication, 'userOf'> = {
@@ -15,7 +15,7 @@ export const anonymousAuthentication: Pick<Authentication, 'userOf'> = {
   },
 };
 
-/** Access control of a node without TLS. Its only user may do everything, and this cannot be changed. */
+/** Fixed policy for a node without TLS: the anonymous user has full access. */
 export async function allowAll(): Promise<Authorization> {
   const text = {
     modelFile: 'the built-in model',
@@ -44,9 +44,9 @@ export async function allowAll(): Promise<Authorization> {
 export function noUsers(): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
-    'this node runs with --insecure: it has no users to give rights to',
+    'this node runs with --insecure, so it has no users or permissions',
     {
-      hint: 'run it with certificates and a policy file to say who may do what',
+      hint: 'to enable access control, run the node with certificates and a policy file',
     },
   );
 }

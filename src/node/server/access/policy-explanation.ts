@@ -1,7 +1,7 @@
 import type { Policy } from './policy.ts';
 import { type Action, clusterActions, type KeyAction, type Rule } from './policy-file.ts';
 
-/** Asks whether a user may do something to a key or to the cluster. */
+/** An access check: may this user perform this action on a key or the cluster? */
 export interface Question {
   readonly user: string;
   readonly action: Action;
@@ -12,7 +12,7 @@ type Origin = 'file' | 'cluster';
 
 export interface Explanation {
   readonly allowed: boolean;
-  /** The roles of the user, also those that it has through other roles. */
+  /** The user's roles, including inherited ones. */
   readonly roles: string[];
   /** The policy lines that match. */
   readonly rules: string[];
@@ -33,7 +33,7 @@ export function explain(policy: Policy, question: Question): Explanation {
   };
 }
 
-/** Returns every user of the file or the cluster who may do this. */
+/** Returns all users, from the policy file or the cluster, who have the permission. */
 export function whoCan(policy: Policy, { action, object }: Omit<Question, 'user'>): string[] {
   const { file, subjects } = policy;
   const roleNames = new Set(rolesGiven(policy));
@@ -48,7 +48,7 @@ export function whoCan(policy: Policy, { action, object }: Omit<Question, 'user'
     .sort();
 }
 
-/** Where the rules are that allow it. */
+/** Returns where the rules that grant the permission are defined. */
 export function originOfRight(policy: Policy, question: Question): Origin | 'both' {
   const matching = policy.rulesOf(question.user).filter((rule) => answers(rule, question));
   const [origin = 'file', other] = new Set(matching.map(originOf));
@@ -56,8 +56,8 @@ export function originOfRight(policy: Policy, question: Question): Origin | 'bot
 }
 
 /**
- * Whether anybody may administer the cluster. Names that are roles, now or in the policy `before`, do not count as
- * users unless they are in `users`.
+ * Whether at least one user has the admin permission. A name used as a role in `policy` or `before` counts as a user
+ * only if it is in `users`.
  */
 export function hasAdmin(policy: Policy, users: ReadonlySet<string>, before = policy): boolean {
   const { rules, roles } = policy.file;
@@ -68,12 +68,12 @@ export function hasAdmin(policy: Policy, users: ReadonlySet<string>, before = po
   );
 }
 
-/** Every policy line about the user or one of the user's roles. */
+/** Returns the policy lines that apply to the user, directly or through a role. */
 export function linesAbout(policy: Policy, user: string): string[] {
   return rulesAbout(policy, user).map(ruleLine);
 }
 
-/** The lines of the file that have this name. */
+/** Returns the policy file lines that mention the user or role. */
 export function fileLinesOf(policy: Policy, name: string): string[] {
   if (!policy.isInFile(name)) return [];
   const { rules, roles } = policy.file;
@@ -84,7 +84,7 @@ export function fileLinesOf(policy: Policy, name: string): string[] {
   ];
 }
 
-/** Those of the file come first, in its order. */
+/** Returns the user's rules: policy file rules first, in file order, then cluster rules. */
 function rulesAbout(policy: Policy, user: string): Rule[] {
   const own = new Set(policy.rulesOf(user));
   return [...new Set([...policy.file.rules.filter((rule) => own.has(rule)), ...own])];
@@ -112,7 +112,7 @@ function answers(rule: Rule, { action, object }: Question): boolean {
     : rule.object === object;
 }
 
-/** Returns the user's rule that is most similar to the question. The object counts more than the action. */
+/** Returns the user's closest rule to the query. A similar object outweighs a matching action. */
 function nearestLine(rules: readonly Rule[], { action, object }: Question): string | undefined {
   const closeness = (rule: Rule): number =>
     2 * sharedLength(rule.object, object) + (rule.action === action ? 1 : 0);

@@ -8,42 +8,42 @@ const limits = {
   rulesMax: 100_000,
   fieldCharsMax: 4096,
   roleDepthMax: 10,
-  /** An audit record has at most this many added and this many removed rules. A policy may have 100,000. */
+  /** Maximum number of added rules, and of removed rules, listed in one audit record. */
   linesMax: 100,
   lineCharsMax: 500,
 } as const;
 
-/** `produce` allows to set and delete keys, `consume` to get and list them. */
+/** `produce` allows setting and deleting keys; `consume` allows getting and listing them. */
 const keyActions = ['produce', 'consume'] as const;
-/** `admin` allows to change the node and the cluster, `observe` to look at them, and `peer` to speak Raft. */
+/** `admin` allows changing the node and cluster, `observe` inspecting them, and `peer` sending Raft messages. */
 export const clusterActions = ['admin', 'observe', 'peer'] as const;
 export const actions = [...keyActions, ...clusterActions] as const;
-/** The only object of the cluster actions. */
+/** The only valid object for cluster actions. */
 export const clusterObject = 'cluster';
 
 export type KeyAction = (typeof keyActions)[number];
 export type ClusterAction = (typeof clusterActions)[number];
 export type Action = KeyAction | ClusterAction;
 
-/** Takes `read` and `write`, too. */
+/** Parses an action name. Also accepts the aliases `read` and `write`. */
 export function actionOf(word: string): Action | undefined {
   return actions.find((action) => action === word || wordOf(action) === word);
 }
 
-/** What `mokv user` calls an action. */
+/** Returns the action's name as shown by `mokv user`. */
 export function wordOf(action: Action): string {
   if (action === 'consume') return 'read';
   return action === 'produce' ? 'write' : action;
 }
 
 export interface Rule {
-  /** A user, or a role that `g` lines give to users. */
+  /** A user, or a role assigned by `g` lines. */
   readonly subject: string;
   /** A key, or a prefix of keys followed by one `*`; `cluster` for a cluster action. */
   readonly object: string;
   readonly action: Action;
   readonly effect: 'allow' | 'deny';
-  /** It stands in no file. */
+  /** Set if the rule is stored in the cluster rather than in the policy file. */
   readonly isOfCluster?: true;
 }
 
@@ -51,7 +51,7 @@ export interface PolicyFile {
   readonly rules: readonly Rule[];
   /** The direct roles of each user or role. They contain no cycles. */
   readonly roles: ReadonlyMap<string, readonly string[]>;
-  /** Harmless mistakes in the file, one line each. */
+  /** Non-fatal problems in the file, one line each. */
   readonly warnings: readonly string[];
 }
 
@@ -62,9 +62,10 @@ interface Line {
 }
 
 /**
- * Reads a Casbin policy: `p, user, object, action` (and allow or deny if the model has `eft`), and `g, user, role` if
- * the model has roles. A field may be quoted as in CSV. One wrong line refuses the whole file, because a policy
- * without some of its lines would grant or deny what nobody intended. @throws CONFIG with file, line and rule.
+ * Parses a Casbin policy: `p, user, object, action` (plus allow or deny if the model has `eft`), and `g, user, role` if
+ * the model has roles. Fields may be quoted as in CSV. One invalid line rejects the whole file, because a partial
+ * policy could grant or deny unintended access.
+ * @throws CONFIG with the file, line and rule.
  */
 export function parsePolicy(text: string, file: string, model: AclModel): PolicyFile {
   const rules: Rule[] = [];
@@ -73,12 +74,12 @@ export function parsePolicy(text: string, file: string, model: AclModel): Policy
   const seen = new Map<string, number>();
   for (const [index, raw] of text.split(/\r\n?|\n/).entries()) {
     const line: Line = { file, number: index + 1, text: raw.trim() };
-    // A spreadsheet writes an empty row as commas.
+    // Skip comma-only lines too, which is how spreadsheets export empty rows.
     if (/^,*$/.test(line.text) || line.text.startsWith('#')) continue;
     const fields = parseFields(line);
     const known = seen.get(fields.join('\0'));
     if (known !== undefined) {
-      warnings.push(`${file}:${line.number}: the rule of line ${known} again`);
+      warnings.push(`${file}:${line.number}: duplicate of the rule on line ${known}`);
       continue;
     }
     seen.set(fields.join('\0'), line.number);
@@ -95,35 +96,35 @@ export function parsePolicy(text: string, file: string, model: AclModel): Policy
 
 function sectionDefect([section = '', ...rest]: readonly string[]): string {
   return rest.length === 0 && /^[pg]\W/.test(section)
-    ? 'no commas separate the fields'
+    ? 'fields must be separated by commas'
     : `unknown section ${quoted(section)}`;
 }
 
-/** A name is taken as it stands, also where it looks like another one. */
+/** Returns warnings for names that are probably mistakes. Names are always matched literally. */
 export function doubtsAbout(fields: readonly string[]): string[] {
   const [section, , name = ''] = fields;
   if (section === 'p' && name.endsWith('/')) {
-    return [`${quoted(name)} is one key; the keys below it are ${quoted(`${name}*`)}`];
+    return [`${quoted(name)} matches a single key; use ${quoted(`${name}*`)} to match the prefix`];
   }
   if (section === 'g' && /\s#/.test(name)) {
-    return [`the role is ${quoted(name)}: a comment needs a line of its own`];
+    return [`the role name is ${quoted(name)}: comments must be on their own line`];
   }
   if (fields.some((field) => field !== field.normalize())) {
-    return ['a name has an accent as a character of its own, and matches only names that do, too'];
+    return ['a name contains a combining accent and will not match its precomposed (NFC) form'];
   }
   const hidden = /[\u00A0\u200B\uFEFF]/.exec(fields.join())?.[0];
   if (hidden === undefined) return [];
   const code = hidden.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
-  return [`a name has the character U+${code}, which looks like a space or like nothing`];
+  return [`a name contains the invisible character U+${code}`];
 }
 
 const expectedForm =
-  'lines are "p, user, key or prefix*, read|write", "p, user, cluster, admin|observe|peer"';
+  'expected "p, user, key or prefix*, read|write" or "p, user, cluster, admin|observe|peer"';
 
 function parseRule(line: Line, fields: readonly string[], model: AclModel): Rule {
   const expected = model.denies ? 4 : 3;
   if (fields.length !== expected) {
-    throw refused(line, `${fields.length} fields after "p", the model has ${expected}`);
+    throw refused(line, `${fields.length} fields after "p", expected ${expected}`);
   }
   const [subject = '', object = '', action = '', effect = 'allow'] = fields;
   checkSubject(line, subject);
@@ -132,7 +133,7 @@ function parseRule(line: Line, fields: readonly string[], model: AclModel): Rule
   const defect = defectOfObject(object, known);
   if (defect !== undefined) throw refused(line, defect);
   if (effect !== 'allow' && effect !== 'deny') {
-    throw refused(line, `the effect is allow or deny, not ${quoted(effect)}`);
+    throw refused(line, `the effect must be allow or deny, not ${quoted(effect)}`);
   }
   return { subject, object, action: known, effect };
 }
@@ -143,10 +144,12 @@ function checkSubject(line: Line, subject: string): void {
 
 export function defectOfObject(object: string, action: Action): string | undefined {
   if (clusterActions.some((candidate) => candidate === action)) {
-    return object === clusterObject ? undefined : `the object of ${action} is "${clusterObject}"`;
+    return object === clusterObject
+      ? undefined
+      : `the object for ${action} must be "${clusterObject}"`;
   }
   return object.slice(0, -1).includes('*')
-    ? 'a "*" may only stand once, at the end of the object'
+    ? '"*" is only allowed once, at the end of the object'
     : undefined;
 }
 
@@ -166,7 +169,7 @@ function addRole(
   else known.push(role);
 }
 
-/** Refuses cycles of roles, and chains that Casbin would not follow to the end. */
+/** Rejects role cycles, and role chains deeper than Casbin resolves. */
 function checkRoles(roles: ReadonlyMap<string, readonly string[]>, file: string): void {
   const heights = new Map<string, number>();
   const height = (subject: string, path: readonly string[]): number => {
@@ -175,7 +178,7 @@ function checkRoles(roles: ReadonlyMap<string, readonly string[]>, file: string)
     const chain = [...path, subject];
     if (path.includes(subject) || chain.length > limits.roleDepthMax) {
       const what = path.includes(subject)
-        ? 'a cycle of roles'
+        ? 'role cycle'
         : `more than ${limits.roleDepthMax} roles deep`;
       throw new MokvError('CONFIG', `${file}: ${what}: ${chain.map(quoted).join(' -> ')}`, {
         hint: 'remove one of these "g" lines',
@@ -196,13 +199,13 @@ function checkRoles(roles: ReadonlyMap<string, readonly string[]>, file: string)
   }
 }
 
-/** Splits a line at commas. A field in double quotes may contain commas, and two quotes for one. */
+/** Splits a CSV line. A quoted field may contain commas, and "" escapes a quote. */
 function parseFields(line: Line): string[] {
   const fields: string[] = [];
   const pattern = /(?:\s*"((?:[^"]|"")*)"\s*|([^",]*))(,|$)/y;
   for (let separator = ','; separator === ','; ) {
     const match = pattern.exec(line.text);
-    if (match === null) throw refused(line, 'a quote stands where none may');
+    if (match === null) throw refused(line, 'unexpected quote');
     const field = match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '';
     if (field === '') throw refused(line, `field ${fields.length + 1} is empty`);
     if (field.length > limits.fieldCharsMax) throw refused(line, 'a field is too long');

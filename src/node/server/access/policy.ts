@@ -34,7 +34,7 @@ export interface PolicyText {
   readonly policy: string;
 }
 
-/** @throws CONFIG if any part of the model or the policy is not understood. */
+/** @throws CONFIG if the model or policy is invalid or unsupported. */
 export async function compilePolicy(text: PolicyText): Promise<Policy> {
   const model = parseAclModel(text.model, text.modelFile);
   const file = parsePolicy(text.policy, text.policyFile, model);
@@ -49,24 +49,24 @@ export async function compilePolicy(text: PolicyText): Promise<Policy> {
   return new Policy({ enforcer, model, file, names, rulesOf }, new Map());
 }
 
-/** A policy file, ready for decisions. */
+/** A compiled policy file. */
 interface Compiled {
   readonly enforcer: Enforcer;
   readonly model: AclModel;
   readonly file: PolicyFile;
-  /** Its users and roles. */
+  /** All users and roles mentioned in the file. */
   readonly names: ReadonlySet<string>;
   readonly rulesOf: ReadonlyMap<string, readonly Rule[]>;
 }
 
 /**
- * An immutable policy. Casbin decides, but it reads all of its rules for each decision, which takes 20 ms with 10,000
- * rules. It therefore gets only the rules that match the request. Its answer is kept for each such set of rules,
- * because a decision depends on nothing else. Without a matching rule the answer is no.
+ * An immutable policy, evaluated by Casbin. Casbin scans all rules for every decision (20 ms for 10,000 rules), so it
+ * is given only the rules that match the request. Decisions depend only on that set of rules and are cached per set. If
+ * no rule matches, access is denied.
  */
 export class Policy {
   readonly file: PolicyFile;
-  /** The users and roles of the cluster that add to the file. */
+  /** Cluster users and roles, which apply in addition to the policy file. */
   readonly subjects: Subjects['byName'];
   readonly #compiled: Compiled;
   readonly #whole: Policy | undefined;
@@ -76,7 +76,7 @@ export class Policy {
 
   constructor(compiled: Compiled, subjects: Subjects['byName'], whole?: Policy) {
     const handed = compiled.enforcer.getModel().model.get('p')?.get('p');
-    invariant(handed !== undefined, 'a Casbin model without policy definition');
+    invariant(handed !== undefined, 'the Casbin model has no policy definition');
     this.#compiled = compiled;
     this.#whole = whole;
     this.#handed = handed;
@@ -84,17 +84,20 @@ export class Policy {
     this.subjects = subjects;
   }
 
-  /** The same file with these users and roles. O(1). `whole` also has those that the node is not sure of. */
+  /**
+   * Combines the same policy file with the given cluster users and roles, in O(1). On a stale node, `whole` is the
+   * policy that also includes the subjects omitted as possibly outdated.
+   */
   with(subjects: Subjects['byName'], whole?: Policy): Policy {
     return new Policy(this.#compiled, subjects, whole);
   }
 
-  /** Whether the user may have more rights than this policy gives. */
+  /** Whether the user may have cluster permissions that this policy omits because the node is stale. */
   isInDoubt(user: string): boolean {
     return this.#whole?.restsOnCluster(user) ?? false;
   }
 
-  /** That of the file. */
+  /** Digest of the policy file, excluding cluster users and roles. */
   get digest(): string {
     this.#digest ??= rulesDigest(this.file, this.#compiled.model);
     return this.#digest;
@@ -104,14 +107,14 @@ export class Policy {
     return this.#compiled.names.has(name);
   }
 
-  /** Whether the user, or a role that the file gives it, is one of the cluster. */
+  /** Whether the user, or a role assigned to the user by the policy file, is defined in the cluster. */
   restsOnCluster(user: string): boolean {
     if (this.subjects.size === 0) return false;
     if (this.subjects.has(user)) return true;
     return this.file.roles.has(user) && this.rolesOf(user).some((role) => this.subjects.has(role));
   }
 
-  /** Includes those that the user has through other roles. */
+  /** Returns the user's roles, including inherited ones. */
   rolesOf(user: string): string[] {
     const found = new Set([user]);
     for (const member of found) {
@@ -121,7 +124,7 @@ export class Policy {
     return [...found].slice(1);
   }
 
-  /** The rules of the user and of its roles. */
+  /** Returns the user's rules, including those from roles. */
   rulesOf(user: string): Rule[] {
     return [user, ...this.rolesOf(user)].flatMap((subject) => [
       ...(this.#compiled.rulesOf.get(subject) ?? []),
@@ -140,17 +143,17 @@ export class Policy {
     return this.#decide(user, action, clusterObject);
   }
 
-  /** Whether any key could be allowed. A List is only refused as a whole if none can. */
+  /** Whether at least one key might be allowed. If not, List is rejected instead of filtered. */
   maySomeKey(user: string, action: KeyAction): boolean {
     return this.#book.of(user, action).some((rule) => rule.effect === 'allow');
   }
 
-  /** Whether one rule allows every key of the range, which operations on a whole range need. */
+  /** Whether a single rule allows every key in the range, as whole-range operations require. */
   mayRange(user: string, action: KeyAction, range: KeyRange): boolean {
     return this.#book.of(user, action).ranges.allowsAllOf(range);
   }
 
-  /** Whether any key of the range could be allowed. A view of the range is only refused as a whole if none can. */
+  /** Whether at least one key in the range might be allowed. If not, a range read is rejected instead of filtered. */
   maySomeOf(user: string, action: KeyAction, range: KeyRange): boolean {
     return this.#book.of(user, action).ranges.allowsSomeOf(range);
   }
@@ -169,7 +172,8 @@ export class Policy {
 
   #ask(rules: readonly Rule[], user: string, action: Action, object: string): boolean {
     const { enforcer, model } = this.#compiled;
-    // Casbin knows only the roles of the file, whose model may have none. It gets the rules of others as the user's own.
+    // Casbin sees only the policy file's roles, and the model may not support roles at all. When cluster subjects are
+    // involved, pass all rules as the user's own.
     const own = this.restsOnCluster(user) ? user : undefined;
     this.#handed.policy = rules.map((rule) => {
       const fields = [own ?? rule.subject, rule.object, rule.action];
@@ -179,10 +183,7 @@ export class Policy {
   }
 }
 
-/**
- * The digest is the same for files with the same rules, whatever their comments, blank lines and order, and in every
- * version of mokv.
- */
+/** The digest ignores comments, blank lines and rule order, and must be stable across mokv versions. */
 function rulesDigest({ rules, roles }: PolicyFile, model: AclModel): string {
   const lines = [
     ...rules.map(({ subject, object, action, effect }) => ['p', subject, object, action, effect]),
@@ -191,7 +192,7 @@ function rulesDigest({ rules, roles }: PolicyFile, model: AclModel): string {
   return sha256Of(JSON.stringify([model.roles, model.denies, ...lines.sort()]));
 }
 
-/** Remembers the indexed rules of recent users. */
+/** Caches rule indexes for recent users. */
 class RuleBook {
   readonly #rules: (user: string) => Rule[];
   readonly #indexes = new Map<string, Map<Action, RuleIndex>>();
@@ -255,11 +256,11 @@ class RuleIndex {
   }
 
   /**
-   * The rules that match an object. They depend only on its longest prefix that a rule has, unless a rule names the
-   * object itself. So no more results are remembered than there are rules, whichever objects are requested.
+   * Returns the rules that match an object. Unless a rule names the exact object, the result depends only on the
+   * longest matching prefix, so the cache never has more entries than there are rules.
    */
   matching(object: string): Matching {
-    // To look a key up means to hash it, and most users have only rules for prefixes.
+    // Skip hashing the key in the common case where the user has only prefix rules.
     const named = this.#byKey.size === 0 ? undefined : this.#byKey.get(object);
     if (named !== undefined) return this.#remembered(this.#keys, object, named);
     const prefix = this.#longestPrefix(object);
@@ -291,7 +292,7 @@ class RuleIndex {
   }
 }
 
-/** Answers questions about ranges of keys from the rules of one user for one action. */
+/** Evaluates key ranges against one user's rules for one action. */
 class RuleRanges {
   readonly #allowed: readonly KeyRange[];
   readonly #denied: readonly KeyRange[];
@@ -312,8 +313,8 @@ class RuleRanges {
   }
 
   /**
-   * Whether a rule allows a part of the range, and no rule denies all of that part. For a range without keys, any rule
-   * that allows something is enough.
+   * Whether some rule allows a part of the range that no deny rule fully covers. For an empty range, any allow rule is
+   * enough.
    */
   allowsSomeOf(range: KeyRange): boolean {
     if (isEmpty(range)) return this.#allowed.length > 0;

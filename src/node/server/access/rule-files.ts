@@ -10,13 +10,13 @@ import { clusterObject } from './policy-file.ts';
 
 export type RuleFiles = Pick<PolicyText, 'modelFile' | 'policyFile'>;
 
-/** The texts of the model and the policy, and what they mean. */
+/** The model and policy source, and the compiled policy. */
 export interface Rules {
   readonly text: PolicyText;
   readonly policy: Policy;
 }
 
-/** Reads the rules as a start does. Rejects with CONFIG or FILE_PERMISSION. */
+/** Reads and compiles the rules as at startup. Rejects with CONFIG or FILE_PERMISSION. */
 export async function readRules(files: RuleFiles): Promise<Rules> {
   return compileRules(await readRuleFiles(files));
 }
@@ -27,21 +27,29 @@ export async function readRuleFiles({ modelFile, policyFile }: RuleFiles): Promi
 }
 
 /**
- * Refuses a policy without rules, and one that is the policy `before` cut off inside a line. A failed copy or a full
- * disk leaves such files. Rejects with CONFIG.
+ * Compiles the rules. Rejects with CONFIG if the policy is empty or is the previous policy (`before`) truncated
+ * mid-line, which indicates a failed copy or a full disk.
  */
 export async function compileRules(text: PolicyText, before = ''): Promise<Rules> {
   const policy = await compilePolicy(text);
   if (policy.file.rules.length === 0) {
-    throw new MokvError('CONFIG', `${text.policyFile} has no rules, so nobody could do anything`, {
-      hint: `take those of a node that runs ('mokv acl policy get'), or begin with the line: p, root, ${clusterObject}, admin`,
-    });
+    throw new MokvError(
+      'CONFIG',
+      `${text.policyFile} has no rules, so all access would be denied`,
+      {
+        hint: `copy the policy from a running node ('mokv acl policy get'), or start with the line: p, root, ${clusterObject}, admin`,
+      },
+    );
   }
   const rest = before.startsWith(text.policy) ? before.slice(text.policy.length) : '';
   if (!text.policy.endsWith('\n') && /^[^\r\n]/.test(rest)) {
-    throw new MokvError('CONFIG', `${text.policyFile} is the policy in force, cut off in a line`, {
-      hint: 'copy it again; if it is meant so, end it with a line break',
-    });
+    throw new MokvError(
+      'CONFIG',
+      `${text.policyFile} looks like a truncated copy of the active policy`,
+      {
+        hint: 'copy the file again, or end it with a newline if the change is intentional',
+      },
+    );
   }
   return { text, policy };
 }
@@ -51,7 +59,7 @@ export async function readText(file: string): Promise<string> {
   return decodeText(bytes, file);
 }
 
-/** Where a node keeps the policy in force, for an operator whose policy file is lost. No start reads it. */
+/** Path to a copy of the active policy, for manual recovery if the policy file is lost. Never loaded at startup. */
 export function policyCopyIn(dataDir: string): string {
   return join(dataDir, 'last-policy.csv');
 }
@@ -61,7 +69,7 @@ interface FileChange {
   readonly content: string;
 }
 
-/** The files that do not hold these rules yet. Rejects with FILE_PERMISSION if one of them cannot be replaced. */
+/** Returns the files whose contents differ from `text`. Rejects with FILE_PERMISSION if any cannot be replaced. */
 export async function plannedChanges(text: PolicyText): Promise<readonly FileChange[]> {
   const changes: FileChange[] = [];
   for (const change of [
@@ -78,18 +86,18 @@ export async function plannedChanges(text: PolicyText): Promise<readonly FileCha
 async function refuseReadOnly(file: string): Promise<void> {
   const refuse = (cause: unknown): never => {
     throw new MokvError('FILE_PERMISSION', `${file} is read-only for the node`, {
-      hint: 'change it where it comes from, such as a ConfigMap or a Secret; a node takes a changed file by itself',
+      hint: 'edit the file at its source, such as a ConfigMap or Secret; the node reloads it automatically',
       cause,
     });
   };
   await access(dirname(file), constants.W_OK).catch(refuse);
-  // A file that is mounted by itself has a file system of its own. Its mode does not matter to a rename.
+  // A bind-mounted file can be read-only in a writable directory. Only EROFS matters: rename ignores the file mode.
   await access(file, constants.W_OK).catch(
     (error) => errnoCodeOf(error) === 'EROFS' && refuse(error),
   );
 }
 
-/** Replaces the files together. Each keeps its mode. */
+/** Replaces the files together, preserving their modes. */
 export async function writeChanges(changes: readonly FileChange[]): Promise<void> {
   const files: Replacement[] = [];
   for (const { file: path, content } of changes) {

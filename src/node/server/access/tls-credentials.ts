@@ -1,9 +1,9 @@
 import type { TlsProtocol } from '../../runtime/tls-protocol.ts';
 
-/** What one side of mutual TLS needs, in PEM. */
+/** PEM-encoded credentials for one side of a mutual TLS connection. */
 export interface TlsCredentials extends TlsProtocol {
   readonly cert: Buffer;
   readonly key: Buffer;
-  /** The CAs whose certificates the other side may show. */
+  /** The CAs trusted to sign the peer's certificate. */
   readonly ca: Buffer;
 }

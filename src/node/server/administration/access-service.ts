@@ -31,7 +31,7 @@ import { subjectRpcs } from './subject-service.ts';
 
 const limits = { policyBytesMax: 3 * 1024 * 1024 } as const;
 
-/** The service mokv.v1.Access, which shows and changes the access rules. */
+/** Implements mokv.v1.Access, which inspects and updates the access rules. */
 export function accessRpcs(
   node: LocalNode,
   authorization: Authorization,
@@ -102,7 +102,7 @@ function usersWhoCan(policy: Policy, question: Omit<Question, 'user'>): mokv.v1.
 }
 
 function explanation(policy: Policy, request: mokv.v1.ExplainRequest): mokv.v1.IExplainResponse {
-  if (request.user === '') throw invalid('a user must be named');
+  if (request.user === '') throw invalid('a user name is required');
   const question = { ...checked(request), user: withoutSecrets(request.user) };
   const { nearest = '', ...verdict } = explain(policy, question);
   const grant = policyLine(question.user, question.action, question.object);
@@ -114,14 +114,14 @@ function checked(request: mokv.v1.WhoCanRequest): Omit<Question, 'user'> {
   const action = actionOf(request.action);
   if (action === undefined) {
     throw invalid(
-      `unknown action ${quoted(request.action)}: one of ${actions.map(wordOf).join(', ')}`,
+      `unknown action ${quoted(request.action)}: expected one of ${actions.map(wordOf).join(', ')}`,
     );
   }
   if (clusterActions.some((candidate) => candidate === action)) {
     if (object === '' || object === clusterObject) return { action, object: clusterObject };
-    throw invalid(`the object of ${action} is "${clusterObject}"`);
+    throw invalid(`the object for ${action} must be "${clusterObject}"`);
   }
-  if (object === '') throw invalid(`the key to ${action} must be named`);
+  if (object === '') throw invalid(`a key is required for the ${action} action`);
   if (Buffer.byteLength(object) > sharedLimits.keyBytesMax) throw invalid('the key is too long');
   return { action, object };
 }
@@ -131,10 +131,7 @@ async function policyText(authorization: Authorization): Promise<mokv.v1.IGetPol
   return { policy, model, digest: sha256Of(policy), file: policyFile, refusal };
 }
 
-/**
- * Sets a new policy, but refuses one that takes the admin right from its author: without an admin nobody could change it
- * back.
- */
+/** Sets a new policy. To prevent a lockout, rejects one that revokes the caller's own admin permission. */
 async function setPolicy(
   authorization: Authorization,
   request: mokv.v1.SetPolicyRequest,
@@ -144,9 +141,9 @@ async function setPolicy(
   const { policy: text, expectedDigest, validateOnly } = request;
   const model = request.model ?? undefined;
   if (Buffer.byteLength(text) + Buffer.byteLength(model ?? '') > limits.policyBytesMax) {
-    throw invalid(`a policy has at most ${limits.policyBytesMax} bytes`);
+    throw invalid(`the policy exceeds the limit of ${limits.policyBytesMax} bytes`);
   }
-  // Whoever names the policy that it replaces is about to do so, and should learn now that the files are read-only.
+  // A dry run with an expected digest precedes a real update, so report read-only files now.
   const rules = { policy: text, model, isToBeWritten: !validateOnly || expectedDigest !== '' };
   const compiled = await authorization.compile(rules).catch((error: unknown) => {
     if (!(error instanceof MokvError)) throw error;
@@ -154,9 +151,13 @@ async function setPolicy(
     throw new MokvError(code, error.message, { hint: error.hint, cause: error });
   });
   if (!compiled.with(subjects).mayCluster(user, 'admin')) {
-    throw new MokvError('CONDITION_FAILED', `under this policy "${user}" could not set another`, {
-      hint: `keep the line: p, ${user}, ${clusterObject}, admin`,
-    });
+    throw new MokvError(
+      'CONDITION_FAILED',
+      `this policy would revoke the admin permission of the current user "${user}"`,
+      {
+        hint: `keep the line: p, ${user}, ${clusterObject}, admin`,
+      },
+    );
   }
   if (
     !compiled.mayCluster(user, 'admin') &&
@@ -164,7 +165,7 @@ async function setPolicy(
   ) {
     throw new MokvError(
       'CONDITION_FAILED',
-      'the file needs an administrator of its own, for the time without a quorum',
+      'the policy file must define an administrator, because cluster users are unavailable without a quorum',
       {
         hint: `keep a line such as: p, root, ${clusterObject}, admin`,
       },
@@ -178,7 +179,10 @@ async function setPolicy(
       ...compiled.file.warnings,
       ...[...subjects.values()]
         .filter(({ name, isRole }) => !isRole && compiled.isInFile(name))
-        .map(({ name }) => `"${name}" is a user of the cluster, and gets these rules in addition`),
+        .map(
+          ({ name }) =>
+            `"${name}" is also a cluster user; these rules add to that user's permissions`,
+        ),
     ],
     modelTaken: model !== undefined,
   };
@@ -187,7 +191,7 @@ async function setPolicy(
 async function checkDigest(authorization: Authorization, expected: string): Promise<void> {
   const { policy } = await authorization.files();
   if (sha256Of(policy) === expected) return;
-  throw new MokvError('CONDITION_FAILED', 'the policy has changed in the meantime', {
-    hint: "look at it with 'mokv acl policy get' and change it anew",
+  throw new MokvError('CONDITION_FAILED', 'the policy was modified concurrently', {
+    hint: "get the current policy with 'mokv acl policy get' and reapply your change",
   });
 }

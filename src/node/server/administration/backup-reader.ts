@@ -26,9 +26,9 @@ import { pacing } from '../../pacer/pacer.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 
 const limits = {
-  /** A key is staged in a fraction of the time of a write. With fewer, most of the work would be round trips. */
+  /** Staging a key is much cheaper than a normal write, so round trips would dominate with smaller batches. */
   batchRecords: 1024,
-  /** A restore pauses by itself. So a batch stays below the size after which the replica would add a pause. */
+  /** A restore throttles itself, so keep batches below the size at which the replica adds its own pause. */
   batchBytes: (3 / 4) * pacing.bulkBytesMax,
 } as const;
 
@@ -39,26 +39,26 @@ interface Batch {
   readonly kept: Uint8Array[];
 }
 
-/** What a backup holds, and where it comes from. */
+/** A backup's origin and contents. */
 export interface BackupSummary {
-  /** Empty if the cluster had no id, or was one of etcd. */
+  /** Empty if the source cluster had no ID or was an etcd cluster. */
   readonly clusterId: string;
   readonly revision: number;
   readonly keys: number;
   readonly leases: number;
-  /** Rules of retention and kept versions. */
+  /** Number of retention rules and retained versions. */
   readonly kept: number;
   readonly subjects: Subject[];
 }
 
 /**
- * Checks the data of a restore as they come, and collects them in batches. They are a header, keys, and then their
- * retention, or in a copy of etcd their leases. Throws INVALID_ARGUMENT.
+ * Validates streamed restore data and groups it into batches. The data consists of a header, the keys, and then
+ * retention records (or leases, when migrating from etcd). Throws INVALID_ARGUMENT.
  */
 export class BackupReader {
-  /** What the keys so far add up to. */
+  /** Running totals for the keys read so far. */
   readonly items: Summary = { ...nothing };
-  /** Whether a batch may have records. If not, each key is decoded, as the older cluster versions need it. */
+  /** Whether batches may carry raw records. If not, each key is decoded, as older cluster versions require. */
   hasRecords = true;
   readonly #record = new KeyRecord();
   readonly #records = new StagedRecordsWriter();
@@ -78,9 +78,9 @@ export class BackupReader {
   #batchRecords = 0;
   #leases = 0;
   #kept = 0;
-  /** The ids and aliases of the leases so far. */
+  /** IDs and aliases of the leases read so far. */
   readonly #leaseNames = new Set<number | string>();
-  /** The leases that keys have named and that are still to come. Without them those keys would never expire. */
+  /** Leases referenced by keys but not read yet. If one is missing, its keys would never expire. */
   readonly #awaited = new Set<number>();
 
   get hasFullBatch(): boolean {
@@ -106,15 +106,15 @@ export class BackupReader {
 
   finish(digest: Uint8Array): BackupSummary {
     if (!this.#digest.digest().equals(digest)) {
-      throw malformed('its bytes do not have its digest: it was damaged on the way or on disk');
+      throw malformed('checksum mismatch: the data was corrupted in transit or on disk');
     }
-    if (!this.#header || !this.#splitter.isBetweenRecords) throw malformed('it ends early');
+    if (!this.#header || !this.#splitter.isBetweenRecords) throw malformed('the data is truncated');
     const { clusterId, revision, keys, kept } = this.#header;
     if (keys !== this.items.size) {
-      throw malformed(`it has ${this.items.size} keys, its header announces ${keys}`);
+      throw malformed(`found ${this.items.size} keys, but the header declares ${keys}`);
     }
-    if (this.#awaited.size > 0) throw malformed('it lacks the lease of a key');
-    if (kept !== this.#kept) throw malformed('it lacks kept versions');
+    if (this.#awaited.size > 0) throw malformed('a key references a missing lease');
+    if (kept !== this.#kept) throw malformed('retained versions are missing');
     const { subjects } = readSubjects(this.#header.subjects ?? {});
     return { clusterId, revision, keys, leases: this.#leases, kept, subjects };
   }
@@ -128,7 +128,7 @@ export class BackupReader {
   }
 
   #acceptHeader({ header }: mokv.v1.SnapshotRecord): void {
-    if (!header) throw new RangeError('it does not begin with the header of a snapshot');
+    if (!header) throw new RangeError('the snapshot header is missing');
     this.#header = new mokv.v1.SnapshotHeader(header);
     const fault = faultOfFormat(this.#header.format);
     if (fault !== undefined) throw new RangeError(fault);
@@ -143,7 +143,7 @@ export class BackupReader {
   #acceptLease(lease: StagedLease): void {
     const { id, alias } = lease;
     for (const name of alias === undefined ? [id] : [id, alias]) {
-      if (this.#leaseNames.has(name)) throw new RangeError(`it has the lease ${name} twice`);
+      if (this.#leaseNames.has(name)) throw new RangeError(`duplicate lease ${name}`);
       this.#leaseNames.add(name);
     }
     this.#awaited.delete(id);
@@ -151,7 +151,7 @@ export class BackupReader {
     this.#batch.leases.push(lease);
   }
 
-  /** Only a key in this form keeps its lease: those of a backup belong to its cluster. */
+  /** Only StagedKey records keep their lease. Lease IDs in an ordinary backup are valid only in the source cluster. */
   #acceptLeased(record: mokv.v1.StagedKey): void {
     const { leaseId, leaseAlias } = record;
     if (!this.#leaseNames.has(leaseId)) this.#awaited.add(leaseId);
@@ -173,7 +173,7 @@ export class BackupReader {
 
 function keyOf(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
   const { key, value, expiresAtMs, createRevision, version } = record;
-  // The value is copied, because the record is a part of the received message.
+  // Copy the value, because the record points into the received message.
   return {
     key: byteStringOf(key),
     value: Buffer.from(value),
@@ -190,7 +190,7 @@ export function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
   const restored = { subjects, loginKey: newLoginKey() };
   const { byName } = subjectsAt(0, restored);
   if (byName.size < subjects.length || byName.has(''))
-    throw malformed('a user or role has no name of its own');
+    throw malformed('a user or role has an empty or duplicate name');
   if (bytesOfSubjects({ byName }) > subjectsBytesMax)
     throw malformed('its users and roles are too large');
   return restored;
@@ -198,6 +198,6 @@ export function subjectsToRestore(subjects: Subject[]): RestoredSubjects {
 
 export function malformed(reason: string): MokvError {
   return new MokvError('INVALID_ARGUMENT', `the snapshot cannot be restored: ${reason}`, {
-    hint: "nothing was changed; 'mokv snapshot verify FILE' checks a file",
+    hint: "nothing was changed; check the file with 'mokv snapshot verify FILE'",
   });
 }

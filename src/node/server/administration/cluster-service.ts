@@ -19,7 +19,7 @@ import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 
 const limits = {
-  /** How long a follower waits for the status of its leader, which may hang. */
+  /** Timeout for fetching the leader's status, in case the leader is unresponsive. */
   leaderStatusMs: 1000,
 } as const;
 
@@ -38,9 +38,9 @@ export interface ClusterServiceOptions {
   readonly usage: () => ResourceUsage;
   /** Undefined if the node has no revocation lists. */
   readonly revocations: () => mokv.v1.IRevocationLists | undefined;
-  /** Why audit records are not written; undefined while they are. */
+  /** Why audit logging is failing; undefined if it is healthy. */
   readonly auditFailure: () => string | undefined;
-  /** Undefined without backup-dir. */
+  /** Undefined unless backup-dir is set. */
   readonly backups?: { status(): mokv.v1.IBackupStatus } | undefined;
 }
 
@@ -50,7 +50,7 @@ export type TlsStatus = Pick<
   'certificateExpiryMs' | 'certificates' | 'tlsFiles'
 >;
 
-/** The service mokv.v1.Cluster, for operators. */
+/** Implements the mokv.v1.Cluster admin service. */
 export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
   const startedMs = performance.now();
   return [
@@ -65,7 +65,7 @@ export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
   ];
 }
 
-/** The status of the other node that the request asks for, if any. Only the leader relays to a follower. */
+/** Fetches another node's status, if requested. Requests for a follower are relayed through the leader. */
 async function relayedStatus(
   { node, leaderCalls }: ClusterServiceOptions,
   { ofLeader, ofMember }: mokv.v1.StatusRequest,
@@ -157,7 +157,7 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
   ];
 }
 
-/** Resolves with the new leader, and notes in the journal who asked for it. */
+/** Transfers leadership, records the requesting user in the journal, and resolves with the new leader's ID. */
 export async function transferLeadership(
   { membership, journal }: Pick<ClusterServiceOptions, 'membership' | 'journal'>,
   target: string | undefined,
@@ -257,7 +257,7 @@ function currencyOf({
   return { behind: !isCurrent, ...(lagMs === undefined ? {} : { lagMs: Math.round(lagMs) }) };
 }
 
-/** The methods of mokv.v1.Cluster that change one node. */
+/** The mokv.v1.Cluster methods that act on a single node. */
 export function administrationRpcs(administration: NodeAdministration): Rpc[] {
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   return [
@@ -281,7 +281,7 @@ export function administrationRpcs(administration: NodeAdministration): Rpc[] {
       requires,
       audit: {
         type: 'admin',
-        // A request without a level only reads it, and is not recorded.
+        // A request without a level is a read and is not audited.
         objectOf: ({ level }) => (level === '' ? undefined : { level }),
       },
       handle: ({ level }) => {
@@ -301,14 +301,14 @@ export function administrationRpcs(administration: NodeAdministration): Rpc[] {
   ];
 }
 
-/** The operations of an operator on one node, implemented in start/administration.ts. */
+/** Admin operations on a single node, implemented in start/administration.ts. */
 export interface NodeAdministration {
   readonly isDrained: boolean;
   /** A drained node transfers leadership whenever it becomes the leader, and reports that it is not ready. */
   drain(drained: boolean): Promise<void>;
   /** Writes a snapshot, drops the log entries that it covers, and resolves with the last index in it. */
   compact(): Promise<number>;
-  /** Reads certificates and access control files again. Rejects with CONFIG; the old content then stays in force. */
+  /** Reloads certificates and access control files. On failure, rejects with CONFIG and keeps the previous ones. */
   reload(): Promise<void>;
   /** @throws INVALID_ARGUMENT for an unknown level. */
   setLogLevel(level: string): void;
@@ -326,32 +326,35 @@ export interface NodeFacts {
 }
 
 /**
- * Changes of the cluster on its leader, implemented in membership/membership.ts. Each method resolves when the change
- * is committed. All methods reject with NOT_LEADER on other nodes, with INVALID_ARGUMENT for invalid arguments, and
- * with OUTCOME_UNKNOWN if leadership is lost before the answer.
+ * Membership changes, implemented in membership/membership.ts. Each method resolves once the change is committed. All
+ * reject with NOT_LEADER if this node is not the leader, INVALID_ARGUMENT for bad arguments, and OUTCOME_UNKNOWN if
+ * leadership is lost in the meantime.
  */
 export interface ClusterMembership {
   /**
-   * Adds a node as a non-voter and, unless it is to stay one, makes it a voter when it has caught up. An existing
-   * member gets the new address and keeps its progress. Rejects with DEADLINE_EXCEEDED if catching up takes too long;
-   * the node then stays a non-voter. `waitMs` shortens the wait for a node that does not answer yet.
+   * Adds a node as a non-voter and, unless `nonVoter` is set, promotes it once it has caught up. For an existing
+   * member, updates the address and keeps its progress. Rejects with DEADLINE_EXCEEDED if catching up takes too long,
+   * leaving the node a non-voter. `waitMs` shortens the wait for an unreachable node.
    */
   add(member: NewMember, waitMs?: number): Promise<void>;
   promote(id: string): Promise<void>;
   /** Rejects with CONDITION_FAILED if the remaining voters could not form a quorum. */
   demote(id: string): Promise<void>;
-  /** Rejects like `demote`. With `isExpulsion` the node comes back only when somebody adds it. */
+  /** Rejects like `demote`. With `isExpulsion`, the node cannot rejoin until it is explicitly added. */
   remove(id: string, isExpulsion: boolean): Promise<void>;
-  /** Resolves with the new leader. Without a target, the voter with most of the log takes over. */
+  /** Resolves with the new leader's ID. The default target is the most up-to-date voter. */
   transferLeadership(target: string | undefined): Promise<string>;
   stepDown(): Promise<void>;
-  /** Whether the cluster keeps working when these nodes stop, as far as the leader can see now. @throws NOT_FOUND */
+  /**
+   * Whether the cluster would stay available if these nodes stopped, based on the leader's current view.
+   * @throws NOT_FOUND
+   */
   okToStop(ids: readonly string[]): StopVerdict;
 }
 
 export interface NewMember {
   readonly id: string;
-  /** The address of its RPC port, as host:port. */
+  /** The member's RPC address, as host:port. */
   readonly address: string;
   readonly nonVoter: boolean;
 }

@@ -7,21 +7,18 @@ import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 
 const limits = {
-  /** The number of addresses in one Join. */
+  /** Maximum number of addresses per Join request. */
   joinsMax: 32,
-  /** The number of open streams of events. */
+  /** Maximum number of open event streams. */
   streamsMax: 64,
-  /**
-   * An event or answer counts with this size in addition to its payload, for the limit on what waits for a slow
-   * reader.
-   */
+  /** Per-message overhead, added to the payload size when limiting the data buffered for a slow reader. */
   eventBytes: 512,
 } as const;
 
-/** The sizes of keys for AES-128, AES-192 and AES-256 (serf-wire §1.5). */
+/** Key sizes for AES-128, AES-192 and AES-256 (serf-wire §1.5). */
 const keyBytes: readonly number[] = [16, 24, 32];
 
-/** The service mokv.v1.Gossip, for operators. */
+/** Implements the mokv.v1.Gossip admin service. */
 export function gossipRpcs(gossip: GossipOperations): Rpc[] {
   return [...observingRpcs(gossip), ...changingRpcs(gossip)];
 }
@@ -50,7 +47,10 @@ function observingRpcs(gossip: GossipOperations): Rpc[] {
       requires,
       handle: async (_, stream) => {
         if (streams >= limits.streamsMax) {
-          throw new MokvError('RESOURCE_EXHAUSTED', `${streams} streams of gossip events are open`);
+          throw new MokvError(
+            'RESOURCE_EXHAUSTED',
+            `too many gossip event streams: ${streams} are open`,
+          );
         }
         streams += 1;
         try {
@@ -111,7 +111,7 @@ function changingRpcs(gossip: GossipOperations): Rpc[] {
       requires,
       audit: { type: 'admin', objectOf: ({ name }) => ({ name }) },
       handle: ({ name, payload }) => {
-        if (name === '') throw new MokvError('INVALID_ARGUMENT', 'the event has no name');
+        if (name === '') throw new MokvError('INVALID_ARGUMENT', 'an event name is required');
         gossip.sendEvent(name, payload);
         return {};
       },
@@ -121,8 +121,8 @@ function changingRpcs(gossip: GossipOperations): Rpc[] {
       requires,
       audit: { type: 'admin', objectOf: ({ name }) => ({ name }) },
       handle: ({ name, payload }, stream) => {
-        if (name === '') throw new MokvError('INVALID_ARGUMENT', 'the query has no name');
-        return relay('answers', stream, (listener) => gossip.query(name, payload, listener));
+        if (name === '') throw new MokvError('INVALID_ARGUMENT', 'a query name is required');
+        return relay('responses', stream, (listener) => gossip.query(name, payload, listener));
       },
     }),
   ];
@@ -135,7 +135,7 @@ function fingerprintOf(key: Uint8Array): { readonly key_sha256?: string } {
 
 /** Writes a subscription's messages to the stream, until the subscription ends or the caller disconnects. */
 async function relay<Message extends mokv.v1.IQueryAnswer | mokv.v1.IPoolEvent>(
-  what: 'answers' | 'events',
+  what: 'responses' | 'events',
   stream: ResponseStream<Message>,
   subscribe: (listener: PoolListener<Message>) => () => void,
 ): Promise<void> {
@@ -143,7 +143,7 @@ async function relay<Message extends mokv.v1.IQueryAnswer | mokv.v1.IPoolEvent>(
   const stop = subscribe({
     received: (message) => {
       if (stream.write(message, limits.eventBytes + (message.payload?.length ?? 0))) return;
-      over.reject(new MokvError('RESOURCE_EXHAUSTED', `the caller does not read the ${what}`));
+      over.reject(new MokvError('RESOURCE_EXHAUSTED', `the client is reading ${what} too slowly`));
     },
     ended: () => over.resolve(),
   });
@@ -172,49 +172,49 @@ function checkJoin(addrs: readonly string[]): void {
   if (addrs.length > 0 && addrs.length <= limits.joinsMax) return;
   throw new MokvError(
     'INVALID_ARGUMENT',
-    `${addrs.length} addresses to join: it must be 1 to ${limits.joinsMax}`,
+    `expected 1 to ${limits.joinsMax} addresses to join, got ${addrs.length}`,
   );
 }
 
 function checkKeys(operation: string, key: Uint8Array): PoolKeyOperation {
   const known = poolKeyOperations.find((one) => one === operation);
   if (known === undefined) {
-    throw new MokvError('INVALID_ARGUMENT', `no operation on keys is named ${quoted(operation)}`);
+    throw new MokvError('INVALID_ARGUMENT', `unknown keyring operation ${quoted(operation)}`);
   }
   if (known === 'list' ? key.length === 0 : keyBytes.includes(key.length)) return known;
   throw new MokvError(
     'INVALID_ARGUMENT',
     known === 'list'
-      ? 'a list of the keys takes no key'
-      : `the key has ${key.length} bytes: it must have 16, 24 or 32`,
+      ? 'the list operation does not accept a key'
+      : `the key must be 16, 24 or 32 bytes, got ${key.length}`,
   );
 }
 
 /**
- * The gossip pool as the services use it, implemented in membership/gossip-access.ts. All methods throw or reject
- * with UNAVAILABLE until the node takes part in the pool, which is some milliseconds after it began to listen.
+ * The services' interface to the gossip pool, implemented in membership/gossip-access.ts. All methods fail with
+ * UNAVAILABLE until gossip has started, a few milliseconds after the node begins listening.
  */
 export interface GossipOperations {
   /** The name of this node. */
   readonly id: string;
-  /** The primary key's first. Empty if gossip is not encrypted. */
+  /** Fingerprints of the gossip keys, primary key first. Empty if gossip is not encrypted. */
   keyFingerprints(): string[];
   members(): readonly PoolMember[];
-  /** @throws NOT_FOUND if a name is no member's, UNAVAILABLE while there is no estimate. */
+  /** @throws NOT_FOUND for an unknown member, UNAVAILABLE if there is no estimate yet. */
   rttMs(from: string, to: string): number;
-  /** Resolves when each address has answered or failed. Rejects with INVALID_ARGUMENT if one is no address. */
+  /** Resolves once every address has responded or failed. Rejects with INVALID_ARGUMENT for a malformed address. */
   join(addresses: readonly string[]): Promise<mokv.v1.IJoinResult[]>;
-  /** @throws NOT_FOUND if the name is no member's, CONDITION_FAILED if the member is alive. */
+  /** @throws NOT_FOUND for an unknown member, CONDITION_FAILED if the member is alive. */
   forceLeave(name: string, prune: boolean): void;
-  /** Hands leadership over and leaves the pool and the cluster. The node stops shortly after this resolves. */
+  /** Transfers leadership, then leaves the pool and the cluster. The node stops shortly after this resolves. */
   leave(): Promise<void>;
-  /** Resolves with the answer of each member. For a member that did not answer in time, `ok` is false. */
+  /** Resolves with each member's response. `ok` is false for members that timed out. */
   keys(operation: PoolKeyOperation, key: Uint8Array): Promise<mokv.v1.IKeyAnswer[]>;
-  /** @throws INVALID_ARGUMENT if name and payload need more than 512 bytes. */
+  /** @throws INVALID_ARGUMENT if the name and payload exceed 512 bytes. */
   sendEvent(name: string, payload: Uint8Array): void;
   /**
-   * Sends a query to all members. Reports their answers until `ended`, or until the returned function is called.
-   * @throws INVALID_ARGUMENT if the query is too long, RESOURCE_EXHAUSTED if too many queries are under way.
+   * Sends a query to all members. Reports responses until `ended` or the returned function is called.
+   * @throws INVALID_ARGUMENT if the query is too long, RESOURCE_EXHAUSTED if too many queries are in flight.
    */
   query(
     name: string,
@@ -227,7 +227,7 @@ export interface GossipOperations {
 
 export interface PoolMember {
   readonly name: string;
-  /** The address of its gossip port, as ip:port. */
+  /** The member's gossip address, as ip:port. */
   readonly address: string;
   readonly status: 'alive' | 'leaving' | 'left' | 'failed';
   readonly tags: ReadonlyMap<string, string>;

@@ -20,7 +20,7 @@ const limits = {
   appliedMs: 5000,
   eventBytes: 200,
   bucketBytes: 400,
-  /** The call of a slow caller ends when more items than this wait for it. */
+  /** A stream fails when more than this many items are queued for a slow client. */
   waitingMax: 10_000,
 } as const;
 
@@ -36,7 +36,7 @@ export interface ObservationOptions {
 
 const requires = { type: 'cluster', actions: ['observe', 'admin'] } as const;
 
-/** The methods of mokv.v1.Cluster that only read. */
+/** The read-only methods of mokv.v1.Cluster. */
 export function observationRpcs(options: ObservationOptions): Rpc[] {
   const { node, inspection, membership, journal, statistics } = options;
   return [
@@ -74,7 +74,7 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
       requires,
       handle: ({ nodeIds }) => {
         if (nodeIds.length > 0) return membership.okToStop(nodeIds);
-        throw new MokvError('INVALID_ARGUMENT', 'no node is named');
+        throw new MokvError('INVALID_ARGUMENT', 'at least one node ID is required');
       },
     }),
   ];
@@ -127,8 +127,8 @@ async function hash(
   const asked = index === 0 ? view.appliedIndex : index;
   const applied = index === 0 ? Number(view.appliedHash) : inspection.hashAt(index);
   if (applied === undefined) {
-    throw new MokvError('CONDITION_FAILED', `the hash at index ${index} is no longer known`, {
-      hint: 'ask for a newer index, or for the one that is applied now',
+    throw new MokvError('CONDITION_FAILED', `the hash at index ${index} is no longer available`, {
+      hint: 'request a newer index, or the current applied index',
     });
   }
   return {
@@ -142,7 +142,7 @@ async function hash(
   };
 }
 
-/** Hashes the length and the bytes of each key and value, with pauses in which other calls are served. */
+/** Hashes the length and bytes of every key and value, yielding periodically so that other calls are served. */
 async function contentsHash(view: StoreView, { pacer, views }: LocalNode): Promise<string> {
   using held = views.read(treesOf(view));
   const digest = createHash('sha256');
@@ -172,7 +172,7 @@ function raftLog(
   };
 }
 
-/** Leaves out lines of the debug level for users who may only observe, because those lines name keys. */
+/** Returns recent log lines. Debug lines can contain key names, so only admins see them. */
 function logLinesFor(
   { administration, authorization }: ObservationOptions,
   user: string,
@@ -208,10 +208,10 @@ async function nodeInfo(
   };
 }
 
-/** A sequence of items, such as events, whose past is remembered. */
+/** A stream of items, such as events, with recent history. */
 export interface Feed<Item, Response> {
   readonly past: readonly Item[];
-  /** Whether to continue with new items until the caller ends the call. */
+  /** Whether to keep streaming new items until the client cancels. */
   readonly follow: boolean;
   /** Calls the listener with each new item until the returned function is called. */
   subscribe(listener: (item: Item) => void): () => void;
@@ -234,7 +234,7 @@ async function sendFeed<Item, Response>(
   try {
     for (;;) {
       await send(waiting, feed, stream);
-      // An item that has arrived just now would otherwise wait for the next one.
+      // Send items that arrived during the last write now, rather than when the next item arrives.
       if (waiting.length > 0) continue;
       if (!feed.follow || stream.cancelled) return;
       const next = new Promise<void>((resolve) => {
@@ -256,14 +256,14 @@ async function send<Item, Response>(
     if (stream.cancelled) return;
     if (!stream.write(responseOf(item), responseBytes)) await stream.drained();
     if (waiting.length > Math.max(limits.waitingMax, past.length)) {
-      throw new MokvError('RESOURCE_EXHAUSTED', 'the caller does not read what it asked for');
+      throw new MokvError('RESOURCE_EXHAUSTED', 'the client is reading the stream too slowly');
     }
   }
 }
 
 /** The parts of the replica that operators can inspect besides the store, implemented in start/inspection.ts. */
 export interface LogInspection {
-  /** The running hash after this index was applied; undefined if it is not remembered any more or not applied yet. */
+  /** The running hash after this index was applied; undefined if it has been evicted or is not applied yet. */
   hashAt(index: number): number | undefined;
   /** Resolves once the node has applied this index; rejects with DEADLINE_EXCEEDED. */
   whenApplied(index: number, timeoutMs: number): Promise<void>;

@@ -9,7 +9,7 @@ import { callLeader, isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 
-/** Has the leader apply a command of a restore. Resolves with the revision of the store, if that is the last one. */
+/** Applies one restore command on the leader. The final command resolves with the store revision. */
 export type RestoreStep = (command: Command) => Promise<number>;
 
 const stepMethod = method(
@@ -18,16 +18,18 @@ const stepMethod = method(
   mokv.v1.RestoreSnapshotResponse,
 );
 
-/** The node that has the call reads the snapshot, and a follower forwards each command in the name of the caller. */
+/**
+ * The node serving the call parses the snapshot. A follower forwards each command to the leader on the caller's behalf.
+ */
 export function restoreStepOf(node: LocalNode, call: ServedCall): RestoreStep {
   const { leaderCalls, identity, repeatsItself } = call;
   return async (command) => {
     if (leaderCalls === undefined || isLeader(node)) return apply(node, command);
-    // Not with the deadline of the call: its staged keys are dropped after that, too.
+    // Omit the call's deadline: staged keys must still be dropped after it expires.
     const options = { identity, repeatsItself };
     const step = callLeader(leaderCalls, stepMethod, messageOfCommand(command), options);
     const { revision } = await step.catch((error: unknown) => {
-      // A leader of 0.2.0 takes no such step.
+      // A 0.2.0 leader does not support forwarded restore steps.
       const isOld = error instanceof MokvError && error.code === 'UNIMPLEMENTED';
       throw isOld ? notLeader(node.leader) : error;
     });
@@ -35,7 +37,7 @@ export function restoreStepOf(node: LocalNode, call: ServedCall): RestoreStep {
   };
 }
 
-/** What the leader serves to other nodes in place of RestoreSnapshot. */
+/** The leader's handler for restore steps forwarded by followers. Shares the RestoreSnapshot method path. */
 export function restoreStepRpc(node: LocalNode): Rpc {
   return unary({
     method: stepMethod,
@@ -63,5 +65,5 @@ function commandOf(message: mokv.v1.ICommand): Command {
     const keys = command.keys.map((staged) => ({ ...staged, value: bytesOf(staged.value) }));
     return { ...command, keys };
   }
-  throw new MokvError('INVALID_ARGUMENT', 'a command that is not of a restore');
+  throw new MokvError('INVALID_ARGUMENT', 'expected a restore command');
 }

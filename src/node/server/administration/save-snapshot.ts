@@ -10,7 +10,7 @@ import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { LocalNode } from '../local-node.ts';
 import { checkContents } from '../refusals.ts';
 
-/** Sends a view of all keys, no faster than the client reads it. */
+/** Streams a consistent view of all keys, respecting client backpressure. */
 export async function saveSnapshot(
   node: LocalNode,
   { kept }: mokv.v1.ISaveSnapshotRequest,
@@ -37,7 +37,7 @@ export interface SnapshotSource {
   readonly timeMs: number;
 }
 
-/** Yields the keys of a view in the form of Cluster.SaveSnapshot. Leases and client sessions are not included. */
+/** Yields a view's keys as Cluster.SaveSnapshot parts. Leases and client sessions are not included. */
 export async function* snapshotParts(
   view: StoreView,
   source: SnapshotSource,

@@ -23,7 +23,7 @@ import { type RestoreStep, restoreStepOf } from './restore-steps.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
-  /** A message is read in pieces of this size, after each of which a command may be full. */
+  /** Messages are parsed in chunks of this size, checking for a full batch after each chunk. */
   pieceBytes: 4096,
 } as const;
 
@@ -63,8 +63,8 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
 }
 
 /**
- * Stages the received keys on all nodes. They replace the whole store only when all of them have arrived and the
- * digest is right. If the call fails, the store stays as it was, unless the caller had it discarded first.
+ * Stages the received keys on all nodes, and replaces the store only once all keys have arrived and the digest matches.
+ * On failure the store is unchanged, unless the caller asked to discard it first.
  */
 async function restoreSnapshot(
   restore: Restore,
@@ -86,15 +86,15 @@ class Restore {
   readonly #id = byteStringOfText(randomUUID());
   readonly #backup = new BackupReader();
   readonly #slices: Slices;
-  /** Undefined before the start. */
+  /** Undefined until the start message arrives. */
   isDryRun: boolean | undefined;
   withUsers = false;
   #expectedDigest: Buffer | undefined;
-  /** The rules that the commands of this restore may follow. */
+  /** The cluster version that determines which features the restore commands may use. */
   #version: number = clusterVersions.first;
-  /** The last command that stages keys. The next one is read while it is under way. */
+  /** The latest stageRestore command. The next batch is parsed while it is in flight. */
   #staging: Promise<unknown> | undefined;
-  /** The term in which the first keys were staged. The leader of a later term drops them. */
+  /** The term in which staging began. A leader in a later term drops the staged keys. */
   #stagedTerm: number | undefined;
   readonly #taken = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0, legacyBytes: 0 } };
   #discardsStore = false;
@@ -115,14 +115,14 @@ class Restore {
     if (start) return this.#begin(start, false);
     if (startWithUsers) return this.#begin(startWithUsers, true);
     if (this.isDryRun === undefined) throw malformed('it does not begin with its start');
-    if (this.#expectedDigest !== undefined) throw malformed('it goes on after its digest');
+    if (this.#expectedDigest !== undefined) throw malformed('unexpected data after the digest');
     if (digest) this.#expectedDigest = Buffer.from(digest);
     else if (data) await this.#takeData(data);
-    else throw malformed('it has a part of no known kind');
+    else throw malformed('unknown message type in the stream');
   }
 
   async finish(): Promise<mokv.v1.IRestoreSnapshotResponse> {
-    if (this.#expectedDigest === undefined) throw malformed('it ends before its digest');
+    if (this.#expectedDigest === undefined) throw malformed('the stream ended before the digest');
     const backup = this.#backup.finish(this.#expectedDigest);
     const subjects = this.withUsers ? subjectsToRestore(backup.subjects) : undefined;
     const { keys: keysBefore, revision } = this.#node.status();
@@ -135,20 +135,20 @@ class Restore {
 
   async #begin(start: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
     const { dryRun, size, discardExisting } = start;
-    if (this.isDryRun !== undefined) throw malformed('it begins twice');
+    if (this.isDryRun !== undefined) throw malformed('duplicate start message');
     const node = this.#node;
     this.isDryRun = dryRun ?? false;
     this.withUsers = withUsers;
     this.#discardsStore = discardExisting ?? false;
-    // Set first, so that the audit record of a failure has it too.
+    // Set this first so that failed restores are audited with these details too.
     this.#call.auditDetail = {
       ...(dryRun && { dry_run: true }),
       ...(withUsers && { with_users: true }),
       ...(discardExisting && { discard_existing: true }),
     };
-    // A follower may not know yet the id, the version and the revision of its cluster.
+    // A follower must catch up to have the current cluster ID, version and revision.
     if (!dryRun || withUsers) await node.readBarrier();
-    // A leader that is alone raises the version for a command that needs it.
+    // A single-node cluster raises its version on demand.
     const isAlone = node.status().raft.configuration.servers.length === 1;
     this.#version = isAlone ? clusterVersions.current : node.clusterVersion;
     this.#backup.hasRecords = this.#version >= clusterVersions.records;
@@ -161,13 +161,13 @@ class Restore {
     if (discardExisting && !dryRun) await this.#discardStore();
   }
 
-  /** Restores an empty store, which frees keys, leases and retained versions in one step. The rules stay. */
+  /** Restores an empty store, which frees keys, leases and retained versions in one step. Retention rules are kept. */
   async #discardStore(): Promise<void> {
     const restoreId = byteStringOfText(randomUUID());
     await this.#step({ type: 'stageRestore', restoreId, keys: [] });
     await this.#step({ type: 'finishRestore', restoreId, keys: 0, revision: 0 });
     await this.#node.readBarrier();
-    // From here on the store counts again, because clients may write to it.
+    // Clients can write to the emptied store, so count it toward the quota again.
     this.#discardsStore = false;
   }
 
@@ -179,14 +179,16 @@ class Restore {
     return this.#stagedTerm !== undefined && this.#node.term !== this.#stagedTerm;
   }
 
-  /** The revision to jump to; undefined if the backup is of this cluster's own past, so that none is unknown. */
+  /**
+   * Returns the revision to jump to so that none is reused. Undefined if the backup is from this cluster's own history.
+   */
   #jumpFor(backup: BackupSummary): number | undefined {
     const { cluster, revision } = this.#node.view();
     if (backup.clusterId === cluster?.id && backup.revision <= revision) return undefined;
     return unusedRevision(Math.max(backup.revision, revision), Date.now());
   }
 
-  /** The state machine refuses this if the staged keys are gone, for example because another restore began. */
+  /** The state machine rejects this command if the staged keys were dropped, e.g. because another restore started. */
   #finishRestore(backup: BackupSummary, subjects: RestoredSubjects | undefined): Promise<number> {
     const { keys, leases, kept } = backup;
     const revision = this.#jumpFor(backup) ?? 0;
@@ -202,11 +204,11 @@ class Restore {
     };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
       if (!(error instanceof MokvError) || error.code !== 'INVALID_ARGUMENT') throw error;
-      throw this.#hasLeaderChanged ? interrupted('leadership moved') : overtaken(error);
+      throw this.#hasLeaderChanged ? interrupted('the leader changed') : overtaken(error);
     });
   }
 
-  /** Drops the staged keys. If this fails, the next leader does it. */
+  /** Drops the staged keys. If this fails, the next leader drops them. */
   async abandon(): Promise<void> {
     if (this.#staging === undefined) return;
     await this.#staging.catch(() => undefined);
@@ -224,13 +226,13 @@ class Restore {
     }
   }
 
-  /** The budgets of the members are known on every node, so this need not be the leader. */
+  /** Works on followers too, because every node has all members' memory budgets. */
   #checkQuota(staged: Held): void {
     const refusal = this.#node.quota.refusalToRestore(staged, this.#discardsStore);
     if (refusal !== undefined) throw refusal;
   }
 
-  /** Returns the size of all batches so far. */
+  /** Adds a batch to the running totals and returns the total size. */
   #count({ leases, kept }: ReturnType<BackupReader['takeBatch']>): Held {
     const taken = this.#taken;
     taken.leases += leases.length;
@@ -251,7 +253,7 @@ class Restore {
     if (this.isDryRun) return;
     const keys = batch.keys.map((key) => knownIn(this.#version, key));
     await this.#staging;
-    if (this.#hasLeaderChanged) throw interrupted('leadership moved');
+    if (this.#hasLeaderChanged) throw interrupted('the leader changed');
     this.#staging = this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys }).then(
       () => {
         this.#stagedTerm ??= this.#node.term;
@@ -262,7 +264,7 @@ class Restore {
         throw isUnknown ? interrupted('the leader did not respond') : error;
       },
     );
-    // It may fail before anybody waits for it.
+    // Prevent an unhandled rejection if staging fails before it is awaited.
     this.#staging.catch(() => undefined);
   }
 }
@@ -273,7 +275,7 @@ function readSize({ shortItems, longItems, storeBytes }: mokv.v1.IBackupSize): B
   return { shortItems: read(shortItems), longItems: read(longItems), storeBytes: storeBytes ?? 0 };
 }
 
-/** What a cluster version can restore of a key. */
+/** Strips the key metadata that the cluster version cannot restore. */
 function knownIn(clusterVersion: number, staged: StagedKey): StagedKey {
   if (clusterVersion >= clusterVersions.authors) return staged;
   const { stamp: _, ...withVersion } = staged;
@@ -290,8 +292,12 @@ function interrupted(cause: string): MokvError {
 }
 
 function overtaken(cause: MokvError): MokvError {
-  return new MokvError('CONDITION_FAILED', 'another restore or a change of leader came between', {
-    hint: 'nothing was changed; restore one snapshot at a time, and this one again',
-    cause,
-  });
+  return new MokvError(
+    'CONDITION_FAILED',
+    'the restore was interrupted by another restore or a leader change',
+    {
+      hint: 'nothing was changed; retry when no other restore is running',
+      cause,
+    },
+  );
 }

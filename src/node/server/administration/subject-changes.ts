@@ -10,14 +10,14 @@ import { actionOf, defectOfObject, wordOf } from '../access/policy-file.ts';
 import { invalid } from '../refusals.ts';
 
 const limits = {
-  /** The rules and roles of one request. */
+  /** Maximum number of rule and role changes per request. */
   changesMax: 1000,
 } as const;
 
 type SubjectRule = Subject['rules'][number];
 type Named = Pick<Subject, 'name' | 'isRole'>;
 
-/** What a change is checked against. */
+/** The current state against which a change is validated. */
 export interface Present {
   readonly subjects: Subjects;
   readonly policy: Pick<Policy, 'isInFile'>;
@@ -25,15 +25,18 @@ export interface Present {
   readonly timeMs: number;
 }
 
-/** The subject after the request, without its new password. @throws INVALID_ARGUMENT, NOT_FOUND or CONDITION_FAILED */
+/**
+ * Returns the subject with the request applied, except for any password change.
+ * @throws INVALID_ARGUMENT, NOT_FOUND or CONDITION_FAILED
+ */
 export function changedSubject(present: Present, request: mokv.v1.ChangeSubjectRequest): Subject {
   const { grant, revoke, grantRoles, revokeRoles, password, certificate } = request;
   if (grant.length + revoke.length + grantRoles.length + revokeRoles.length > limits.changesMax) {
-    throw invalid(`one call changes at most ${limits.changesMax} rules and roles`);
+    throw invalid(`cannot change more than ${limits.changesMax} rules and roles in one request`);
   }
   const before = request.add ? newSubject(present, request) : subjectOf(present, request);
   if (before.isRole && (grantRoles.length > 0 || password || certificate)) {
-    throw invalid('a role has only rules: no roles, no password and no certificate');
+    throw invalid('a role cannot have roles, a password or a certificate');
   }
   for (const name of grantRoles) {
     if (!present.policy.isInFile(name)) subjectOf(present, { name, isRole: true });
@@ -56,38 +59,42 @@ export function subjectOf({ subjects, policy }: Present, named: Named): Subject 
   const subject = subjects.byName.get(named.name);
   if (subject?.isRole === named.isRole) return subject;
   const kind = kindOf(named);
-  throw new MokvError('NOT_FOUND', `the cluster has no ${textOf(named)}`, {
+  throw new MokvError('NOT_FOUND', `${textOf(named)} not found`, {
     hint: policy.isInFile(named.name)
-      ? `that name belongs to the policy file, which 'mokv acl policy' changes; 'mokv ${kind} add' makes a ${kind} with another name`
-      : `'mokv ${kind} list' shows them, and 'mokv ${kind} add' makes one`,
+      ? `this name is defined in the policy file; edit it with 'mokv acl policy', or use 'mokv ${kind} add' with a different name`
+      : `list ${kind}s with 'mokv ${kind} list', or create one with 'mokv ${kind} add'`,
   });
 }
 
-/** Otherwise a later subject of that name would give its rights to the holders. @throws CONDITION_FAILED */
+/**
+ * Checks that no other subject has `name` as a role. It would inherit the permissions of any future subject with that
+ * name.
+ * @throws CONDITION_FAILED
+ */
 export function checkUnused({ subjects }: Present, name: string): void {
   const holder = [...subjects.byName.values()].find(
     (one) => one.name !== name && one.roles.includes(name),
   );
   if (holder === undefined) return;
   throw new MokvError('CONDITION_FAILED', `${textOf(holder)} has the role "${name}"`, {
-    hint: `take it away first: mokv user revoke ${holder.name} --role ${name}`,
+    hint: `revoke the role first: mokv user revoke ${holder.name} --role ${name}`,
   });
 }
 
 function newSubject(present: Present, { name, isRole }: Named): Subject {
   checkName({ name, isRole });
   if (name === anonymousUser) {
-    throw invalid(`"${name}" stands for every caller of a node without TLS: choose another name`);
+    throw invalid(`"${name}" is reserved for clients of nodes without TLS: choose another name`);
   }
   const taken = present.subjects.byName.get(name);
   if (taken !== undefined) {
-    throw new MokvError('CONDITION_FAILED', `the cluster has a ${textOf(taken)} already`, {
-      hint: `choose another name, or add rights with 'mokv ${kindOf(taken)} grant ${name}'`,
+    throw new MokvError('CONDITION_FAILED', `${textOf(taken)} already exists`, {
+      hint: `choose another name, or add permissions with 'mokv ${kindOf(taken)} grant ${name}'`,
     });
   }
   if (present.policy.isInFile(name)) {
-    throw new MokvError('CONDITION_FAILED', `the policy file has the name "${name}"`, {
-      hint: "choose another name, or take its lines out first with 'mokv acl policy set'",
+    throw new MokvError('CONDITION_FAILED', `"${name}" is already defined in the policy file`, {
+      hint: "choose another name, or remove its policy lines first with 'mokv acl policy set'",
     });
   }
   if (!isRole) checkUnused(present, name);
@@ -95,9 +102,10 @@ function newSubject(present: Present, { name, isRole }: Named): Subject {
   return { name, isRole, ...empty, createdMs: present.timeMs };
 }
 
-/** The error does not repeat the name, which may be a token in the wrong place. */
+/** The error omits the name, in case it is a token pasted by mistake. */
 function checkName(named: Named): void {
-  if (!isUserName(named.name)) throw invalid(`the name of a ${kindOf(named)} has ${userNameRule}`);
+  if (!isUserName(named.name))
+    throw invalid(`invalid ${kindOf(named)} name: expected ${userNameRule}`);
 }
 
 function changedList<Item>(
@@ -110,7 +118,7 @@ function changedList<Item>(
   for (const name of new Set(revoked.map(nameOf))) {
     if (items.delete(name)) continue;
     throw new MokvError('NOT_FOUND', `${textOf(owner)} was not granted ${quoted(name)}`, {
-      hint: `'mokv ${kindOf(owner)} show ${owner.name}' lists what can be revoked`,
+      hint: `list current grants with 'mokv ${kindOf(owner)} show ${owner.name}'`,
     });
   }
   for (const item of granted) items.set(nameOf(item), item);
@@ -120,15 +128,17 @@ function changedList<Item>(
 function ruleOf(rule: mokv.v1.IAccessRule): SubjectRule {
   const [action, object] = [actionOf(rule.action ?? ''), rule.object ?? ''];
   if (action === undefined || action === 'peer') {
-    throw invalid(`the right is read, write, admin or observe, not ${quoted(rule.action ?? '')}`);
+    throw invalid(
+      `invalid permission ${quoted(rule.action ?? '')}: expected read, write, admin or observe`,
+    );
   }
   if (object === '' || Buffer.byteLength(object) > sharedLimits.keyBytesMax) {
     throw invalid(
-      `a rule names a key or prefix of 1 to ${sharedLimits.keyBytesMax} bytes, or * for all keys`,
+      `a rule requires a key or prefix of 1 to ${sharedLimits.keyBytesMax} bytes, or * for all keys`,
     );
   }
   const defect = /\p{Cc}/u.test(object)
-    ? 'a rule has no control characters'
+    ? 'a rule must not contain control characters'
     : defectOfObject(object, action);
   if (defect !== undefined) throw invalid(`${defect}: ${quoted(object)}`);
   return { action: wordOf(action), object };
@@ -147,7 +157,7 @@ function certificateOf({
     return { serial, expiresMs };
   }
   throw invalid(
-    'a certificate has a serial number of up to 40 hexadecimal digits, and a date of expiry',
+    'a certificate requires a serial number of up to 40 hexadecimal digits and an expiry date',
   );
 }
 

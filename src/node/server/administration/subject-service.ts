@@ -36,16 +36,19 @@ import {
 
 const limits = {
   passwordBytesMax: 256,
-  /** A shorter password gets a warning. It is not refused, because clients of etcd may have it already. */
+  /** Shorter passwords produce a warning but are accepted, because existing etcd clients may already use them. */
   passwordCharsMin: 12,
   noteBytesMax: 200,
   ttlMsMax: 100 * 365 * 24 * 3600_000,
-  /** How often a change looks at the followers that it waits for, and how long before its deadline it stops. */
+  /**
+   * While waiting for a change to reach the followers: the poll interval, and the time reserved for responding before
+   * the deadline.
+   */
   spreadLookMs: 10,
   answerMs: 250,
 } as const;
 
-/** The methods of mokv.v1.Access for the users and roles of the cluster. A node without TLS has no `users`. */
+/** The mokv.v1.Access methods that manage cluster users and roles. `users` is undefined on a node without TLS. */
 export function subjectRpcs(node: LocalNode, users: ClusterUsers | undefined): Rpc[] {
   const service = users && new SubjectService(node, users);
   const served = (): SubjectService => {
@@ -95,7 +98,7 @@ export function subjectRpcs(node: LocalNode, users: ClusterUsers | undefined): R
   ];
 }
 
-/** A subject as it is to be stored, or as it was before its removal. */
+/** The subject to store or, with `isRemoved`, to remove. */
 interface Decision {
   readonly subject: Subject;
   readonly isRemoved?: boolean;
@@ -123,7 +126,7 @@ class SubjectService {
   ): Promise<mokv.v1.ISubjectResponse> {
     const { password } = request;
     if (Buffer.byteLength(password ?? '') > limits.passwordBytesMax) {
-      throw invalid(`a password has at most ${limits.passwordBytesMax} bytes`);
+      throw invalid(`the password exceeds the limit of ${limits.passwordBytesMax} bytes`);
     }
     const hash = password && (await this.#users.passwords.newHash(password, call));
     const { subject, warnings } = await this.#write(call, (present) => {
@@ -133,7 +136,9 @@ class SubjectService {
     warnings.push(...request.grant.flatMap((rule) => this.#warningsOfRule(subject.name, rule)));
     if (password) warnings.push(...this.#warningsOfSecret());
     if (password && password.length < limits.passwordCharsMin) {
-      warnings.push(`a password of less than ${limits.passwordCharsMin} characters can be guessed`);
+      warnings.push(
+        `passwords shorter than ${limits.passwordCharsMin} characters are easy to guess`,
+      );
     }
     return { subject: this.#shown(subject), warnings: [...new Set(warnings)] };
   }
@@ -154,9 +159,12 @@ class SubjectService {
     { user, ttlMs, note }: mokv.v1.CreateTokenRequest,
     call: ServedCall,
   ): Promise<mokv.v1.ITokenResponse> {
-    if (ttlMs > limits.ttlMsMax) throw invalid('a token lasts for at most 100 years, or for ever');
+    if (ttlMs > limits.ttlMsMax)
+      throw invalid(
+        'the token TTL must not exceed 100 years; omit it for a token that never expires',
+      );
     if (Buffer.byteLength(note) > limits.noteBytesMax)
-      throw invalid(`the note of a token has at most ${limits.noteBytesMax} bytes`);
+      throw invalid(`the token note exceeds the limit of ${limits.noteBytesMax} bytes`);
     const { id, secret, hash } = newToken();
     const createdMs = Date.now();
     const token = { id, hash, note, createdMs, expiresMs: ttlMs && createdMs + ttlMs };
@@ -179,9 +187,9 @@ class SubjectService {
     { id }: mokv.v1.RevokeTokenRequest,
     call: ServedCall,
   ): Promise<mokv.v1.ITokenResponse> {
-    const hint = "'mokv token list' shows the ids";
+    const hint = "list token IDs with 'mokv token list'";
     if (!isTokenId(id))
-      throw new MokvError('INVALID_ARGUMENT', 'the id of a token has 12 hexadecimal digits', {
+      throw new MokvError('INVALID_ARGUMENT', 'a token ID must be 12 hexadecimal digits', {
         hint,
       });
     const { subject, revoked, warnings } = await this.#write(call, ({ subjects }) => {
@@ -193,13 +201,15 @@ class SubjectService {
           revoked: token,
         };
       }
-      throw new MokvError('NOT_FOUND', `the cluster has no token ${id}`, { hint });
+      throw new MokvError('NOT_FOUND', `token ${id} not found`, { hint });
     });
     call.auditDetail = { user: subject.name };
     return { token: shownToken(subject.name, revoked), warnings };
   }
 
-  /** Decides on the leader, one change at a time. The log has only the result, and the version that it was made for. */
+  /**
+   * Evaluates changes on the leader, one at a time. The log entry holds only the result and the version it is based on.
+   */
   async #write<Result extends Decision>(
     call: ServedCall,
     decide: (present: Present) => Result,
@@ -207,7 +217,11 @@ class SubjectService {
     const node = this.#node;
     if (!isLeader(node)) throw notLeader(node.leader);
     const result = await this.#inTurn(async () => {
-      if (call.cancelled) throw new MokvError('DEADLINE_EXCEEDED', 'nobody waits for this change');
+      if (call.cancelled)
+        throw new MokvError(
+          'DEADLINE_EXCEEDED',
+          'the request was canceled before the change was applied',
+        );
       const present = await this.#present();
       const decision = decide(present);
       const change = {
@@ -219,8 +233,8 @@ class SubjectService {
       this.#checkResult(subjectsAfter(present.subjects, change), call.user);
       const outcome = await node.propose({ type: 'setSubject', ...change });
       if (outcome.type === 'done') return decision;
-      throw new MokvError('UNAVAILABLE', 'the users have changed in the meantime', {
-        hint: 'nothing was done; try again',
+      throw new MokvError('UNAVAILABLE', 'users or roles were modified concurrently', {
+        hint: 'nothing was changed; try again',
       });
     });
     return { ...result, warnings: await untilFollowersKnow(node, call) };
@@ -230,18 +244,18 @@ class SubjectService {
     if (!this.#users.policy.with(after.byName).mayCluster(author, 'admin')) {
       throw new MokvError(
         'CONDITION_FAILED',
-        `after this change "${author}" could not make another`,
+        `this change would revoke the admin permission of the current user "${author}"`,
         {
-          hint: 'have another administrator do it',
+          hint: 'ask another administrator to make this change',
         },
       );
     }
     if (bytesOfSubjects(after) <= subjectsBytesMax) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `users, roles and tokens may take ${subjectsBytesMax} bytes together`,
+      `users, roles and tokens would exceed their combined limit of ${subjectsBytesMax} bytes`,
       {
-        hint: 'revoke tokens, remove users, or give their common rules to a role',
+        hint: 'revoke tokens, remove users, or move shared rules into a role',
       },
     );
   }
@@ -268,20 +282,23 @@ class SubjectService {
     const isFolder =
       object !== clusterObject && !view.get(byteStringOfText(object)) && view.count(start, end) > 0;
     if (!isFolder) return doubtsAbout(['p', name, object]);
-    return [`there is no key ${quoted(object)}; the keys below it are ${quoted(`${object}/*`)}`];
+    return [
+      `key ${quoted(object)} does not exist; use ${quoted(`${object}/*`)} to match the keys under it`,
+    ];
   }
 
   #warningsOfSecret(): string[] {
     if (this.#users.takesTokens) return [];
     return [
-      `${this.#node.id} takes no tokens or passwords: start the nodes with client-auth: [certificate, token]`,
+      `${this.#node.id} does not accept tokens or passwords: start the nodes with client-auth: [certificate, token]`,
     ];
   }
 }
 
 /**
- * Each node decides by its own copy. So a change waits until each follower has it and could hear of its commit, or is no
- * longer current, and honours nothing. Resolves with a warning for each that is neither when the caller needs its answer.
+ * Each node authorizes from its own copy of the users. Waits until every follower has either replicated the change and
+ * been contacted since the commit, or fallen behind and stopped trusting its copy. Near the deadline, resolves with a
+ * warning for each follower that is still pending.
  */
 async function untilFollowersKnow(node: LocalNode, { deadline }: ServedCall): Promise<string[]> {
   const toldAtMs = performance.now() + limits.spreadLookMs;
@@ -295,7 +312,7 @@ async function untilFollowersKnow(node: LocalNode, { deadline }: ServedCall): Pr
           isCurrent && (matchIndex < appliedIndex || lastContactMs >= toldMs),
       );
     if (unaware.length === 0 || Date.now() >= deadline - limits.answerMs) {
-      return unaware.map(({ id }) => `${id} may not know of this change for some more seconds`);
+      return unaware.map(({ id }) => `this change may take a few more seconds to reach ${id}`);
     }
     await pause(limits.spreadLookMs);
   }
@@ -305,7 +322,7 @@ function shownToken(user: string, { id, createdMs, expiresMs, note }: Token): mo
   return { id, user, createdMs, expiresMs, note };
 }
 
-/** What is no name is left out: it may be a token. */
+/** Omits invalid names from the audit record, in case they are tokens. */
 function auditedName(named: Pick<Subject, 'name' | 'isRole'>): AuditObject {
   return isUserName(named.name) ? { [kindOf(named)]: named.name } : {};
 }

@@ -7,16 +7,16 @@ import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 
 const path = '/etcdserverpb.Auth';
-/** Its request is not read: it has other fields than that of Authenticate. */
+/** Defines a stub method. Its request is not decoded, because AuthRequest has only Authenticate's fields. */
 const methodOf = (name: string) => ({
   ...etcdMethod(`${path}/${name}`, pb.AuthRequest, pb.AuthResponse),
   requestDeserialize: () => new pb.AuthRequest(),
 });
 
-/** How mokv does what these methods do. */
+/** The mokv equivalent of each unsupported method, for error hints. */
 const ways = {
-  AuthEnable: 'client-auth: [certificate, token] in the configuration of the nodes',
-  AuthDisable: 'client-auth: [certificate] in the configuration of the nodes',
+  AuthEnable: "client-auth: [certificate, token] in each node's config file",
+  AuthDisable: "client-auth: [certificate] in each node's config file",
   UserAdd: "'mokv user add NAME'",
   UserGet: "'mokv user show NAME'",
   UserList: "'mokv user list'",
@@ -36,14 +36,14 @@ const withoutEffect = ['AuthDisable', 'UserList', 'RoleList'];
 export const authMethods = {
   status: etcdMethod(`${path}/AuthStatus`, pb.AuthRequest, pb.AuthStatusResponse),
   authenticate: etcdMethod(`${path}/Authenticate`, pb.AuthRequest, pb.AuthResponse),
-  /** Without tokens they answer as an etcd does that has neither users nor roles. */
+  /** With token auth disabled, these methods respond like an etcd with no users or roles. */
   withoutEffect: withoutEffect.map(methodOf),
   refused: Object.keys(ways)
     .filter((name) => !withoutEffect.includes(name))
     .map(methodOf),
 };
 
-/** etcd's service Auth. Users log in with it, and are managed with mokv's own API. */
+/** Implements etcd's Auth service for login only. Users are managed through mokv's own API. */
 export function authRpcs({ member, users }: EtcdContext): Rpc[] {
   const enabled = users?.takesTokens === true;
   const requires = { type: 'anybody' } as const;
@@ -57,13 +57,13 @@ export function authRpcs({ member, users }: EtcdContext): Rpc[] {
       method: authMethods.authenticate,
       requires,
       handle: async (request, call) => {
-        // On this error a client that has a password goes on without a token.
+        // On this error, etcd clients configured with a password continue without a token.
         if (!enabled) throw etcdError('CONDITION_FAILED', 'authentication is not enabled');
         const login = users.logIn(request, call);
         call.trackLogin(login);
         const token = await login;
         if (token !== undefined) return { header: member.header(), token };
-        throw new MokvError('UNAUTHENTICATED', 'a login has a wrong name or password', {
+        throw new MokvError('UNAUTHENTICATED', 'login failed: invalid user name or password', {
           metadata: { reason: credentialReasons.password },
         });
       },

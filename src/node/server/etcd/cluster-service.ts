@@ -20,13 +20,13 @@ export const clusterMethods = {
 
 export interface ClusterContext extends EtcdContext {
   readonly membership: ClusterMembership;
-  /** All members have it in their URLs. */
+  /** The URL scheme reported for all members. */
   readonly scheme: 'http' | 'https';
 }
 
 type Server = RaftStatus['configuration']['servers'][number];
 
-/** etcd's service Cluster. Its members are the servers of the Raft configuration. */
+/** Implements etcd's Cluster service. Members are the servers in the Raft configuration. */
 export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
   const { node, member, membership, store } = context;
   const change = {
@@ -41,7 +41,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
   return [
     unary({
       method: clusterMethods.list,
-      // Clients find the other servers by it.
+      // Ordinary clients need MemberList for endpoint discovery.
       requires: { type: 'anyGrant' },
       handle: async ({ linearizable }) => {
         if (linearizable) await store.reads.barrier();
@@ -97,7 +97,7 @@ function serversOf(node: LocalNode): readonly Server[] {
   return node.status().raft.configuration.servers;
 }
 
-/** As etcd has it: in the order of the ids, and without a revision. */
+/** Lists members as etcd does: sorted by ID, with no revision in the header. */
 function memberList({ node, member, scheme }: ClusterContext) {
   const members = serversOf(node).map((server) => ({
     ID: memberIdOf(server.id),
@@ -109,7 +109,7 @@ function memberList({ node, member, scheme }: ClusterContext) {
   return { header: member.header(0), members: members.sort((a, b) => Number(a.ID - b.ID)) };
 }
 
-/** etcd adds a member that does not run yet and has no name. mokv adds a node that has proved its name. */
+/** Unlike etcd, which adds unnamed members before they start, mokv requires a running node with a verified name. */
 async function add(
   context: ClusterContext,
   { peerURLs, isLearner: nonVoter }: pb.MemberAddRequest,
@@ -120,9 +120,13 @@ async function add(
   call.auditDetail = { member: id, address, non_voter: nonVoter };
   refuseTaken(node, address);
   if (id === '') {
-    throw new MokvError('CONDITION_FAILED', 'mokv adds a node by its name, when it runs', {
-      hint: `start it with --start-join-addrs, and it adds itself; or start it and name it in the URL: ${scheme}://NAME@${address}`,
-    });
+    throw new MokvError(
+      'CONDITION_FAILED',
+      'mokv can only add a running node, identified by name',
+      {
+        hint: `start the node with --start-join-addrs to join automatically, or start it and put its name in the URL: ${scheme}://NAME@${address}`,
+      },
+    );
   }
   if (serverOfMember(node, memberIdOf(id)) !== undefined) {
     throw etcdError('CONDITION_FAILED', 'member ID already exist');
@@ -132,7 +136,7 @@ async function add(
   return { ...list, member: list.members.find(({ name }) => name === id) ?? null };
 }
 
-/** Finds the server, and names it in the audit record of the call. */
+/** Looks up the member and adds it to the call's audit record. */
 function changedServer(node: LocalNode, memberId: bigint, call: ServedCall): Server {
   const server = serverOfMember(node, memberId);
   if (server === undefined) throw etcdError('NOT_FOUND', 'member not found');
@@ -140,14 +144,14 @@ function changedServer(node: LocalNode, memberId: bigint, call: ServedCall): Ser
   return server;
 }
 
-/** The id is the user of the URL, and empty without one. */
+/** Parses the peer URL. The node ID is the URL's user part, or empty if there is none. */
 function peerOf([url = '', ...others]: readonly string[]): Pick<Server, 'id' | 'address'> {
   const [, id = '', address] =
     /^https?:\/\/(?:([^@/:]{1,255})@)?([^@/]{1,255}:\d{1,5})$/.exec(url) ?? [];
   if (address === undefined) throw etcdError('INVALID_ARGUMENT', 'given member URLs are invalid');
   if (others.length === 0) return { id, address };
-  throw new MokvError('INVALID_ARGUMENT', 'a node of mokv has one address for its peers', {
-    hint: 'give one URL',
+  throw new MokvError('INVALID_ARGUMENT', 'mokv supports only one peer address per node', {
+    hint: 'specify a single peer URL',
   });
 }
 

@@ -6,14 +6,14 @@ import type { CommandOutcome } from '../../kv/commands/command.ts';
 import { credentialReasons } from '../access/users/cluster-users.ts';
 import { expectOutcome } from '../store/outcomes.ts';
 
-// The clients of etcd tell errors apart by their texts, so these are etcd's to the letter.
+// etcd clients match on error strings, so these must be identical to etcd's.
 
-/** An error that etcd has, too. `code` must be one with the gRPC status that etcd gives it. */
+/** Creates an etcd-compatible error. `code` must map to the gRPC status that etcd uses for it. */
 export function etcdError(code: ErrorCode, text: string): MokvError {
   return new MokvError(code, `etcdserver: ${text}`);
 }
 
-/** An error of a lock or an election. etcd gives these the status UNKNOWN. */
+/** Creates a lock or election error, which etcd reports with status UNKNOWN. */
 export function recipeError(text: string): MokvError {
   return new MokvError('CONDITION_FAILED', text, { metadata: { reason: 'recipe' } });
 }
@@ -23,7 +23,7 @@ export function noRevision(why: 'compacted' | 'future'): MokvError {
   return etcdError('COMPACTED', `mvcc: required revision ${state}`);
 }
 
-/** Returns the outcome with the type of its command, and throws any refusal. */
+/** Returns the outcome if it has the expected type, and otherwise throws the matching etcd error. */
 export function accepted<Type extends CommandOutcome['type']>(
   outcome: CommandOutcome,
   type: Type,
@@ -35,18 +35,18 @@ export function accepted<Type extends CommandOutcome['type']>(
   return expectOutcome(outcome, type);
 }
 
-/** Translates the failures of the parts that all APIs share. Those that etcd does not have keep mokv's words. */
+/** Maps errors from the shared layers to etcd errors. Errors with no etcd equivalent keep mokv's message. */
 export function translate(failure: CallStatus): CallStatus {
   const error = errorOfCallStatus(failure);
   const text = etcdTextOf(error);
   const status = statusOfReason[error.metadata.reason ?? ''] ?? failure.code;
   if (text === undefined) return { code: status, details: wordsOf(error) };
-  // To the clients of etcd UNAVAILABLE does not promise that nothing was written.
+  // UNAVAILABLE is safe here: etcd clients do not take it to mean that the write was not applied.
   const code = error.code === 'OUTCOME_UNKNOWN' ? statusCodes.UNAVAILABLE : status;
   return { code, details: `etcdserver: ${text}` };
 }
 
-/** The clients of etcd show one text, so the hint is part of it. */
+/** Appends the hint to the message, because etcd clients display only one string. */
 export function wordsOf({ message, hint }: MokvError): string {
   return hint === undefined ? message : `${message}; ${hint}`;
 }
@@ -70,7 +70,7 @@ const textOfReason: Readonly<Record<string, string>> = {
   [leaderChange]: 'leader changed',
   'store-full': 'mvcc: database space exceeded',
   'no-lease': 'requested lease not found',
-  // On the first two, the libraries log in again.
+  // etcd client libraries re-authenticate on the next two errors.
   [credentialReasons.none]: 'user name is empty',
   [credentialReasons.invalid]: 'invalid auth token',
   [credentialReasons.password]: 'authentication failed, invalid user ID or password',

@@ -5,7 +5,7 @@ import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../kv/protobu
 import type { ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
 import type { Item } from '../../kv/tree/items.ts';
 
-/** The tags of a mvccpb.KeyValue. */
+/** Protobuf field tags of mvccpb.KeyValue. */
 const tags = { createRevision: 0x10, modRevision: 0x18, version: 0x20, value: 0x2a };
 
 export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
@@ -16,9 +16,9 @@ export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
 }
 
 /**
- * What the request wants of the entries, as a repeated field of mvccpb.KeyValue of about so many bytes. Generated code
- * needs an object and two buffers for each. It is left with the keys of leases, whose ids have 64 bits. That saves
- * over 40 % of the CPU of a Range of 1,000 keys.
+ * Encodes the entries as a repeated mvccpb.KeyValue field; `bytes` is the estimated size. The generated encoder
+ * allocates an object and two buffers per key, so it is used only for leased keys, which need 64-bit IDs. This saves
+ * over 40% of the CPU time of a 1,000-key Range.
  */
 export function encodeKeyValues(
   tag: number,
@@ -26,7 +26,7 @@ export function encodeKeyValues(
   bytes: number,
   { keysOnly, sortTarget }: pb.IRangeRequest,
 ): Buffer {
-  // etcd reads keys alone from its index, which has no leases, unless it sorts by their values.
+  // Match etcd, which serves keys-only ranges from its index, without leases, unless sorting by value.
   const hasLeases = !keysOnly || sortTarget === pb.RangeRequest.SortTarget.VALUE;
   const writer = new FieldWriter(bytes);
   const item = entries.cursor();
@@ -56,7 +56,7 @@ function writeKeyValue(
   const bytes = keyEnd - start + numbers + (valueBytes && lengthDelimitedBytes(valueBytes));
   writer.reserve(lengthDelimitedBytes(bytes));
   writer.number(tag, bytes);
-  // The key has the same tag in a packed item.
+  // Copy the key field verbatim: a packed item uses the same tag.
   writer.copy(item.bytes, start, keyEnd);
   writer.number(tags.createRevision, createRevision);
   writer.number(tags.modRevision, modRevision);

@@ -23,7 +23,7 @@ import { ResponseRoom } from './response-room.ts';
 import { partAt, ResponseEncoder, type Result, streamedPart } from './responses.ts';
 
 const limits = {
-  /** A streamed range of more keys counts as one of its user's lists. */
+  /** A streamed range with more keys than this counts toward the user's limit on concurrent lists. */
   fewKeysMax: 50_000,
 } as const;
 
@@ -45,7 +45,7 @@ export const kvMethods = {
 
 type Operation = Extract<TransactionOperation, { type: Result['type'] }>;
 
-/** The service etcdserverpb.KV. */
+/** Implements etcdserverpb.KV. */
 export function kvRpcs(context: EtcdContext): Rpc[] {
   const { member, store } = context;
   const { relay } = member;
@@ -145,7 +145,7 @@ async function streamRange(
   stream: ResponseStream<Buffer>,
 ): Promise<void> {
   const result = await execute(context, call, { requestRange: request }, rangeOf(request));
-  invariant(result.type === 'range', 'a range is answered with a range');
+  invariant(result.type === 'range', 'expected a range result');
   const found = result.entries();
   using _view = context.node.views.read([found], stream.reader);
   const slices = context.node.pacer.slices('bulk');
@@ -165,7 +165,7 @@ async function streamRange(
     const next = partAt(entries, sent, request);
     await stream.room(next.bytes);
     sent += next.part.length;
-    // The summary comes with the last keys, because Kubernetes reads no further than its limit.
+    // Send the summary with the last keys, because Kubernetes stops reading once it reaches its limit.
     stream.write(streamedPart(next, request, sent === entries.length ? summary : {}), next.bytes);
     await stream.drained();
     await slices.next();
@@ -181,13 +181,13 @@ async function execute(
   if (!member.isReady) await store.prepare(call, operation, () => member.ready(call));
   const query = queryOf(operation);
   if (query === undefined) {
-    invariant(operation.type !== 'range', 'a range is a query');
+    invariant(operation.type !== 'range', 'a range must be executed as a query');
     return accepted(await store.write(call, operation), operation.type);
   }
   const revisions = operationsOf(query).flatMap((each) =>
     each.type === 'range' ? each.revision : [],
   );
-  // A transaction that only compares has not asked for less than a linearizable answer.
+  // A compare-only transaction has no serializable flag, so it is always linearizable.
   const mayBeStale = revisions.length > 0 && readsOnly(request, isSerializable);
   const consistency = mayBeStale
     ? await store.prepare(call, query, () => member.serializable(Math.max(...revisions)))
@@ -197,7 +197,7 @@ async function execute(
   return operation.type === 'range' && first?.type === 'range' ? first : outcome;
 }
 
-/** Most ranges want all of one key as it is now. A transaction would cost half as much again as a get does. */
+/** Detects the common case of reading one key at the current revision. A transaction would cost 50% more than a get. */
 function isGet(request: pb.RangeRequest): boolean {
   const { rangeEnd, revision, serializable, keysOnly, countOnly } = request;
   return !(
@@ -214,7 +214,7 @@ function isSerializable({ serializable }: pb.IRangeRequest): boolean {
   return serializable === true;
 }
 
-/** Undefined when the operation may write. */
+/** Converts the operation to a read-only query. Returns undefined if it may write. */
 function queryOf(operation: Operation): Query | undefined {
   if (operation.type === 'range')
     return { type: 'txn', compares: [], success: [operation], failure: [] };
@@ -225,7 +225,7 @@ function isQuery(transaction: Transaction): transaction is Query {
   return operationsOf(transaction).every(({ type }) => type === 'range' || type === 'txn');
 }
 
-/** Whether the request has nothing but ranges, and each passes the test. */
+/** Whether the request contains only ranges, all of which satisfy `test`. */
 function readsOnly(
   { requestRange, requestTxn }: pb.IRequestOp,
   test: (range: pb.IRangeRequest) => boolean,

@@ -16,10 +16,10 @@ import { leaseNameOf } from './operations.ts';
 import { SharedRenewals } from './shared-renewals.ts';
 
 const limits = {
-  /** Seconds, both as in etcd. A shorter time is raised to the first. */
+  /** TTL bounds in seconds, as in etcd. Shorter TTLs are raised to the minimum. */
   ttlMin: 2,
   ttlMax: 9_000_000_000,
-  /** The leases of one stream that are being kept alive at once. */
+  /** Maximum concurrent renewals per keep-alive stream. */
   renewalsMax: 256,
 } as const;
 
@@ -47,7 +47,7 @@ export const leaseMethods = {
   ),
 };
 
-/** The service etcdserverpb.Lease. */
+/** Implements etcdserverpb.Lease. */
 export function leaseRpcs(context: EtcdContext): Rpc[] {
   const { member, store } = context;
   const onLeader = { onLeader: true, relay: member.relay, requires: { type: 'anyGrant' } } as const;
@@ -71,7 +71,7 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
     }),
     bidiStream({
       method: leaseMethods.keepAlive,
-      // jetcd and Node's etcd3 open another stream only after an error. After a plain end they lose their leases.
+      // jetcd and Node's etcd3 reopen the stream only after an error. If it ends with OK, they lose their leases.
       endlessAs: 'keepAlive',
       requires: { type: 'anyGrant' },
       handle: (requests, stream, call) => keepAlive(context, call, requests, stream),
@@ -104,7 +104,7 @@ async function grant(
   call: ServedCall,
   request: pb.LeaseGrantRequest,
 ): Promise<pb.ILeaseGrantResponse> {
-  // COMPACTED is the code with the status OUT_OF_RANGE.
+  // COMPACTED is used only because it maps to OUT_OF_RANGE, the status that etcd returns.
   if (request.TTL > limits.ttlMax) throw etcdError('COMPACTED', 'too large lease TTL');
   await member.ready(call);
   const TTL = Math.max(request.TTL, limits.ttlMin);
@@ -120,12 +120,12 @@ async function grant(
   return { header: member.header(revision), ID: wideLeaseId(name), TTL };
 }
 
-/** Far from the small ids that people choose, and exact in a double, which is all that some languages have. */
+/** Generates an ID well above the small ones that users choose, but exact as a double for languages without int64. */
 function randomId(): number {
   return 2 ** 52 + Number(randomBytes(8).readBigUInt64BE() >> 12n);
 }
 
-/** Only a lease that this node does not have costs a question to the leader. */
+/** Looks up a lease, skipping the round trip to the leader if its numeric ID is known locally. */
 async function find(
   { node, member, store }: EtcdContext,
   call: ServedCall,
@@ -133,7 +133,7 @@ async function find(
 ): Promise<Lease | undefined> {
   await member.ready(call);
   const name = leaseNameOf(id);
-  // An alias may have gone to another lease meanwhile.
+  // Aliases always need a barrier, because they can be reassigned to another lease.
   if (typeof name === 'string' || node.lease(name) === undefined) await store.reads.barrier();
   return node.lease(name);
 }
@@ -147,7 +147,7 @@ async function timeToLive(
   const lease = await leases.find(call, leaseNameOf(ID));
   const header = member.header();
   if (lease === undefined) return { header, ID, TTL: -1 };
-  // A part of the present millisecond has passed, too.
+  // Subtract 1 because the current millisecond has partly elapsed.
   const leftMs = leases.remainingMs(lease) - 1;
   const attached = keys ? await leases.keysOf(call, lease) : [];
   return {
@@ -159,7 +159,7 @@ async function timeToLive(
   };
 }
 
-/** Renews many leases at once, and answers in the order of the requests. The first failure ends the call. */
+/** Renews leases concurrently and responds in request order. The first error fails the call. */
 async function keepAlive(
   context: EtcdContext,
   call: ServedCall,
@@ -187,7 +187,7 @@ async function keepAlive(
 
 const responseBytes = 64;
 
-/** Returns the seconds for which the lease lives on; 0 when it does not exist. A second renewal does no harm. */
+/** Renews a lease and returns its TTL in seconds, or 0 if it does not exist. Safe to retry. */
 async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promise<number> {
   const name = leaseNameOf(id);
   // The leader checks the lease again, so a node without a store needs to look up only an alias.

@@ -7,14 +7,14 @@ import type { Policy } from '../policy.ts';
 import { type PasswordCaller, Passwords } from './passwords.ts';
 import { logInOf, userOfLogIn } from './secrets.ts';
 
-/** The `reason` in the metadata of an error, by which etcd's API finds its own words. */
+/** Values of `reason` in error metadata, which the etcd API maps to etcd's error strings. */
 export const credentialReasons = {
   none: 'no-credential',
   invalid: 'invalid-token',
   password: 'wrong-password',
 } as const;
 
-/** What stands in the place of a token's id after a log-in. */
+/** Used as the token ID for password logins. */
 const passwordId = 'password';
 
 /** A token or a password. */
@@ -22,13 +22,15 @@ export interface Credential {
   readonly user: string;
   readonly id: string;
   readonly hash: string;
-  /** Unix milliseconds; 0: never. */
+  /** Unix milliseconds, or 0 for no expiry. */
   readonly expiresMs: number;
 }
 
 type UsersNode = Pick<LocalNode, 'id' | 'leader' | 'subjects' | 'currency' | 'isOutvoted'>;
 
-/** The users and roles of the cluster as this node honours them: their rules beside those of the file, and their secrets. */
+/**
+ * This node's view of cluster users and roles. Merges their rules with the policy file and verifies their credentials.
+ */
 export class ClusterUsers {
   readonly takesTokens: boolean;
   readonly passwords = new Passwords();
@@ -45,8 +47,8 @@ export class ClusterUsers {
   }
 
   /**
-   * The policy in force. On a node that is out of touch, the names of the file have only the rules of the file. Other
-   * users keep theirs for the calls under way, and `check` sends their new ones to another node.
+   * The active policy. On a stale node, names in the policy file get only the file's rules. Other users keep their
+   * rules for calls in flight, and `check` rejects their new calls so that they fail over to another node.
    */
   get policy(): Policy {
     const file = this.#files.policy;
@@ -62,12 +64,15 @@ export class ClusterUsers {
     return policy;
   }
 
-  /** Whether the user has rights by the cluster, also through a role that the file gives. */
+  /** Whether the user has cluster-defined permissions, directly or through a role assigned in the policy file. */
   has(user: string): boolean {
     return this.policy.restsOnCluster(user);
   }
 
-  /** Comes before each call that needs a right. @throws UNAVAILABLE if this node cannot know those of the user */
+  /**
+   * Runs before every call that requires a permission.
+   * @throws UNAVAILABLE if this node's copy of the user's permissions may be stale
+   */
   check(user: string): void {
     const { policy: file } = this.#files;
     if (file.isInFile(user)) {
@@ -77,35 +82,38 @@ export class ClusterUsers {
     const doubt = this.doubt();
     if (doubt !== undefined) throw doubt;
     if (!this.#node.subjects.byName.get(user)?.isRole) return;
-    throw new MokvError('PERMISSION_DENIED', `"${user}" is a role, and no user`, {
-      hint: `use the certificate of a user: mokv user add NAME --role ${user} --out FILE`,
+    throw new MokvError('PERMISSION_DENIED', `"${user}" is a role, not a user`, {
+      hint: `use a user certificate: mokv user add NAME --role ${user} --out FILE`,
     });
   }
 
-  /** Why this node honours nothing of the cluster now; undefined if it does. An election is too short for that. */
+  /**
+   * Returns an error if this node is too stale to trust its copy of cluster users, or has diverged. A normal election
+   * is too short to trigger this.
+   */
   doubt(): MokvError | undefined {
     if (this.#noteIfInTouch()) return undefined;
     const { id, leader, isOutvoted } = this.#node;
-    const lag = leader === undefined ? 'knows no leader' : 'lags behind the leader';
-    const state = isOutvoted ? 'differs from the majority' : lag;
-    return new MokvError('UNAVAILABLE', `${id} ${state}, and cannot tell who may come in`, {
-      hint: 'ask another server; without a quorum only the users of the policy file get in, with their certificates',
+    const lag = leader === undefined ? 'has no leader' : 'lags behind the leader';
+    const state = isOutvoted ? 'has diverged from the majority' : lag;
+    return new MokvError('UNAVAILABLE', `${id} ${state} and cannot authenticate cluster users`, {
+      hint: 'try another server; without a quorum, only policy file users with client certificates can connect',
       metadata: { reason: 'behind' },
     });
   }
 
-  /** The credential that the value of a header stands for. It may have expired. */
+  /** Looks up the credential for an authorization header value. Does not check expiry. */
   credentialOf(header: string): Credential | undefined {
     const text = header.trim().replace(/^Bearer +/i, '');
     return this.#byHash.get(userOfLogIn(this.#node.subjects, text)?.passwordHash ?? sha256Of(text));
   }
 
-  /** Whether a user has the token or password with this hash. */
+  /** Whether any user has a token or password with this hash. */
   knows(hash: string): boolean {
     return this.#byHash.has(hash);
   }
 
-  /** Why a credential holds no longer; undefined while it does. */
+  /** Returns why a credential is no longer valid, or undefined if it still is. */
   lapseOf({ user, id, hash, expiresMs }: Credential): string | undefined {
     if (this.knows(hash)) {
       if (expiresMs === 0 || Date.now() < expiresMs) return undefined;
@@ -117,7 +125,7 @@ export class ClusterUsers {
       : `the token ${id} was revoked`;
   }
 
-  /** Resolves with what the caller shows from now on; undefined for a wrong name or password. Rejects with UNAVAILABLE. */
+  /** Resolves with a login token, or undefined if the name or password is wrong. Rejects with UNAVAILABLE. */
   async logIn(
     attempt: { readonly name: string; readonly password: string },
     caller: PasswordCaller,

@@ -2,30 +2,26 @@ import { MokvError } from '../../../../shared/errors.ts';
 import type { AuthContext } from '../authentication.ts';
 import { type ClusterUsers, type Credential, credentialReasons } from './cluster-users.ts';
 
-const noCredential = new MokvError(
-  'UNAUTHENTICATED',
-  'the call has no client certificate and no token',
-  {
-    hint: 'set MOKV_TOKEN, or send the header "Authorization: Bearer TOKEN"',
-    metadata: { reason: credentialReasons.none },
-  },
-);
-const unknownToken = invalidToken('the token is unknown to this cluster, or was revoked');
+const noCredential = new MokvError('UNAUTHENTICATED', 'no client certificate or token provided', {
+  hint: 'set MOKV_TOKEN, or send the header "Authorization: Bearer TOKEN"',
+  metadata: { reason: credentialReasons.none },
+});
+const unknownToken = invalidToken('unknown or revoked token');
 const basicScheme = new MokvError('UNAUTHENTICATED', 'HTTP Basic authentication is not supported', {
   hint: 'send "Authorization: Bearer TOKEN"; POST /v3/auth/authenticate exchanges a password for a token',
   metadata: { reason: credentialReasons.invalid },
 });
 
-/** Who calls on one connection. Behind a proxy, each call may have the token of another user. */
+/** Tracks the users on one connection. Behind a proxy, each call may carry a different user's token. */
 export class ConnectionUsers {
   readonly #users: ClusterUsers;
   readonly #handshake: AuthContext;
-  /** The name in the certificate. */
+  /** The client certificate's CN. */
   readonly #name: string | undefined;
   #nameRestsOnCluster = false;
-  /** The valid tokens that it has presented, by their hashes. Most connections have none. */
+  /** Valid tokens presented on this connection, by hash. Allocated lazily because most connections have none. */
   #tokens: Map<string, Credential> | undefined;
-  /** A token that comes again is not hashed again. */
+  /** Caches the last token to avoid hashing it on every call. */
   #last: { header: string; credential: Credential; auth: AuthContext } | undefined;
 
   constructor(users: ClusterUsers, handshake: AuthContext) {
@@ -34,12 +30,12 @@ export class ConnectionUsers {
     this.#name = handshake.sslPeerCertificate && `${handshake.sslPeerCertificate.subject.CN}`;
   }
 
-  /** Whether it has presented a certificate, or a token that was still valid at the last `takeInvalidTokens`. */
+  /** Whether the client presented a certificate, or a token that was still valid at the last `takeInvalidTokens`. */
   get isAuthenticated(): boolean {
     return this.#name !== undefined || this.#tokens !== undefined;
   }
 
-  /** Who makes a call with this header. */
+  /** Authenticates a call with the given authorization header. */
   authOf(header: string | undefined): AuthContext {
     if (this.#handshake.refusal !== undefined) return this.#handshake;
     if (header && this.#users.takesTokens) return this.#authOfToken(header);
@@ -48,7 +44,7 @@ export class ConnectionUsers {
     return this.#handshake;
   }
 
-  /** A reason that concerns all users of the connection: the node is out of touch, or the certificate's user is gone. */
+  /** Returns why the whole connection must be closed: the node is stale, or the certificate's user was removed. */
   reasonToClose(): string | undefined {
     if (this.#tokens === undefined && !this.#nameRestsOnCluster) return undefined;
     const doubt = this.#users.doubt();
@@ -57,7 +53,7 @@ export class ConnectionUsers {
     return isRemoved ? `user "${this.#name}" was removed` : undefined;
   }
 
-  /** Forgets the tokens that have expired or were revoked. Returns the reason for each hash, or undefined for none. */
+  /** Removes expired and revoked tokens. Returns the reasons by token hash, or undefined if none were removed. */
   takeInvalidTokens(): ReadonlyMap<string, string> | undefined {
     if (this.#tokens === undefined) return undefined;
     let reasons: Map<string, string> | undefined;
@@ -94,7 +90,7 @@ function unauthenticated(refusal: MokvError): AuthContext {
 
 function invalidToken(reason: string): MokvError {
   return new MokvError('UNAUTHENTICATED', reason, {
-    hint: "an administrator makes a new token with 'mokv token create USER'",
+    hint: "ask an administrator to create a new token with 'mokv token create USER'",
     metadata: { reason: credentialReasons.invalid },
   });
 }

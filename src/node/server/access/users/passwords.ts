@@ -4,15 +4,15 @@ import { hashOfPassword, isSameSecret, signatureOf } from './secrets.ts';
 
 const limits = {
   waitingMax: 8192,
-  /** The queue is sorted and trimmed before each batch, and whenever it is this much too long. */
+  /** The queue is sorted and trimmed before each batch, and whenever it exceeds `waitingMax` by this much. */
   overflowMax: 256,
-  /** So many logins that need no hash are answered in one turn of the event loop, which takes a few milliseconds. */
+  /** Maximum number of cached logins handled per event loop tick. A full batch takes a few milliseconds. */
   batchMax: 64,
-  /** The answer to a wrong password is delayed by this much for each recent failure from its address, ... */
+  /** The response to a wrong password is delayed by this much per recent failure from the same address. */
   delayStepMs: 250,
-  /** ... but comes before the 2 s after which etcdctl gives up. */
+  /** Keeps the delay below etcdctl's 2 s timeout. */
   delayMsMax: 1500,
-  /** Failures count for at most this long. */
+  /** Failure counts are reset at this interval. */
   recentMs: 60_000,
   knownMax: 10_000,
 } as const;
@@ -26,18 +26,18 @@ export interface PasswordCaller {
 }
 
 interface Waiter {
-  /** What failures are counted by, the most significant first. */
+  /** Failure counter keys, most significant first: address, user, connection. */
   readonly sources: readonly string[];
   readonly caller: PasswordCaller;
-  /** Returns a promise if it has to hash. */
+  /** Returns a promise only if a password must be hashed. */
   run(): Promise<void> | undefined;
   reject(error: unknown): void;
 }
 
 /**
- * The login queue. It hashes one password at a time, which bounds its memory and CPU, and also
- * limits guessing. No user is ever locked: callers with recent failures wait behind all others, and are the first to be
- * rejected when the queue is full.
+ * The login queue. Hashes one password at a time, which bounds memory and CPU use and slows brute-force attacks. There
+ * is no account lockout: callers with recent failures move to the back of the queue and are rejected first when it is
+ * full.
  */
 export class Passwords {
   readonly #hash: typeof hashOfPassword;
@@ -45,7 +45,10 @@ export class Passwords {
   #isDraining = false;
   readonly #failures = new Map<string, number>();
   #failuresSinceMs = 0;
-  /** Checked attempts, signed by a key of this process. A fleet needs one hash, even if its password is wrong. */
+  /**
+   * Caches attempts by HMAC with a per-process key, so many clients with the same password, right or wrong, cost one
+   * hash.
+   */
   readonly #knownRight = new Set<string>();
   readonly #knownWrong = new Set<string>();
   readonly #key = randomBytes(32);
@@ -61,7 +64,10 @@ export class Passwords {
     });
   }
 
-  /** `stored` is empty for a name without a password, which takes as long. Rejects with UNAVAILABLE. */
+  /**
+   * Verifies a password against the `stored` hash. An empty `stored` (no password set) takes just as long. Rejects with
+   * UNAVAILABLE.
+   */
   async isRight(
     { name, password }: { readonly name: string; readonly password: string },
     stored: string,
@@ -71,7 +77,7 @@ export class Passwords {
     const user = signatureOf(this.#key, name);
     const sources = [`at ${address}`, `as ${user}`, `on ${caller.peer}`];
     const attempt = signatureOf(this.#key, `${user} ${stored} ${password}`);
-    const isRight = await new Promise<boolean>((resolve, reject) => {
+    const isValid = await new Promise<boolean>((resolve, reject) => {
       const answer = (): undefined => {
         const matches = this.#knownRight.has(attempt);
         if (!matches) this.#countFailure(sources);
@@ -81,10 +87,10 @@ export class Passwords {
         this.#knownRight.has(attempt) || this.#knownWrong.has(attempt)
           ? answer()
           : this.#check(attempt, password, stored).then(answer);
-      // A known password waits for its turn, too. Otherwise the lack of a quick answer would reveal that a guess is wrong.
+      // Cached attempts are queued too. Otherwise a slow response would reveal that a guess is wrong.
       this.#enqueue({ sources, caller, reject, run });
     });
-    if (isRight) return true;
+    if (isValid) return true;
     const earlierFailures = this.#failuresOf(sources[0]) - 1;
     const delayMs = Math.min(limits.delayMsMax, limits.delayStepMs * earlierFailures);
     if (delayMs > 0) await new Promise((resolve) => setTimeout(resolve, delayMs).unref());
@@ -113,7 +119,7 @@ export class Passwords {
     this.#isDraining = false;
   }
 
-  /** A batch ends with its first hash, whose result may change the order. */
+  /** Stops after the first hash, because a failed login may reorder the queue. */
   #runBatch(): Promise<void> | undefined {
     for (let count = 0; count < limits.batchMax; count += 1) {
       const waiter = this.#waiting.shift();
@@ -124,7 +130,7 @@ export class Passwords {
     return new Promise((resolve) => setImmediate(resolve));
   }
 
-  /** Rejects the callers that have cancelled or do not fit. */
+  /** Sorts the queue by recent failures, and rejects canceled callers and any beyond the limit. */
   #sortAndTrim(): void {
     if (performance.now() - this.#failuresSinceMs >= limits.recentMs) {
       this.#failures.clear();
@@ -160,6 +166,6 @@ export class Passwords {
   }
 }
 
-const queueIsFull = new MokvError('UNAVAILABLE', 'too many passwords wait to be checked', {
-  hint: 'retry, or ask another server',
+const queueIsFull = new MokvError('UNAVAILABLE', 'too many pending logins', {
+  hint: 'retry, or try another server',
 });

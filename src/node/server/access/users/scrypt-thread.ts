@@ -2,7 +2,10 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { serialQueue } from '../../../../shared/async/serial-queue.ts';
 
-/** Stored hashes depend on these (StoredSubject of log.proto). One takes 16 MiB, and about 40 ms. */
+/**
+ * Changing these parameters invalidates stored hashes (StoredSubject in log.proto). A hash costs 16 MiB and about 40
+ * ms.
+ */
 const cost = { N: 16_384, r: 8, p: 1 } as const;
 const hashBytes = 32;
 
@@ -16,8 +19,8 @@ const inTurn = serialQueue();
 let thread: Worker | undefined;
 
 /**
- * Runs scrypt on a thread of its own, which starts with the first call. The allocator keeps the memory of a hash for
- * the thread that computed it, so Node's pool of four threads would keep 64 MiB.
+ * Runs scrypt on a dedicated, lazily started thread. The allocator retains scrypt's memory per thread, so using Node's
+ * four-thread pool would retain 64 MiB.
  */
 export function scrypt(password: string, salt: Uint8Array): Promise<Buffer> {
   return inTurn(async () => {
@@ -25,7 +28,7 @@ export function scrypt(password: string, salt: Uint8Array): Promise<Buffer> {
     const worker = thread;
     worker.ref();
     try {
-      // A copy, because the salt may be a part of a larger buffer.
+      // Copy the salt, which may be a slice of a larger buffer.
       worker.postMessage([password, Uint8Array.from(salt), hashBytes, cost]);
       const [hash] = (await once(worker, 'message')) as [Uint8Array];
       return Buffer.from(hash);

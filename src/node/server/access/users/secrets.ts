@@ -4,8 +4,8 @@ import type { Subject, Subjects } from '../../../kv/subjects.ts';
 import { scrypt } from './scrypt-thread.ts';
 
 /**
- * 224 random bits cannot be guessed, so a fast hash is enough. A token fits into a line of 80 columns, and is too long to
- * pass for the name of a user. The prefix lets scanners find a leaked one.
+ * Generates a token with 224 random bits, so a fast hash is sufficient. The token fits in 80 columns but is too long to
+ * be a valid user name. The prefix lets secret scanners detect leaks.
  */
 export function newToken(): {
   readonly id: string;
@@ -21,7 +21,7 @@ export function isTokenId(text: string): boolean {
   return /^[0-9a-f]{12}$/.test(text);
 }
 
-/** Takes the salt of `stored`, so that the right password gives that hash again. Without one the salt is new. */
+/** Hashes a password with the salt from `stored`, for comparison, or with a new salt if `stored` is empty. */
 export async function hashOfPassword(password: string, stored = ''): Promise<string> {
   const [, salt = randomBytes(16).toString('base64url')] = stored.split('$');
   const hash = await scrypt(password, Buffer.from(salt, 'base64url'));
@@ -32,12 +32,14 @@ export function newLoginKey(): string {
   return randomBytes(32).toString('base64url');
 }
 
-/** A log-in is stored nowhere. Its signature covers the hash of the password, so it ends when that changes. */
+/**
+ * Creates a stateless login token. The signature covers the password hash, so a password change invalidates the token.
+ */
 export function logInOf({ loginKey }: Subjects, { name, passwordHash }: Subject): string {
   return `mokv-login:${name}:${signatureOf(loginKey, `${name}:${passwordHash}`)}`;
 }
 
-/** Undefined unless the cluster has signed this for the present password. */
+/** Returns the login token's user, or undefined if the signature is not valid for the current password. */
 export function userOfLogIn(subjects: Subjects, text: string): Subject | undefined {
   const [, name = ''] = text.split(':', 2);
   const user = subjects.byName.get(name);
