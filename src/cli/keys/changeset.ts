@@ -4,8 +4,8 @@ import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../errors.ts';
 
 /**
- * The call options for a command that takes several revisions, so that `mokv revert` can undo all of them. Older servers
- * have no changesets, and a missing permission is reported more precisely by the write.
+ * Returns call options that group a command's revisions into a changeset, so `mokv revert` can undo them together.
+ * Falls back to `call` on older servers and on permission errors, which the write itself reports more precisely.
  */
 export async function inChangeset(
   client: KvClient,

@@ -13,15 +13,15 @@ import { slashHint } from './slash-hint.ts';
 /** Keys that were not found, and how to run the command on a folder instead. */
 interface AbsentKeys {
   readonly keys: readonly string[];
-  /** The words before the folder, such as `get --prefix`. */
+  /** The command text before the folder, such as `get --prefix`. */
   readonly command: string;
-  /** The words after it. */
+  /** The command text after the folder. */
   readonly rest?: string;
 }
 
 /**
- * The hint for an absent key that is the name of a folder, or is off by a leading slash. It costs a call, so ask
- * only after the key was not found. Undefined if neither applies, or if the cluster does not say.
+ * Returns a hint if a missing key is actually a folder, or differs from an existing key by a leading slash. This costs
+ * extra requests, so call it only after a failed lookup. Returns undefined if those requests fail.
  */
 export async function folderHint(
   context: CommandContext,
@@ -33,7 +33,7 @@ export async function folderHint(
     const prefix = asFolder(key);
     if ((await orFailure(hasKey(client, { prefix }, read))) === true) {
       const words = [command, keyToPaste(context, prefix), rest].filter(Boolean);
-      return `${quoted(prefix)} is a folder; for its keys: mokv ${words.join(' ')}`;
+      return `${quoted(prefix)} is a folder; try: mokv ${words.join(' ')}`;
     }
     const ofSlash = await slashHint(context, client, read, key);
     if (ofSlash !== undefined) return ofSlash;
@@ -46,7 +46,10 @@ export function showsHints({ options }: LocalRun): boolean {
   return !options.quiet && !isJson(options.output);
 }
 
-/** For a command in which an absent key is routine: a script pays for the hint only if a name ends in `/`. */
+/**
+ * Selects the keys to check for a folder hint in commands where missing keys are routine. To save requests, scripts
+ * only check names that end in `/`.
+ */
 export function mayBeFolders(run: LocalRun, keys: readonly string[]): readonly string[] {
   return showsHints(run) ? keys.filter((key) => run.stderr.isTTY || key.endsWith('/')) : [];
 }

@@ -16,45 +16,48 @@ import type { CommandContext } from '../command-context.ts';
 import { type Place, pathHere } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';
 
-/** The keys that are in the range and match. `matching` holds options of the client. */
+/** A key range with an optional pattern filter. `matching` is passed to the client as options. */
 export interface Selection {
   readonly range: KeyRange;
   readonly matching: { readonly match?: string; readonly ignoreCase?: boolean };
 }
 
-/** The argument of the commands that take their selection with `selectionOf`. */
-export const prefixArgument = argument('[prefix]', 'only keys that start with this');
+/** The positional argument for commands that use `selectionOf`. */
+export const prefixArgument = argument('[prefix]', 'only include keys with this prefix');
 
 export const matchFlags = [
-  flag('--match <pattern>', 'the keys that match as a whole: * ? [a-c], and \\* for a *'),
-  flag('-i, --ignore-case', '--match takes letters in either case'),
+  flag('--match <pattern>', 'glob pattern for the entire key: * ? [a-c], or \\* for a literal *'),
+  flag('-i, --ignore-case', 'make --match case-insensitive'),
 ];
 
 export function selectionFlags(prefixMeaning: string) {
   return [flag('--prefix [prefix]', prefixMeaning), ...matchFlags];
 }
 
-/** `prefix` is true for the flag without a value, which makes the argument the prefix, as in etcdctl. */
+/** A bare --prefix sets `prefix` to true, which treats the argument as the prefix, as in etcdctl. */
 export type SelectionOptions = OptionsOf<ReturnType<typeof selectionFlags>>;
 
-/** The selection of a command whose argument is a prefix. */
+/** Parses the selection for a command whose argument is a prefix. */
 export function selectionOf(
   argument: string | undefined,
   options: Partial<SelectionOptions>,
 ): Selection {
   const { prefix, match, ignoreCase = false } = options;
   if (prefix === true && argument === undefined) {
-    throw new MokvError('USAGE', '--prefix needs a prefix', { hint: 'as in --prefix cfg/' });
+    throw new MokvError('USAGE', '--prefix requires a value', { hint: 'example: --prefix cfg/' });
   }
   if (typeof prefix === 'string' && argument !== undefined) {
-    throw new MokvError('USAGE', 'the prefix is given twice', { hint: 'leave out --prefix' });
+    throw new MokvError('USAGE', 'cannot use both a prefix argument and --prefix', {
+      hint: 'omit --prefix',
+    });
   }
   if (match === undefined && ignoreCase)
-    throw new MokvError('USAGE', '--ignore-case needs --match');
-  if (match === '') throw new MokvError('USAGE', 'the pattern is empty', { hint: '* matches all' });
+    throw new MokvError('USAGE', '--ignore-case requires --match');
+  if (match === '')
+    throw new MokvError('USAGE', 'the pattern is empty', { hint: 'use * to match all keys' });
   if (match !== undefined && hasShellNegation(match)) {
-    throw new MokvError('USAGE', '[! does not mean "any other" in a pattern', {
-      hint: 'write [^ for that, and [\\! for the character !',
+    throw new MokvError('USAGE', 'patterns do not support negation with [!', {
+      hint: 'use [^ to negate a character class, or [\\! for a literal !',
     });
   }
   return {
@@ -63,7 +66,7 @@ export function selectionOf(
   };
 }
 
-/** The selection of a command whose arguments are keys. Undefined if they are all that it was given. */
+/** Parses the selection for a command whose arguments are keys. Returns undefined if no selection flags are set. */
 export function selectionInsteadOf(
   keys: readonly string[],
   options: SelectionOptions,
@@ -73,24 +76,24 @@ export function selectionInsteadOf(
     for (const key of keys) checkKey(key);
     if (keys.length > 0) return undefined;
     throw new MokvError('USAGE', 'missing argument: KEY', {
-      hint: 'name a key, or use --prefix or --match',
+      hint: 'specify a key, or use --prefix or --match',
     });
   }
   const selection = selectionOf(prefix === true ? keys[0] : undefined, options);
   if (keys.length <= (prefix === true ? 1 : 0)) return selection;
   throw new MokvError(
     'USAGE',
-    `${prefix === undefined ? '--match' : '--prefix'} goes without keys`,
+    `${prefix === undefined ? '--match' : '--prefix'} cannot be combined with key arguments`,
   );
 }
 
-/** Tests keys where no server does it. */
+/** Returns a predicate that applies the selection on the client side. */
 export function keyTest({ range: { prefix = '' }, matching }: Selection): (key: string) => boolean {
   const matches = compilePattern(matching.match ?? '*', matching);
   return (key) => key.startsWith(prefix) && matches(key);
 }
 
-/** The narrowest range of a watch that has all selected keys. */
+/** Returns the narrowest watch range that covers all selected keys. */
 export function watchedRange({ range, matching }: Selection): KeyRange {
   const literal = literalPrefix(matching.match ?? '*', matching);
   return literal.startsWith(range.prefix ?? '') ? underPrefix(literal) : range;
@@ -103,14 +106,14 @@ export function selectionText({ range, matching: { match } }: Selection): string
   return `${where}matching ${quoted(match)}`;
 }
 
-/** The hint for a key or a prefix that was not found, if it looks like a pattern. */
+/** Suggests --match if a missing key or prefix looks like a pattern. */
 export function patternHint(place: Place, command: string, text: string): string | undefined {
   const path = pathHere(place, text);
   if (!hasPatternCharacters(path)) return undefined;
-  return `for a pattern: mokv ${command} --match ${shellWord(path)}`;
+  return `to match a pattern: mokv ${command} --match ${shellWord(path)}`;
 }
 
-/** NOT_FOUND for keys that were named. `ofFolder` is the result of `folderHint`. */
+/** Creates the NOT_FOUND error for explicitly named keys. `ofFolder` is the result of `folderHint`. */
 export function keysNotFound(
   place: Place,
   command: string,
@@ -122,38 +125,38 @@ export function keysNotFound(
   return new MokvError('NOT_FOUND', `${names} not found`, { hint });
 }
 
-/** NOT_FOUND for a selection without keys. */
+/** Creates the NOT_FOUND error for a selection that matches no keys. */
 export function noneSelected(place: Place, command: string, selection: Selection): MokvError {
   const { match } = selection.matching;
   const hint =
     match === undefined
       ? patternHint(place, command, selection.range.prefix ?? '')
       : partHint(place, match);
-  return new MokvError('NOT_FOUND', `there is no key ${selectionText(selection)}`, { hint });
+  return new MokvError('NOT_FOUND', `no keys found ${selectionText(selection)}`, { hint });
 }
 
 function partHint(place: Place, match: string): string | undefined {
   if (hasPatternCharacters(match)) return undefined;
   const folder = place.folder?.prefix ?? '';
   const pattern = match.startsWith(folder) ? `*${match.slice(folder.length)}*` : `~/*${match}*`;
-  return `a pattern is for the whole key; for a part of it: --match ${shellWord(pattern)}`;
+  return `patterns match the entire key; to match a substring, use --match ${shellWord(pattern)}`;
 }
 
-/** Whether a person types the command and reads its messages. A script relies on the exit code. */
+/** Whether the command is run interactively, rather than by a script that relies on the exit code. */
 export function isAttended({ stdin, stderr }: CommandContext): boolean {
   return stdin.isTTY === true && stderr.isTTY === true;
 }
 
-/** How many keys a message names. */
+/** Maximum number of keys listed in a message. */
 export const samplesMax = 3;
 
-/** Names the first of `total` keys. */
+/** Formats the first few of `total` keys for a message. */
 export function samplesText(keys: readonly string[], total: number = keys.length): string {
   const shown = keys.slice(0, samplesMax).map(quoted);
   return (total > shown.length ? [...shown, '…'] : shown).join(', ');
 }
 
-/** Counts keys for a message, and keeps the first ones to name them. */
+/** Counts keys and keeps the first few as examples for a message. */
 export class KeyTally {
   count = 0;
   readonly #samples: string[] = [];
@@ -163,21 +166,21 @@ export class KeyTally {
     if (this.#samples.length < samplesMax) this.#samples.push(key);
   }
 
-  /** Returns a note such as `2 keys ("a", "b") left out`; undefined if there is none. */
+  /** Returns a note such as `2 keys ("a", "b") skipped`, or undefined if no keys were added. */
   note(what: string): string | undefined {
     if (this.count === 0) return undefined;
     return `${keysText(this.#samples, this.count)} ${what}`;
   }
 }
 
-/** For example `5 keys ("a", "b", "c", …)`. */
+/** Formats a count with examples, e.g. `5 keys ("a", "b", "c", …)`. */
 export function keysText(keys: readonly string[], total: number = keys.length): string {
   return `${count(total, 'key')} (${samplesText(keys, total)})`;
 }
 
 /**
- * Whether an argument with a `*` selects nothing as it stands (`literal`), and something as a pattern. Only then does "there
- * is no such key" mislead. False if the cluster does not tell, for example to a user who may only write.
+ * Returns true if an argument containing `*` matches no keys literally but does match as a pattern, in which case "not
+ * found" would be misleading. Returns false if the check fails, e.g. for a write-only user.
  */
 export async function isMeantAsPattern(
   client: KvClient,
@@ -195,7 +198,7 @@ export async function isMeantAsPattern(
   }
 }
 
-/** Throws USAGE if the argument of the command is meant as a pattern. The value of --prefix never is. */
+/** Throws USAGE if the positional argument appears to be a pattern. A --prefix value is always literal. */
 export async function refusePattern(
   place: Place,
   client: KvClient,
@@ -208,7 +211,7 @@ export async function refusePattern(
 }
 
 export function patternAsPrefix(place: Place, command: string, text: string): MokvError {
-  return new MokvError('USAGE', `${quoted(text)} is taken as a prefix, and no key starts with it`, {
-    hint: `${patternHint(place, command, text)}; as it stands: --prefix ${shellWord(pathHere(place, text))}`,
+  return new MokvError('USAGE', `no keys start with the literal prefix ${quoted(text)}`, {
+    hint: `${patternHint(place, command, text)}; for a literal prefix: --prefix ${shellWord(pathHere(place, text))}`,
   });
 }

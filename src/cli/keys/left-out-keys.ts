@@ -6,8 +6,8 @@ import { isJson, write } from '../output/output.ts';
 import type { StoredKey } from '../output/value-output.ts';
 import { errorReport } from '../report-error.ts';
 /**
- * The keys that are kept back because their reader would take them for other keys, so that `xargs mokv delete` never
- * reaches those. Each is named on stderr, the others go on, and the exit code tells.
+ * Tracks keys omitted from the output because a consumer such as `xargs mokv delete` would misread them as different
+ * keys. Each is reported on stderr; the command continues, then exits with a nonzero code.
  */
 export class LeftOutKeys {
   readonly #run: LocalRun;
@@ -19,7 +19,7 @@ export class LeftOutKeys {
 
   async add(key: string, why: string, hint: string): Promise<void> {
     const { environment, stderr, options } = this.#run;
-    const message = `the key ${quoted(key)} ${why}, and is left out`;
+    const message = `skipping key ${quoted(key)}: it ${why}`;
     const error = new MokvError('INVALID_ARGUMENT', message, this.#exit ? {} : { hint });
     const json = isJson(options.output);
     const { text, exit } = errorReport(error, environment, { kind: 'client', json });
@@ -27,14 +27,14 @@ export class LeftOutKeys {
     await write(stderr, text);
   }
 
-  /** Ends the command with an exit code if a key was left out. */
+  /** Fails the command if any key was skipped. */
   end(): void {
     if (this.#exit !== undefined) throw new ReportedExit(this.#exit);
   }
 }
 
-/** Why a key cannot be an argument of a program or the value of a variable; undefined if it can. */
+/** Returns the reason a key can't be passed as a program argument or environment variable, if any. */
 export function whyNoArgument({ key, rawKey }: StoredKey): string | undefined {
   if (rawKey) return 'is not UTF-8';
-  return key.includes('\0') ? 'has a NUL byte' : undefined;
+  return key.includes('\0') ? 'contains a NUL byte' : undefined;
 }

@@ -6,13 +6,13 @@ import type { KeyRecord } from '../record-printer.ts';
 export interface KeyChange extends StoredKey {
   readonly type: 'set' | 'delete';
   readonly revision: number;
-  /** What was set. */
+  /** The new item, if `type` is 'set'. */
   readonly item?: Item;
-  /** The key was so when the watch began. */
+  /** True if this is the key's initial state rather than a new change. */
   readonly initial?: boolean;
   readonly expired?: boolean;
   readonly author?: Author | undefined;
-  /** What it replaced, if that was asked for and is known. */
+  /** The previous version, if requested and still available. */
   readonly previous?: Item | undefined;
 }
 
@@ -30,7 +30,7 @@ function setOf(item: Item): KeyChange {
   return { type: 'set', key, rawKey, revision: modRevision, item, author };
 }
 
-/** The revision, the type, the key, and the value or "expired". */
+/** Builds the output record: revision, type, key, and the value or "expired". */
 export function recordOfChange(change: KeyChange): KeyRecord {
   const { type, key, rawKey, revision, item, initial, expired, author, previous } = change;
   const after = expired ? 'expired' : item?.value;

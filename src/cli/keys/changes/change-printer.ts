@@ -13,7 +13,7 @@ export interface ChangeOptions extends RecordOptions {
   readonly diff?: boolean | undefined;
 }
 
-/** Prints a record for each change. A person gets them below a line with the author of their revision. */
+/** Prints one record per change. Human-readable output groups the records under a revision and author heading. */
 export class ChangePrinter extends RecordPrinter {
   readonly #run: LocalRun<ChangeOptions>;
   #heading = '';
@@ -38,14 +38,14 @@ export class ChangePrinter extends RecordPrinter {
       return printPlan(aloud, { changes: [planned], unchanged: 0 }, true);
     }
     const { type, item } = change;
-    // Further lines of a value are indented, so that none can pass for that of an author.
+    // Indent a value's continuation lines so they can't be mistaken for an author heading.
     const after = item
       ? `${renderValue(item.value, options, { isTTY: true })}`.replaceAll('\n', '\n\t')
       : lastWordsOf(change);
     return this.add({ ...record, before: `  ${type}  `, after });
   }
 
-  /** After a restore, keys of one revision have different authors. */
+  /** Prints the heading when it changes. After a restore, keys in the same revision can have different authors. */
   async #printAuthor({ revision, author }: KeyChange): Promise<void> {
     const line = [...plain(`rev ${revision}  `, 'strong'), ...authorLine(author)];
     if (textOf(line) === this.#heading) return;
@@ -57,10 +57,10 @@ export class ChangePrinter extends RecordPrinter {
 
 function lastWordsOf({ expired, author }: KeyChange): string | undefined {
   if (!expired) return undefined;
-  return author?.user ? 'its lease was revoked' : 'expired';
+  return author?.user ? 'lease revoked' : 'expired';
 }
 
-/** Undefined if the value before the change is forgotten. */
+/** Converts a change for display as a diff. Returns undefined if the previous value has been compacted. */
 function asPlanned({ key, item, previous: before }: KeyChange): PlannedChange | undefined {
   if (item === undefined) return before && { action: 'delete', key, before };
   if (before) return { action: 'update', key, before, after: item.value };

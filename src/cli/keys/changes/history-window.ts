@@ -12,15 +12,15 @@ import { peek } from '../read-keys.ts';
 import { changesOf, type KeyChange } from './change-output.ts';
 
 const limits = {
-  /** Revisions in the first step backward. */
+  /** Number of revisions scanned by the first backward step. */
   firstSpan: 256,
-  /** Each step covers this many times the revisions of the one before. */
+  /** Factor by which the span grows with each step. */
   growth: 8,
-  /** A step that has seen this many changes more than it needs starts again, closer to its end. */
+  /** A step that reads more than this many surplus changes is retried with a shorter span. */
   surplusMax: 500,
 } as const;
 
-/** The changes that `history` asks for. */
+/** Selects the changes that `history` prints. */
 interface HistoryQuery {
   readonly range: KeyRange;
   readonly isSelected: (key: string) => boolean;
@@ -34,7 +34,7 @@ interface HistoryWindow {
   /** The last revision; later ones would exceed the limit. */
   readonly until: number;
   readonly includes: (change: KeyChange) => boolean;
-  /** How many of the included changes at revision `from` exceed the limit. */
+  /** Number of matching changes to skip at revision `from` to stay within the limit. */
   readonly skip: number;
 }
 
@@ -52,7 +52,7 @@ export async function findWindow(
   return narrowToLast({ client, range, call }, { ...whole, until }, limit);
 }
 
-/** Yields the start of the history, and then each change in the window. */
+/** Yields the history's `start` message, then each change in the window. */
 export async function* readWindow(
   client: KvClient,
   range: KeyRange,
@@ -61,7 +61,7 @@ export async function* readWindow(
 ): AsyncGenerator<Extract<HistoryMessage, { type: 'start' }> | KeyChange, void, void> {
   for await (const message of client.history(range, { ...options, fromRevision: from })) {
     if (message.type === 'start') {
-      // What precedes the window does not count as missing.
+      // Don't report revisions before the window as missing.
       yield { ...message, completeFrom: message.completeFrom > from ? message.completeFrom : 1 };
       continue;
     }
@@ -72,7 +72,10 @@ export async function* readWindow(
   }
 }
 
-/** `timeMs` is 0 unless the server no longer knows the revision of that time, and changes must be filtered by theirs. */
+/**
+ * Resolves --since to a revision. If that time has been compacted, returns a nonzero `timeMs` so the caller can filter
+ * changes by timestamp.
+ */
 async function startOf(
   client: KvClient,
   range: KeyRange,
@@ -92,7 +95,10 @@ interface Source {
   readonly call: CallOptions;
 }
 
-/** Servers replay changes only forward, so this steps backward through growing spans of revisions. */
+/**
+ * Narrows the window to the last `limit` changes. Servers only replay forward, so this scans backward in growing spans
+ * of revisions.
+ */
 async function narrowToLast(
   source: Source,
   window: HistoryWindow,
@@ -119,7 +125,10 @@ async function narrowToLast(
   return window;
 }
 
-/** The revision of each change in the window. After `countMax` changes it stops, and reports at which revision. */
+/**
+ * Returns the revision of each change in the window. Stops after `countMax` changes and sets `stoppedAt` to the last
+ * revision read.
+ */
 async function readStep(
   { client, range, call }: Source,
   window: HistoryWindow,

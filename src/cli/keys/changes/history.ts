@@ -29,19 +29,19 @@ import { ChangePrinter } from './change-printer.ts';
 import { findWindow, readWindow } from './history-window.ts';
 
 const flags = [
-  ...selectionFlags('all keys that start with this'),
+  ...selectionFlags('select all keys with this prefix'),
   flag(
     '--since <when>',
-    "start at a revision, or a time: 10m, 14:30 or '2026-01-31 14:30'",
+    "start at a revision or time, e.g. 10m, 14:30 or '2026-01-31 14:30'",
     parsePastStart,
   ),
   flag('--limit <n>', 'print only the latest n changes', parseWholeNumber),
-  flag('--diff', 'print the lines that have changed').conflicts(['raw', 'base64', 'hex', 'null']),
+  flag('--diff', 'show each change as a diff').conflicts(['raw', 'base64', 'hex', 'null']),
   ...recordFlags,
 ];
 
 export const command = defineCommand({
-  sentence: 'Print who changed a key, when, and to what, the oldest change first.',
+  sentence: "Show a key's change history with authors and timestamps, oldest first.",
   examples: [
     'mokv history cfg/a',
     'mokv history cfg/a --diff',
@@ -50,14 +50,14 @@ export const command = defineCommand({
     'mokv get cfg/a --rev 48213',
   ],
   exitCodes: [0, 2, 5, 6],
-  notes: `A pipe gets the authors only with -j or --diff. Servers remember the latest
-changes of the store, and the versions that 'mokv retention' keeps.`,
-  arguments: [argument('[key]', 'key to look at')],
+  notes: `Piped output includes authors only with -j or --diff. History covers the most recent
+changes to the store, plus any versions retained by 'mokv retention' rules.`,
+  arguments: [argument('[key]', 'key to inspect')],
   flags,
   formats: recordFormats,
   schema: ({ z, changeSchema, valueShape }) =>
     changeSchema.extend({
-      previous: z.object(valueShape).optional().describe('under --diff: what it replaced'),
+      previous: z.object(valueShape).optional().describe('previous value (with --diff)'),
     }),
   action: history,
 });
@@ -88,13 +88,13 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
     return folderHint(run, client, call, { keys, command: 'history --prefix' });
   }).finally(() => printer.flush());
   if (printer.count === 0) {
-    const subject = selection ? `a key ${selectionText(selection)}` : quoted(key ?? '');
+    const subject = selection ? `keys ${selectionText(selection)}` : quoted(key ?? '');
     const ofLast =
-      cuts.length > 0 ? "'mokv get KEY --meta' shows who changed a key last" : undefined;
+      cuts.length > 0 ? "'mokv get KEY --meta' shows who last changed a key" : undefined;
     const hint =
       ofFolder ?? patternHint(run, 'history', selection?.range.prefix ?? key ?? '') ?? ofLast;
     const period = since === undefined ? '' : ' in that period';
-    await printNote(run, `no change of ${subject} is known${period}`, hint);
+    await printNote(run, `no changes found for ${subject}${period}`, hint);
   }
   for (const { note, hint } of cuts) await printWarning(run, note, hint);
   printer.leftOut.end();
@@ -105,7 +105,7 @@ interface Cut {
   readonly hint: string | undefined;
 }
 
-/** Says where the history of a key or a prefix is cut short, and how to keep more. */
+/** Returns warnings about truncated history for a key or prefix, with hints on how to retain more. */
 async function cutsOf(
   place: Place,
   { completeFrom, cutKeys }: Extract<HistoryMessage, { type: 'start' }>,
@@ -114,7 +114,7 @@ async function cutsOf(
 ): Promise<Cut[]> {
   const [cutKey] = cutKeys;
   if (completeFrom === 1 && cutKey === undefined) return [];
-  const note = `changes before revision ${completeFrom} are forgotten`;
+  const note = `changes before revision ${completeFrom} have been compacted`;
   const rules = await orFailure(client.retention.list(call), ['UNIMPLEMENTED']);
   if (rules instanceof MokvError) return [{ note, hint: undefined }];
   const ruleOf = (key: string) => rules.findLast(({ prefix }) => key.startsWith(prefix));
@@ -130,7 +130,7 @@ async function cutsOf(
   if (cutKey !== undefined) {
     const rule = ruleOf(cutKey);
     cuts.push({
-      note: `the oldest versions of ${samplesText(cutKeys)} are not kept`,
+      note: `the oldest versions of ${samplesText(cutKeys)} were not retained`,
       hint: rule && keepMoreHint(place, rule),
     });
   }
@@ -143,5 +143,5 @@ function keepMoreHint(
 ): string | undefined {
   const more = Math.min(Math.max(2 * versions, 50), limits.versionsMax);
   if (more === versions) return undefined;
-  return `to keep more: mokv retention set ${keyToPaste(place, prefix, 'PREFIX')} --versions ${more}`;
+  return `to retain more history: mokv retention set ${keyToPaste(place, prefix, 'PREFIX')} --versions ${more}`;
 }

@@ -2,19 +2,20 @@ import { MokvError } from '../../../shared/errors.ts';
 import { reworded } from '../../errors.ts';
 
 /**
- * The --idle of a watch. Silence alone proves nothing, because the node may be cut off or frozen. So when the time is
- * over, it asks the cluster for its revision, and waits until the watch has come that far without a change.
+ * Implements `watch --idle`. A quiet stream doesn't prove that nothing changed, because the node may be partitioned or
+ * frozen. When the timer fires, this reads the cluster's current revision and waits for the watch to reach it without
+ * seeing a change.
  */
 export class IdleLimit {
   readonly #controller = new AbortController();
   readonly #idleMs: number | undefined;
   readonly #readRevision: (signal: AbortSignal) => Promise<number>;
-  /** Ends the read of the revision. */
+  /** Cancels the in-flight revision read. */
   #reading: AbortController | undefined;
   #timer: NodeJS.Timeout | undefined;
   #reached = -1;
   #needed = Number.POSITIVE_INFINITY;
-  /** Why the cluster did not give its revision. */
+  /** Set if reading the cluster's revision failed. */
   failure: unknown;
 
   /** `readRevision` must be linearizable. */
@@ -23,12 +24,12 @@ export class IdleLimit {
     this.#readRevision = readRevision;
   }
 
-  /** Is aborted when nothing has changed for that time, or with `failure`. */
+  /** Aborts when the idle timeout is confirmed, or when `failure` is set. */
   get signal(): AbortSignal {
     return this.#controller.signal;
   }
 
-  /** Notes that the watch has handled all changes up to this revision. */
+  /** Records that the watch has handled all changes up to this revision. */
   reached(revision: number): void {
     this.#reached = revision;
     if (revision >= this.#needed) this.#controller.abort();
@@ -63,6 +64,6 @@ export class IdleLimit {
 }
 
 function cannotTell(cause: MokvError): MokvError {
-  const message = `cannot tell whether something has changed: ${cause.message}`;
+  const message = `cannot check for changes: ${cause.message}`;
   return reworded(cause, { message });
 }

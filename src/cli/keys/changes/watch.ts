@@ -30,18 +30,17 @@ import { ChangePrinter } from './change-printer.ts';
 import { IdleLimit } from './idle-limit.ts';
 
 const flags = [
-  ...selectionFlags('the same as the argument'),
-  flag('--from-rev <n>', 'begin with the changes of this revision', parseWholeNumber),
-  flag('--initial', 'print the keys as they are first').conflicts('fromRev'),
-  flag('--exec <command>', 'run this by the shell for each change, one at a time'),
-  flag('--count <n>', 'end after n changes', parseWholeNumber),
-  flag('--idle <duration>', 'end when nothing has changed for so long', parseDuration),
+  ...selectionFlags('key prefix (alternative to the argument)'),
+  flag('--from-rev <n>', 'start watching at this revision', parseWholeNumber),
+  flag('--initial', 'print the current keys before any changes').conflicts('fromRev'),
+  flag('--exec <command>', 'shell command to run for each change, one at a time'),
+  flag('--count <n>', 'exit after n changes', parseWholeNumber),
+  flag('--idle <duration>', 'exit after this long without a change', parseDuration),
   ...recordFlags,
 ];
 
 export const command = defineCommand({
-  sentence:
-    'Print every change as it happens, without a gap, until Ctrl-C; --timeout is for its beginning.',
+  sentence: 'Stream every change until Ctrl-C; --timeout applies only to starting the watch.',
   examples: [
     'mokv watch cfg/',
     'mokv watch cfg/ --initial -j',
@@ -51,25 +50,26 @@ export const command = defineCommand({
     'mokv watch jobs/done --count 1 --idle 30s',
   ],
   exitCodes: [0, 2, 3, 5, 6],
-  notes: `What --exec runs gets MOKV_WATCH_TYPE (set or delete), MOKV_WATCH_KEY, MOKV_WATCH_REVISION,
-MOKV_WATCH_EXPIRED (1 for a key whose time was over) and, of text that is not too long,
-MOKV_WATCH_VALUE; stdin is the value. When it fails, watch ends with its exit code.`,
+  notes: `The --exec command receives the value on stdin and these environment variables:
+MOKV_WATCH_TYPE (set or delete), MOKV_WATCH_KEY, MOKV_WATCH_REVISION,
+MOKV_WATCH_EXPIRED (1 if the key expired) and MOKV_WATCH_VALUE (text up to 64 KiB).
+If the command fails, watch exits with the same code.`,
   arguments: [prefixArgument],
   flags,
   formats: recordFormats,
-  // One document for each change.
+  // One JSON document per change.
   schema: ({ changeSchema }) => changeSchema,
   action: watchKeys,
 });
 
 const limits = {
-  /** Size of an environment variable. Linux limits it to 128 KiB. */
+  /** Maximum size of an environment variable. Linux allows 128 KiB. */
   variableBytesMax: 64 * 1024,
-  /** How often a watch with --idle hears how far its node has come. It ends up to this much later. */
+  /** Progress notification interval with --idle. The watch may exit late by up to this amount. */
   idleProgressMs: 250,
 } as const;
 
-/** Prints changes or runs a command for each, until --count, --idle or a signal ends it. */
+/** Prints each change or runs a command for it, until stopped by --count, --idle or a signal. */
 async function watchKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { options } = run;
   const selection = selectionOf(argument, options);
@@ -77,7 +77,7 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
   const printer = new ChangePrinter(run);
   await using launcher = options.exec === undefined ? undefined : await Launcher.open(run);
   await withClient(run, async (client, call) => {
-    // A watch has no deadline. This read has one, and fails if the cluster does not answer.
+    // Watches have no deadline, so start with a read that times out if the cluster is unreachable.
     const isUsed = await hasKey(client, range, call);
     if (!isUsed && options.match === undefined) await checkPrefix(run, argument);
     const idle = new IdleLimit(options.idle, async (signal) => {
@@ -90,7 +90,7 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
     } catch (error) {
       if (!idle.signal.aborted || run.signal.aborted) throw error;
       if (idle.failure !== undefined) throw idle.failure;
-      await printNote(run, `nothing has changed for ${formatTtl(options.idle ?? 0)}`);
+      await printNote(run, `no changes for ${formatTtl(options.idle ?? 0)}`);
     } finally {
       idle.stop();
     }
@@ -98,18 +98,18 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
   printer.leftOut.end();
 }
 
-/** Warns of a prefix that no key has and that looks like a pattern. No key need match it yet. */
+/** Warns if an unused prefix looks like a glob pattern, even if the pattern matches no keys yet. */
 async function checkPrefix(run: Run<typeof flags>, argument = ''): Promise<void> {
   if (argument.includes('*') && isAttended(run)) throw patternAsPrefix(run, 'watch', argument);
   const hint = patternHint(run, 'watch', argument);
-  if (hint) await printNote(run, `${quoted(argument)} is taken as a prefix`, hint);
+  if (hint) await printNote(run, `treating ${quoted(argument)} as a literal prefix`, hint);
 }
 
 interface Following {
   readonly selection: Selection;
   readonly idle: IdleLimit;
   readonly printer: ChangePrinter;
-  /** Only with --exec. */
+  /** Set only with --exec. */
   readonly launcher: Launcher | undefined;
 }
 
@@ -165,7 +165,7 @@ async function handleChange(
     return printer.flush();
   }
   const why = whyNoArgument(change);
-  const hint = 'no variable can hold it; -o json prints every key';
+  const hint = 'the key cannot be passed in an environment variable; use -o json to print all keys';
   if (why) return printer.leftOut.add(change.key, why, hint);
   const code = await launcher.start({
     words: ['sh', '-c', options.exec],
@@ -176,7 +176,10 @@ async function handleChange(
   if (code !== 0) throw new ReportedExit(code);
 }
 
-/** An undefined variable is removed: mokv may have inherited it from the --exec of another watch. */
+/**
+ * Builds the --exec environment. Undefined entries unset variables that may have been inherited from an outer `watch
+ * --exec`.
+ */
 function variablesOf(change: KeyChange): Record<string, string | undefined> {
   const value = change.item?.value;
   return {

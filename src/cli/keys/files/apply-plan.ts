@@ -17,17 +17,21 @@ import { type Plan, type PlannedChange, partsOf, plannedRevision, transactionOf 
 import { printOutcome, printPlan } from './plan-output.ts';
 import { readItems } from './read-items.ts';
 
-export const applyFlags = [noteFlag, flag('--dry-run', 'only print the plan'), ...confirmFlags];
+export const applyFlags = [
+  noteFlag,
+  flag('--dry-run', 'print the plan without applying it'),
+  ...confirmFlags,
+];
 export type ApplyOptions = OptionsOf<typeof applyFlags>;
 
 type Changes = readonly PlannedChange[];
 
-/** The changes in one context. */
+/** The changes to apply in a single CLI context. */
 interface Step {
   readonly run: Run<ApplyOptions>;
   readonly changes: Changes;
   readonly question: string | undefined;
-  /** For a command that would do something else if it were simply run again. */
+  /** Overrides the default retry hint for commands that are not safe to simply rerun. */
   readonly retryHint?: string | undefined;
 }
 
@@ -36,17 +40,17 @@ interface CutStep extends Step {
 }
 
 interface Manner extends Pick<Step, 'question' | 'retryHint'> {
-  /** Prints after the plan, where a long one cannot push it off the screen before the question. */
+  /** Prints an explanation after the plan, so a long plan can't scroll it out of view before the prompt. */
   readonly explain?: () => Promise<void>;
-  /** Further fields of the JSON output. */
+  /** Extra fields for the JSON output. */
   readonly details?: object;
-  /** What is changed in another context when the plan is done. */
+  /** Changes to apply in another context after the main plan. */
   readonly afterwards?: Step;
 }
 
 /**
- * Shows a plan, asks the question if there is one, writes, and prints the outcome. It rejects with CONDITION_FAILED if
- * somebody has changed one of the keys meanwhile. A command that gives a question calls `requireAnswer` before.
+ * Prints a plan, prompts for confirmation if `question` is set, applies the plan and prints the result. Throws
+ * CONDITION_FAILED if a key was modified concurrently. Callers that pass `question` must call `requireAnswer` first.
  */
 export async function applyPlan(
   run: Run<ApplyOptions>,
@@ -73,29 +77,29 @@ export async function applyPlan(
   );
 }
 
-/** Cuts the changes into the revisions that the cluster needs for them, and says so if those are several. */
+/** Splits the changes into transactions that fit the cluster's limits, and warns if more than one is needed. */
 async function planRevisions(run: Run, steps: readonly Step[]): Promise<CutStep[]> {
   const cut: CutStep[] = [];
-  let why = 'two contexts share no revision';
+  let why = 'a transaction cannot span two contexts';
   for (const step of steps) {
     const keysMax = await keysMaxOf(step.run, step.changes);
     const parts = partsOf(step.changes, keysMax);
     cut.push({ ...step, parts });
     if (parts.length === 1) continue;
     const until = keysMax < limits.txnListMax ? ' until all nodes are upgraded' : '';
-    why = `one revision holds ${formatBytes(limits.txnBytesMax)}, and ${count(keysMax, 'key')}${until}`;
+    why = `a revision is limited to ${formatBytes(limits.txnBytesMax)} and ${count(keysMax, 'key')}${until}`;
   }
   const { length } = cut.flatMap(({ parts }) => parts);
   if (length > 1)
     await printWarning(
       run,
-      `this takes ${length} revisions, and readers can see the steps between them`,
+      `this change needs ${length} revisions, so readers may see intermediate states`,
       why,
     );
   return cut;
 }
 
-/** Asks all questions before the first write. Returns the last revision of the first step, if there is one. */
+/** Collects all confirmations before the first write. Returns the last revision of the first step, if any. */
 async function carryOut(steps: readonly CutStep[], total: number): Promise<number | undefined> {
   for (const { run, question } of steps) if (question !== undefined) await confirm(run, question);
   const revisions: number[] = [];
@@ -107,7 +111,10 @@ async function carryOut(steps: readonly CutStep[], total: number): Promise<numbe
   return revisions[0];
 }
 
-/** Asks with a long transaction that only compares. Unlike the status, that needs no right beyond those to the keys. */
+/**
+ * Probes the cluster's keys-per-transaction limit with a long compare-only transaction. Unlike a status request, this
+ * needs only permissions on the keys.
+ */
 async function keysMaxOf(run: Run, changes: Changes): Promise<number> {
   if (changes.length <= limits.shortTxnListMax) return limits.txnListMax;
   const { compares } = transactionOf(changes.slice(0, limits.shortTxnListMax + 1));
@@ -119,9 +126,14 @@ async function keysMaxOf(run: Run, changes: Changes): Promise<number> {
   throw answer;
 }
 
-/** Returns the last revision. */
+/** Writes each part as a transaction and returns the last revision. */
 async function writeParts(
-  { run, changes, parts, retryHint = 'run it again to continue from the current state' }: CutStep,
+  {
+    run,
+    changes,
+    parts,
+    retryHint = 'rerun the command to continue from the current state',
+  }: CutStep,
   doneBefore: number,
   total: number,
 ): Promise<number> {
@@ -138,7 +150,7 @@ async function writeParts(
         const which = await changedKeys(client, part, call);
         throw new MokvError(
           'CONDITION_FAILED',
-          `${which} changed meanwhile; ${progressText(done, total)}`,
+          `${which} modified concurrently; ${progressText(done, total)}`,
           { hint: retryHint },
         );
       }
@@ -150,20 +162,20 @@ async function writeParts(
   }).finally(() => progress.end());
 }
 
-/** For a plan of several parts, where the outcome of one request says nothing about the whole. */
+/** Adds overall progress to an error, since earlier transactions of the plan may already have been applied. */
 function interrupted(error: MokvError, done: number, total: number, retryHint: string): MokvError {
   const isUncertain = ['OUTCOME_UNKNOWN', 'CANCELLED'].includes(error.code);
   if (done === 0 && !isUncertain) return error;
-  const progress = `${done} of ${total} changes are ${isUncertain ? 'confirmed' : 'done'}`;
+  const progress = `${done} of ${total} changes were ${isUncertain ? 'confirmed' : 'applied'}`;
   const hint = isUncertain || !error.hint ? retryHint : `${error.hint}; then ${retryHint}`;
   return reworded(error, { message: `${error.message}; ${progress}`, hint });
 }
 
 function progressText(done: number, total: number): string {
-  return done === 0 ? 'nothing was done' : `${done} of ${total} changes are done`;
+  return done === 0 ? 'no changes were applied' : `${done} of ${total} changes were applied`;
 }
 
-/** A transaction does not tell which of its comparisons failed, so the keys are read again. */
+/** Rereads the keys to find the conflict, because a transaction doesn't report which comparison failed. */
 async function changedKeys(client: KvClient, part: Changes, call: CallOptions): Promise<string> {
   const now = await orFailure(
     readItems(

@@ -9,13 +9,10 @@ import { checkPrune, makePlan, planFlags, planHelp } from './file-plan.ts';
 import type { Plan } from './plan.ts';
 import { outcomeSchema } from './plan-output.ts';
 
-const flags = [
-  ...planFlags('delete the keys under --prefix that the file does not have'),
-  ...applyFlags,
-];
+const flags = [...planFlags('delete keys under --prefix that are not in the file'), ...applyFlags];
 
 export const command = defineCommand({
-  sentence: 'Make keys have the values of a file, unless somebody changes them meanwhile.',
+  sentence: 'Update keys to match a file, failing if they are modified concurrently.',
   examples: [
     'mokv apply config.yaml --dry-run',
     'mokv apply .env --prefix cfg/api/',
@@ -25,7 +22,7 @@ export const command = defineCommand({
   ],
   exitCodes: [0, 2, 4, 5, 6, 7, 9],
   notes: planHelp,
-  arguments: [argument('<path>', 'directory or file; -: stdin')],
+  arguments: [argument('<path>', 'file or directory, or - for stdin')],
   flags,
   connection: 'transfer',
   schema: outcomeSchema,
@@ -39,7 +36,7 @@ async function apply(run: Run<typeof flags>, path: string): Promise<void> {
   const plan = await makePlan(run, path);
   if (plan.objection) throw plan.objection;
   for (const note of plan.roundTripNotes ?? []) await printWarning(run, note);
-  // --replace-lists deletes only within lists that the file spells out, so a script needs no --yes for it.
+  // --replace-lists only deletes from lists defined in the file, so scripts don't need --yes for it.
   const asks = options.prune || (run.stdin.isTTY && options.input);
   await applyPlan(run, plan, { question: asks ? questionOf(plan) : undefined });
 }

@@ -18,7 +18,7 @@ import {
 } from './file-format.ts';
 import { readDirectory } from './read-directory.ts';
 
-/** Reads the keys and values that the cluster should have from a directory, a file or stdin. */
+/** Reads the desired keys and values from a directory, a file or stdin. */
 export async function readDesired(
   context: CommandContext,
   path: string,
@@ -73,7 +73,7 @@ function isExport(format: string | undefined): boolean {
   return format === 'export' || exportFormats.some((one) => one === format);
 }
 
-/** Ignoring a flag would store something other than what the user asked for. */
+/** Rejects flags that don't apply to the format. Ignoring them would store values the user didn't intend. */
 function checkFlags(format: FileFormat | 'export' | 'directory', options: FileOptions): void {
   const reject = (message: string): never => {
     throw new MokvError('USAGE', message, {
@@ -101,7 +101,7 @@ async function readExport(
   const { ExportReader } = await import('./read-export.ts');
   const reader = new ExportReader(exportFormats.find((one) => one === format));
   for await (const { key, value, ttlMs } of reader.items(records)) {
-    if (ttlMs !== undefined) content.noteKey(key, 'without a time to live, which only import sets');
+    if (ttlMs !== undefined) content.noteKey(key, 'TTL ignored; use import to preserve TTLs');
     content.set(key, value);
   }
   reader.refuseBinaryKeys();

@@ -10,12 +10,12 @@ import { countsOf, printPlan, summaryOf } from './plan-output.ts';
 import { compareTrees, refuseTreeFlags, treeFlags, treeOf } from './two-trees.ts';
 
 const flags = [
-  ...planFlags('show the keys under --prefix that the file does not have, too'),
+  ...planFlags('also show keys under --prefix that are not in the file'),
   ...treeFlags,
 ];
 
 export const command = defineCommand({
-  sentence: 'Show what apply or copy -r would change; the exit code is 4 when there is something.',
+  sentence: 'Show what apply or copy -r would change; exits with 4 if there are differences.',
   examples: [
     'mokv diff config.yaml',
     'mokv diff config/ --prefix cfg/ --prune',
@@ -25,8 +25,8 @@ export const command = defineCommand({
   exitCodes: [0, 2, 3, 4, 5, 6],
   notes: planHelp,
   arguments: [
-    argument('<path>', 'directory or file; -: stdin; with -r: the prefix with the new values'),
-    argument('[prefix]', 'with -r: the prefix that would change'),
+    argument('<path>', 'file, directory or - for stdin; with -r, the source prefix'),
+    argument('[prefix]', 'destination prefix (with -r)'),
   ],
   flags,
   connection: 'transfer',
@@ -42,7 +42,7 @@ export const command = defineCommand({
           after: value,
         }),
       ),
-      created: z.number().describe('keys that apply would create; so on'),
+      created: z.number().describe('number of keys that apply would create'),
       updated: z.number(),
       deleted: z.number(),
       unchanged: z.number(),
@@ -75,15 +75,19 @@ function planOf(
     return makePlan(run, first);
   }
   if (second === undefined || prefix !== undefined) {
-    throw new MokvError('USAGE', '-r takes two prefixes as arguments, and no --prefix', {
-      hint: 'as in mokv diff -r cfg/staging/ cfg/prod/',
-    });
+    throw new MokvError(
+      'USAGE',
+      '-r requires two prefix arguments and cannot be used with --prefix',
+      {
+        hint: 'example: mokv diff -r cfg/staging/ cfg/prod/',
+      },
+    );
   }
   const { format, document, var: variables } = run.options;
   if (format || document || variables) {
     throw new MokvError(
       'USAGE',
-      '--format, --document and --var apply to a file, and -r reads none',
+      '--format, --document and --var apply only to files and cannot be used with -r',
       {
         hint: '-o selects the output format',
       },

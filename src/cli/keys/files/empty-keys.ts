@@ -2,8 +2,8 @@ import type { Item } from '../../../client/kv-api.ts';
 import { jsonOrNothing } from '../../../shared/formats/json.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 
-// An empty key that only stands for a folder has no place in YAML or .env. An export lists such keys in comments at its
-// top, which other parsers ignore and `apply` reads back.
+// YAML and .env can't represent an empty key that only marks a folder. Exports list these keys in leading comments,
+// which `apply` reads back and other parsers ignore.
 
 export type Leaf = Pick<Item, 'key' | 'value'>;
 

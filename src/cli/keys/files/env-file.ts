@@ -10,10 +10,10 @@ import { envAssignment, type FileOptions } from './file-format.ts';
 import { Interpolator } from './interpolation.ts';
 import { byVariableName, describeRenamed, variableName, verbatimName } from './variable-names.ts';
 
-/** `DB_HOST` does not tell whether it was `db/host` or `db-host`, so this comment above it does. */
+/** Starts a comment that records the original key, since `DB_HOST` could come from `db/host` or `db-host`. */
 const keyComment = '# key: ';
 
-/** Writes keys as a .env file that a shell can read, too. */
+/** Formats keys as a .env file that a shell can also source. */
 export function envOf(
   items: readonly Pick<Item, 'key' | 'value'>[],
   prefix: string,
@@ -32,9 +32,9 @@ export function envOf(
     if (!isUtf8(value) || /[\0\r\ufeff]/.test(text)) {
       throw new MokvError(
         'INVALID_ARGUMENT',
-        `a .env file cannot hold the value of ${quoted(key)}`,
+        `cannot write the value of ${quoted(key)} to a .env file`,
         {
-          hint: 'it is not UTF-8, or has a NUL, a CR or a byte-order mark; -o yaml holds any value',
+          hint: 'the value is not UTF-8 or contains a NUL, CR or byte-order mark; use -o yaml instead',
         },
       );
     }
@@ -44,7 +44,7 @@ export function envOf(
   return emptyKeyComments(folders, prefix) + lines.join('');
 }
 
-/** Few readers of .env know the `'\''` of a shell, so a text with an apostrophe gets double quotes. */
+/** Values containing an apostrophe are double-quoted, because few .env parsers support the shell's `'\''` idiom. */
 function wordOf(text: string): string {
   if (/^[\w.,/@%+:-]+(?<!:)$/.test(text)) return text;
   return text.includes("'") ? `"${text.replaceAll(/["\\$`]/g, '\\$&')}"` : `'${text}'`;
@@ -52,7 +52,7 @@ function wordOf(text: string): string {
 
 export function readEnv(text: string, options: FileOptions, content: FileContent): void {
   const interpolator = new Interpolator(options);
-  // A line that is appended to an export overrides the earlier one, and so shares its key.
+  // A repeated variable overrides the earlier definition and inherits its key, so users can append to an export.
   const variables = new Map<string, Variable>();
   const reader = new EnvReader(text, interpolator, options.format === 'compose');
   for (const variable of reader.variables()) {
@@ -74,16 +74,19 @@ function addVariable(content: FileContent, { name, key, value }: Variable): void
 
 interface Variable {
   readonly name: string;
-  /** The relative key that the comment above it gives. */
+  /** The relative key from the preceding `# key:` comment, if any. */
   readonly key: string | undefined;
-  /** Null if it is empty without being written as `""`. Undefined if Compose would read it from the environment. */
+  /** Null if the value is empty but not written as `""`. Undefined if Compose would read it from the environment. */
   readonly value: string | null | undefined;
 }
 
-/** Compose also accepts `NAME: value`, a name alone, and more characters in names. */
+/** Compose also accepts `NAME: value`, bare names, and more characters in names. */
 const composeAssignment = /^[ \t]*(?:export[ \t]+)?([\p{L}\w.[\]-]+)[ \t]*(?:[=:]|(?=\n|$))/u;
 
-/** Reads a .env file. The package `dotenv` and Node's `parseEnv` skip wrong lines, whose keys --prune would delete. */
+/**
+ * Parses a .env file strictly. `dotenv` and Node's `parseEnv` skip invalid lines, which would make --prune delete their
+ * keys.
+ */
 class EnvReader {
   readonly #text: string;
   readonly #interpolator: Interpolator;
@@ -97,7 +100,7 @@ class EnvReader {
     this.#isCompose = isCompose;
   }
 
-  /** Throws USAGE with the number of the line. */
+  /** Throws USAGE with the line number on a syntax error. */
   *variables(): Generator<Variable, void, void> {
     let above = '';
     while (this.#rest !== '') {
@@ -112,9 +115,10 @@ class EnvReader {
     try {
       const [head = '', name] =
         this.#take(this.#isCompose ? composeAssignment : envAssignment) ?? [];
-      if (name === undefined) throw new Error('this is not NAME=value');
+      if (name === undefined) throw new Error('expected NAME=value');
       const value = /[=:]$/.test(head) ? this.#value() : this.#interpolator.lookUp(name);
-      if (this.#takeLineEnd() === undefined) throw new Error('text follows the closing quote');
+      if (this.#takeLineEnd() === undefined)
+        throw new Error('unexpected text after the closing quote');
       if (value !== undefined) this.#interpolator.define(name, value ?? '');
       const key = above.startsWith(keyComment) ? above.slice(keyComment.length) : '';
       return {
@@ -137,29 +141,32 @@ class EnvReader {
     const [written = ''] = this.#take(/^[^\n]*/) ?? [];
     const text = written.replace(/[ \t]#.*/s, '').trim();
     if (!this.#isCompose) {
-      const hint = '--format compose reads it as part of the value';
-      if (/^[`“”„‘’]/.test(text)) throw new MokvError('USAGE', `only ' and " are quotes`, { hint });
+      const hint = 'use --format compose to treat the character as part of the value';
+      if (/^[`“”„‘’]/.test(text))
+        throw new MokvError('USAGE', `unsupported quote character: use ' or "`, { hint });
       if (written.startsWith('#'))
-        throw new MokvError('USAGE', 'a # after the = may be a value or a comment', { hint });
+        throw new MokvError('USAGE', 'ambiguous # after =: it could start a value or a comment', {
+          hint,
+        });
     }
     return this.#interpolator.expand(text, 'bare');
   }
 
-  /** Parts may follow each other, as in `'it'\''s'`. Compose writes that as `'it\'s'`. */
+  /** Concatenates adjacent quoted parts, as in `'it'\''s'`. The Compose equivalent is `'it\'s'`. */
   #quotedValue(): string {
     const escaped = this.#isCompose ? this.#take(/^'([^'\\]*(?:\\.[^'\\]*)*)'/s)?.[1] : undefined;
     if (escaped !== undefined) return escaped.replaceAll("\\'", "'");
     let value = '';
     while (/^(["']|\\')/.test(this.#rest)) {
       const part = this.#take(/^(?:'([^']*)'|\\(')|"([^"\\]*(?:\\.[^"\\]*)*)")/s);
-      if (part === null) throw new Error('a quote is not closed');
+      if (part === null) throw new Error('unterminated quote');
       const [, single, apostrophe, double = ''] = part;
       value += single ?? apostrophe ?? this.#interpolator.expand(double, 'quoted');
     }
     return value;
   }
 
-  /** Returns the comment that ends the line, or undefined if something else comes first. */
+  /** Consumes the end of the line and returns any trailing comment. Returns undefined if other text comes first. */
   #takeLineEnd(): string | undefined {
     return this.#take(/^[ \t]*(#[^\n]*)?(\n|$)/)?.[0].trim();
   }

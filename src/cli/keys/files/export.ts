@@ -31,17 +31,17 @@ import { keepNamesHint } from './variable-names.ts';
 import { yamlOf } from './yaml-tree.ts';
 
 const flags = [
-  ...selectionFlags('the same as the argument'),
+  ...selectionFlags('key prefix (alternative to the argument)'),
   ...pastFlags,
   flag(
     '--keys-from <file>',
-    'for a server of mökv: its data directory, or a file with a key on each line',
+    "read key names from a mökv server's data directory, or a file with one key per line",
   ).conflicts(['rev', 'at']),
-  flag('--keep-names', 'with -o env: do not change names to upper case; only / becomes _'),
+  flag('--keep-names', 'with -o env, preserve the case of names and only replace / with _'),
 ];
 
 export const command = defineCommand({
-  sentence: 'Print keys with all there is to know about them, one JSON document on each line.',
+  sentence: 'Export keys, values and metadata as newline-delimited JSON.',
   examples: [
     'mokv export > all.ndjson',
     'mokv export app/ > app.ndjson',
@@ -51,14 +51,14 @@ export const command = defineCommand({
     'mokv export app/ -o env > .env',
   ],
   exitCodes: [0, 1, 2, 3, 4, 5, 6],
-  notes: `All keys are from one revision. An export is complete if it exits with 0 and prints no warning.
-Keys of leases (locks, elections) are there with their lease_id, and import leaves them out.
--o yaml and -o env print only values, named without the prefix, for 'mokv apply --prefix'.`,
+  notes: `All keys are read at one revision. The export is complete if it exits with 0 and no warnings.
+Leased keys (locks, elections) are exported with their lease_id and skipped by import.
+-o yaml and -o env omit metadata and strip the prefix, for use with 'mokv apply --prefix'.`,
   arguments: [prefixArgument],
   flags,
   formats: ['json', 'ndjson', 'yaml', 'env'],
   connection: 'transfer',
-  // One document for each key.
+  // One JSON document per key.
   schema: ({ exportedKeySchema }) => exportedKeySchema,
   action: exportKeys,
 });
@@ -79,7 +79,7 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   let isEmpty = true;
   try {
     await withTransferClient(run, async (client, call) => {
-      // Retained versions are read by prefix, and a pattern may name it.
+      // Retained versions can only be read by prefix, so use the pattern's literal prefix if it has one.
       const range = past ? watchedRange(selection) : selection.range;
       const read = await readAsOf(client, range, past, call);
       await refusePattern(run, client, call, { command: 'export', argument });
@@ -106,20 +106,22 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   }
   leftOut.end();
   if (!isEmpty) return;
-  // An empty file that passes for a backup is worth a note, although the output is JSON.
+  // Warn even with JSON output, because an empty export could be mistaken for a valid backup.
   const { message, hint } = noneSelected(run, 'export', selection);
   await printWarning(run, `${message}; the export is empty`, hint);
 }
 
-/** To add the `/` here would mislead, because `apply --prefix` adds none. */
+/** Appending the `/` automatically would be misleading, because `apply --prefix` doesn't append one. */
 function noFolder(place: Place, prefix: string): MokvError {
   const path = pathHere(place, prefix);
-  return new MokvError('USAGE', `the prefix ${quoted(prefix)} ends without a /`, {
-    hint: `for the folder: ${shellWord(`${path}/`)}; as it stands: --prefix ${shellWord(path)}`,
+  return new MokvError('USAGE', `prefix ${quoted(prefix)} does not end with /`, {
+    hint: `use ${shellWord(`${path}/`)} for the folder, or --prefix ${shellWord(path)} for the literal prefix`,
   });
 }
 
-/** It is printed whole or not at all, because `apply --prune` would take a part for the whole. */
+/**
+ * Builds the whole document before printing, because `apply --prune` on partial output would delete the missing keys.
+ */
 async function treeDocument(
   run: Run<typeof flags>,
   all: readonly Item[],
@@ -129,20 +131,20 @@ async function treeDocument(
   const unnamed = items.find(({ key }) => key.includes('\uFFFD'));
   if (unnamed !== undefined) {
     throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(unnamed.key)} is not UTF-8`, {
-      hint: 'leave it out with --match',
+      hint: 'use --match to exclude the key',
     });
   }
   const { output, keepNames } = run.options;
   const onRenamed = (notice: string): void => void printNote(run, notice, keepNamesHint);
   const text =
     output === 'yaml' ? yamlOf(items, prefix) : envOf(items, prefix, { keepNames, onRenamed });
-  await warnOfKeys(run, expiring(items), 'exported without the time to live');
+  await warnOfKeys(run, expiring(items), 'exported without TTL');
   return renderValue(Buffer.from(text), run.options, run.stdout);
 }
 
 /**
- * Formats a line of an export. It contains the remaining TTL, because the expiry time may have passed by the time of
- * the import. `now` is for an item from a disk, of which no server says what remains.
+ * Formats one export line. It includes the remaining TTL, because the expiry time may have passed by the time of the
+ * import. Pass `now` for items read from disk, which have no server-computed TTL.
  */
 export async function exportedLine(
   item: Item,
@@ -152,7 +154,7 @@ export async function exportedLine(
   const { key, value, expiresAtMs } = item;
   if (item.rawKey) {
     const hint =
-      "a snapshot holds every key: 'mokv snapshot save FILE', or of a stopped node 'mokv data save FILE'";
+      "snapshots include all keys: run 'mokv snapshot save FILE', or 'mokv data save FILE' on a stopped node";
     await leftOut.add(key, 'is not UTF-8', hint);
     return '';
   }

@@ -5,16 +5,19 @@ import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
 import { KeyTally, keysText } from '../key-selection.ts';
 import { isExportedTyped, yamlPathOf } from './yaml-tree.ts';
 
-/** How a key differs from the file after `export -o yaml`. */
+/** Ways in which `export -o yaml` output can differ from the applied file. */
 const losses = {
-  quoted: 'quoted, as text',
-  unquoted: 'unquoted, as number or boolean',
+  quoted: 'quoted, as strings',
+  unquoted: 'unquoted, as numbers or booleans',
   blank: 'as ""',
   nested: 'nested at each /',
   listed: 'as list items',
 } as const;
 
-/** Collects what the reader of a format finds. Methods take names as in the file; fields have keys with the prefix. */
+/**
+ * Collects the keys and warnings parsed from a file. Methods take names as written in the file; fields hold full keys,
+ * including the prefix.
+ */
 export class FileContent {
   readonly values = new Map<string, Uint8Array>();
   /** Keys with nothing after their `:` or `=`, which is also what a template with an unset variable produces. */
@@ -23,12 +26,12 @@ export class FileContent {
   readonly swallowed = new Set<string>();
   /** Keys that the file mentions without giving a value. */
   readonly skipped = new Set<string>();
-  /** For each list, what precedes the index in its keys: `hosts/`, or `hosts[` in a .properties file. */
+  /** The key prefix of each list, up to the index: `hosts/`, or `hosts[` in a .properties file. */
   readonly lists = new Set<string>();
-  /** The names from a .env file, without the prefix. They may stand for keys that are spelled otherwise. */
+  /** Variable names from a .env file, without the prefix. They may map to keys with a different spelling. */
   readonly variables = new Set<string>();
   readonly notes: string[] = [];
-  /** Whether the file says that it has only some of its source's keys. */
+  /** True if the file is marked as a partial export. */
   isPartial = false;
   readonly #prefix: string;
   readonly #source: string;
@@ -50,7 +53,7 @@ export class FileContent {
     this.checkCount(this.values.size);
   }
 
-  /** For formats with types. `isTyped`: the file has a number, boolean or date here, not a string. */
+  /** Sets a value from a typed format. `isTyped` is true for numbers, booleans and dates. */
   setScalar(name: string, text: string, isTyped: boolean): void {
     this.set(name, text);
     if (isTyped !== isExportedTyped(text)) this.noteLoss(name, isTyped ? 'quoted' : 'unquoted');
@@ -66,7 +69,7 @@ export class FileContent {
     if (note !== undefined) this.noteKey(name, note);
   }
 
-  /** Moves what the file says about a name to another key. */
+  /** Moves a name's value and its blank or skipped status to another key. */
   rename(name: string, key: string): void {
     const from = this.#prefix + name;
     const value = this.values.get(from);
@@ -83,26 +86,26 @@ export class FileContent {
   addLeaf(path: readonly (string | number)[]): string {
     const name = path.join('/');
     if (this.#leaves.has(name)) {
-      throw new MokvError('USAGE', `the key ${quoted(name)} is given twice`, {
-        hint: 'remove one of them',
+      throw new MokvError('USAGE', `duplicate key ${quoted(name)}`, {
+        hint: 'remove one of the definitions',
       });
     }
     if (name !== '') checkKey(name);
     this.checkCount(this.#leaves.add(name).size);
-    // A top-level name such as `db/host` means its slashes as levels, unlike `example.com/tier`.
+    // Slashes in a top-level name such as `db/host` are intended as nesting, unlike in `example.com/tier`.
     const topLevels = /^[^/.]*\./.test(name) ? 1 : String(path[0]).split('/').length;
     if (yamlPathOf(name).length > topLevels + path.length - 1) this.noteLoss(name, 'nested');
     return name;
   }
 
   addEmptyCollection(path: readonly (string | number)[]): void {
-    this.noteKey(this.addLeaf(path), 'left out, because an empty list or map holds no key');
+    this.noteKey(this.addLeaf(path), 'skipped: empty lists and maps produce no keys');
   }
 
   checkCount(keys: number): void {
     if (keys <= limits.fileKeysMax) return;
     throw new MokvError('USAGE', `more than ${limits.fileKeysMax} keys in ${this.#source}`, {
-      hint: "apply it in parts; 'mokv import' reads exports of any size",
+      hint: "split the input, or use 'mokv import', which reads exports of any size",
     });
   }
 
@@ -113,7 +116,7 @@ export class FileContent {
   }
 
   noteRepeated(name: string): void {
-    this.noteKey(name, 'given again; the last value counts');
+    this.noteKey(name, 'defined more than once; using the last value');
   }
 
   noteLoss(name: string, loss: keyof typeof losses): void {
@@ -124,11 +127,11 @@ export class FileContent {
     return [
       ...this.notes,
       ...[...this.#tallies].flatMap(([note, tally]) => tally.note(note) ?? []),
-      ...(this.values.size === 0 ? [`there is no key in ${this.#source}`] : []),
+      ...(this.values.size === 0 ? [`no keys found in ${this.#source}`] : []),
     ];
   }
 
-  /** Summarizes which of these keys an export would not print as the file has them. */
+  /** Returns warnings for any of `keys` that would not round-trip through `export -o yaml`. */
   roundTripNotes(keys: readonly string[]): string[] {
     return [...this.#losses].flatMap(([loss, affected]) => {
       const some = keys.filter((key) => affected.has(key));

@@ -8,7 +8,7 @@ import { encodingOf } from '../../../shared/formats/text.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 
-/** Enough to get past a license header. */
+/** Bytes to read for format detection; enough to get past a license header. */
 const headBytes = 8 * 1024;
 
 export const exportFormats = ['mokv', 'consul', 'etcd'] as const;
@@ -18,7 +18,7 @@ export type ExportFormat = (typeof exportFormats)[number];
 export type FileFormat = ExportFormat | (typeof documentFormats)[number];
 
 export const fileFlags = [
-  flag('--format <format>', 'input format, instead of detecting it').choices([
+  flag('--format <format>', 'input format (detected by default)').choices([
     ...documentFormats,
     ...exportFormats,
   ]),
@@ -37,7 +37,7 @@ export type FileOptions = Partial<OptionsOf<typeof fileFlags>> & {
 function parseDocumentNumbers(text: string): 'all' | number[] {
   if (text === 'all') return text;
   if (/^[1-9]\d*(,[1-9]\d*)*$/.test(text)) return text.split(',').map(Number);
-  throw new InvalidArgumentError('It must be a number from 1, a list such as 1,3, or all.');
+  throw new InvalidArgumentError('Expected a positive integer, a list such as 1,3, or all.');
 }
 
 /** Documents are often alternatives, such as Spring profiles, so several are merged only on request. */
@@ -57,7 +57,7 @@ export function selectDocuments<Document>(
   );
 }
 
-/** The formats that a file name settles before the file is parsed. `export` is an export of any store. */
+/** Returns the format if the file name determines it. 'export' covers mokv, Consul and etcd exports. */
 export async function formatOfFile(
   path: string,
 ): Promise<'export' | 'toml' | 'properties' | undefined> {
@@ -73,7 +73,10 @@ export function isConfigFileName(path: string): boolean {
   return /\.(ya?ml|toml|properties)$|\.env(\.|$)/i.test(basename(path));
 }
 
-/** Releases up to 0.3.0 read such files as YAML. A flat `a: b` is also a property, so there only nesting counts. */
+/**
+ * Detects YAML in a .toml or .properties file, which releases up to 0.3.0 parsed as YAML. A flat `a: b` is also a valid
+ * property, so only nesting identifies YAML in .properties files.
+ */
 function isYamlInstead(format: 'toml' | 'properties', head: string): boolean {
   const lines = head
     .replaceAll('\r\n', '\n')
@@ -84,7 +87,10 @@ function isYamlInstead(format: 'toml' | 'properties', head: string): boolean {
   return /^[^\s!=]+:[ \t]*\n\s*?([ \t][^\s=]+:\s|- )/m.test(lines) && !/^[^\s:]+ ?=/m.test(lines);
 }
 
-/** Empty for a pipe, which can be read only once, and after an error, which the reader of the format reports. */
+/**
+ * Reads the start of a file. Returns '' for pipes, which can be read only once, and on errors, which the parser reports
+ * later.
+ */
 async function readHead(path: string): Promise<string> {
   try {
     if (!(await stat(path)).isFile()) return '';
@@ -97,13 +103,13 @@ async function readHead(path: string): Promise<string> {
 
 export const envAssignment = /^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=/;
 
-/** Decides by the first line, and adds a note if that line is just as typical of another format. */
+/** Detects the format from the first line, and adds a note if that line is ambiguous. */
 export function detectFormat(
   path: string,
   text: string,
   notes: string[],
 ): 'export' | 'env' | 'yaml' {
-  // An export of one key is a JSON document, too, and would set the keys `key`, `value` and `rev`.
+  // Check for exports first: a single-key export is also plain JSON, and would set the keys `key`, `value` and `rev`.
   if (startOfExport.test(text) || isAnswerOfEtcd(text)) return 'export';
   if (/\.(ya?ml|json|ini|toml|properties)$/i.test(path)) return 'yaml';
   const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];
@@ -117,11 +123,11 @@ export function detectFormat(
   return format;
 }
 
-/** How an array of keys begins, an answer of etcd, or a key of mokv, Consul or etcd with the fields that it has there. */
+/** Matches the start of an export: an array of keys, an etcd response, or a mokv, Consul or etcd key record. */
 const startOfExport =
   /^\s*(\[\s*\{|\{\s*("header":\s*\{\s*"(cluster_id|member_id|revision|raft_term)"|"key":\s*"[^\n]*",\s*("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
 
-/** A script may have sorted the fields of the answer, or dropped its header. */
+/** Detects an etcd response even if a script has sorted its fields or removed its header. */
 function isAnswerOfEtcd(text: string): boolean {
   return /^\s*\{\s*"(count|header|kvs)"/.test(text) && /"kvs":\s*\[/.test(text);
 }

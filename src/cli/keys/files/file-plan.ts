@@ -22,20 +22,21 @@ import { siblingError, siblingsFlag } from './sibling-trees.ts';
 import { checkLeftovers, readLists, replaceListsFlag } from './stored-lists.ts';
 import { byVariableName, variableName } from './variable-names.ts';
 
-/** Explains the files of `apply` and `diff` in their help. */
-export const planHelp = `A directory: each file is a key (its path) with its bytes as the value; hidden ones are left out.
-An export: what import takes. YAML, JSON, TOML: maps and lists are folders; db/port and hosts/0 are
+/** Help text on input formats, shared by `apply` and `diff`. */
+export const planHelp = `Directory: each file becomes a key named after its path. Hidden files are skipped.
+Export: any file that import accepts.
+YAML, JSON, TOML: maps and lists become folders; nulls are skipped. This sets db/port and hosts/0:
   db:
     port: 5432
   hosts: [web-1]
-A null is skipped. A .properties file: db.port=5432 sets db.port.
-A .env file: DB_PORT=5432 sets db/port if that key exists, and else DB_PORT.
-The plan has + for new keys, ~ for new values, - for keys that go. Up to ${limits.txnListMax} keys and 2 MiB change
-at one revision; more take several, which can stop between them: run it again then.`;
+.properties: db.port=5432 sets db.port.
+.env: DB_PORT=5432 sets db/port if that key exists, and DB_PORT otherwise.
+The plan marks keys with + (create), ~ (update) or - (delete). Plans up to ${limits.txnListMax} keys and 2 MiB
+are atomic. Larger plans span several revisions; if interrupted, rerun the command.`;
 
 export function planFlags(pruneMeaning: string) {
   return [
-    flag('--prefix <prefix>', 'put this before every key'),
+    flag('--prefix <prefix>', 'prefix to prepend to every key'),
     flag('--prune', pruneMeaning),
     siblingsFlag,
     replaceListsFlag,
@@ -45,9 +46,9 @@ export function planFlags(pruneMeaning: string) {
 type PlanOptions = OptionsOf<ReturnType<typeof planFlags>>;
 
 export interface FilePlan extends Plan {
-  /** Why `apply` rejects the plan. `diff` shows it anyway. */
+  /** If set, `apply` rejects the plan with this error. `diff` still shows the plan. */
   readonly objection?: MokvError | undefined;
-  /** How an export of the changed keys will differ from the file. */
+  /** Warnings about how an export of the changed keys will differ from the file. */
   readonly roundTripNotes?: readonly string[];
 }
 
@@ -61,7 +62,7 @@ export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Fil
   if (endsInName(prefix) && endsInName(first.charAt(prefix.length))) {
     await printWarning(
       run,
-      `the prefix ends without a /, which gives keys such as ${quoted(first)}`,
+      `the prefix does not end with /, which produces keys such as ${quoted(first)}`,
     );
   }
   return withTransferClient(run, async (client, call) => {
@@ -70,7 +71,7 @@ export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Fil
   });
 }
 
-/** Reads the keys that the plan may change, and the rest of the file's lists. */
+/** Reads the keys that the plan may change, plus all stored items of the lists in the file. */
 async function readStored(
   run: Run<PlanOptions>,
   client: KvClient,
@@ -81,13 +82,13 @@ async function readStored(
   if (prune) {
     return readAllItems(client, prefix, {
       ...call,
-      ...warnIfRestricted(run, { prefix }, '--prune may miss some'),
+      ...warnIfRestricted(run, { prefix }, '--prune may miss some keys'),
     });
   }
   const inLists = await readLists(run, client, file.lists, call);
   const others = [...file.values.keys()].filter((key) => !inLists.has(key));
   const scalars = await readItems(client, others, call);
-  // A warning is due only once, when the value is created.
+  // Warn about a scalar replacing a list only once, when the scalar key is created.
   const suspects = others.filter((key) => replaceLists || !scalars.has(key));
   const former = new Set(await findFormerLists(client, file.values, suspects, call));
   for (const list of former) file.lists.add(list);
@@ -120,7 +121,10 @@ async function planFile(
   };
 }
 
-/** A skipped key keeps its value and its subtree, except in a list, where the value may be that of another item. */
+/**
+ * Plans the deletions. Keys skipped in the file are kept along with their subtrees, except inside lists, where the
+ * stored value may belong to a different item.
+ */
 async function planDeletions(
   run: Run,
   { values, skipped, lists }: FileContent,
@@ -130,7 +134,7 @@ async function planDeletions(
     foldersOf(`${key}/`).some((folder) => skipped.has(folder.slice(0, -1))) &&
     listsAround(key, lists).length === 0;
   const kept = [...stored.values()].filter(({ key }) => !values.has(key) && isKept(key));
-  await warnOfKeys(run, kept, 'not pruned: skipped in the file, not absent from it');
+  await warnOfKeys(run, kept, 'not pruned: present in the file but skipped');
   return planPruning({ has: (key) => values.has(key) || isKept(key) }, stored);
 }
 
@@ -141,14 +145,17 @@ function partialFileError(
   if (!isPartial || deleted.length === 0) return undefined;
   return new MokvError(
     'USAGE',
-    'the export is incomplete, so --prune could delete keys that etcd has',
+    'the export is incomplete, so --prune could delete keys that still exist in etcd',
     {
       hint: 'export without --limit, or omit --prune',
     },
   );
 }
 
-/** `DB_HOST` means the key `db/host` where that exists: a second key for one variable would make the tree unusable. */
+/**
+ * Maps `DB_HOST` to `db/host` if that key exists. Two keys with the same variable name would make the prefix unusable
+ * as an environment.
+ */
 async function resolveVariables(
   client: KvClient,
   file: FileContent,
@@ -174,7 +181,7 @@ function isVariable(name: string): boolean {
   return variableName(name) === name;
 }
 
-/** Reports what an update does beyond what the file spells out. Throws if a misread value would empty a key. */
+/** Warns about implicit side effects of updates. Throws if a value that YAML parsed as syntax would clear a key. */
 async function checkUpdates(
   run: Run,
   { blank, swallowed }: FileContent,
@@ -185,16 +192,16 @@ async function checkUpdates(
   if (misread !== undefined) {
     throw new MokvError(
       'USAGE',
-      `${quoted(misread.key)} has a value, and the file gives none for it`,
+      `${quoted(misread.key)} has a value in the cluster but none in the file`,
       {
-        hint: 'quote a value that begins with |, > or #; to empty the key, write ""',
+        hint: 'quote values that start with |, > or #; to clear the value, write ""',
       },
     );
   }
   await warnOfKeys(
     run,
     updated.filter(({ key }) => blank.has(key)),
-    'will be emptied: the file gives no value',
+    'will be cleared: no value in the file',
   );
   await warnOfKeys(
     run,
@@ -205,7 +212,7 @@ async function checkUpdates(
 
 export function checkPrune({ prefix, prune }: PlanOptions): void {
   if (!prune || prefix) return;
-  throw new MokvError('USAGE', '--prune needs --prefix, which says what it may delete', {
-    hint: 'for example --prune --prefix cfg/',
+  throw new MokvError('USAGE', '--prune requires --prefix to limit which keys are deleted', {
+    hint: 'example: --prune --prefix cfg/',
   });
 }

@@ -7,7 +7,7 @@ import { inferLists, listsAround } from './list-items.ts';
 import type { Values } from './plan.ts';
 
 const limits = {
-  /** With more keys, one scan of their common prefix is cheaper than a request for each. */
+  /** Above this many keys, scanning their common prefix is cheaper than one request per key. */
   requestsMax: 32,
 } as const;
 
@@ -38,7 +38,7 @@ function commonPrefix(keys: readonly string[]): string {
   return first.slice(0, sharedStart(first, last)).replace(/\p{Surrogate}$/u, '');
 }
 
-/** Empty if the user may read only the file's own keys, or the server has no ranges. */
+/** Lists the keys under a prefix. Returns none if permission is denied or the server doesn't support range reads. */
 async function readKeys(client: KvClient, prefix: string, read: RangeOptions): Promise<string[]> {
   const result = await orFailure(client.range({ prefix }, { ...read, keysOnly: true }), [
     'PERMISSION_DENIED',

@@ -16,15 +16,15 @@ import { exportFormats, isConfigFileName } from './file-format.ts';
 import { ExportReader } from './read-export.ts';
 
 const flags = [
-  flag('--prefix <prefix>', 'put this before every key'),
-  flag('--format <format>', 'input format, instead of detecting it').choices(exportFormats),
-  flag('--if-absent', 'leave keys that exist as they are'),
-  flag('--dry-run', 'check the file and say what would be written'),
+  flag('--prefix <prefix>', 'prefix to prepend to every key'),
+  flag('--format <format>', 'input format (detected by default)').choices(exportFormats),
+  flag('--if-absent', 'skip keys that already exist'),
+  flag('--dry-run', 'validate the file and report what would be written'),
   noteFlag,
 ];
 
 export const command = defineCommand({
-  sentence: 'Set the keys of an export; when it breaks off, what was set stays.',
+  sentence: 'Import keys from an export; an interrupted import is not rolled back.',
   examples: [
     'mokv import app.ndjson',
     'mokv import app.ndjson --prefix copy/ --dry-run',
@@ -33,16 +33,16 @@ export const command = defineCommand({
     "etcdctl get '' --prefix -w json | mokv import -",
   ],
   exitCodes: [0, 2, 5, 6, 7],
-  notes: `The JSON may be indented, in an array, or one key on each line. Stderr names what is left out:
-keys of leases, the flags of Consul, and keys that are not UTF-8, for which the exit code is 2.`,
-  arguments: [argument('<file>', 'an export of mokv, Consul or etcd; -: stdin')],
+  notes: `The JSON may be pretty-printed, an array, or one key per line. Leased keys, Consul flags and
+non-UTF-8 keys are skipped and reported on stderr. Non-UTF-8 keys also cause exit code 2.`,
+  arguments: [argument('<file>', 'mokv, Consul or etcd export, or - for stdin')],
   flags,
   connection: 'transfer',
   schema: ({ z, revisionSchema }) =>
     z.object({
       written: z.number(),
-      skipped: z.number().describe('left as they were, under --if-absent'),
-      leased: z.number().describe('left out, because they belong to a lease'),
+      skipped: z.number().describe('existing keys skipped by --if-absent'),
+      leased: z.number().describe('keys skipped because they are attached to a lease'),
       rev: revisionSchema,
       dry_run: z.literal(true).optional().describe('nothing was written'),
     }),
@@ -53,7 +53,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   const { prefix = '', ifAbsent, dryRun = false } = run.options;
   const progress = createProgress(run, { label: 'importing', unit: 'keys' });
   const reader = new ExportReader(run.options.format);
-  // When reading the file fails, the call fails as well, with a less useful error.
+  // Keep the file read error, because the RPC then fails with a less useful one.
   let failure: unknown;
   let sent = 0;
   async function* items(): AsyncGenerator<ImportedItem, void, void> {
@@ -84,11 +84,11 @@ function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): un
   if (!hasCode(error, 'USAGE') || !isConfigFileName(file)) return error;
   const { prefix } = run.options;
   const flags = prefix ? ` --prefix ${keyToPaste(run, prefix, 'PREFIX')}` : '';
-  const hint = `import reads exports; for a configuration file: mokv apply ${shellWord(file)}${flags}`;
+  const hint = `import only reads exports; for a config file, run: mokv apply ${shellWord(file)}${flags}`;
   return reworded(error, { hint });
 }
 
-/** An import is streamed, so a bad record is found only after those before it were sent. */
+/** Imports are streamed, so earlier records have already been sent when a bad record is found. */
 function withPartialWrite(error: unknown, sent: number): unknown {
   if (!hasCode(error, 'USAGE')) return error;
   return reworded(error, {

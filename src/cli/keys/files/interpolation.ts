@@ -4,9 +4,9 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { FileOptions } from './file-format.ts';
 
 const limits = {
-  /** All that the references of a file stand for. */
+  /** Maximum total length of all variable expansions in a file. */
   expandedCharsMax: 32 * 1024 * 1024,
-  /** Defaults within defaults. */
+  /** Maximum nesting depth of defaults, as in `${A:-${B:-x}}`. */
   depthMax: 100,
 } as const;
 
@@ -20,12 +20,12 @@ const tokenPatterns = {
 
 type Tokens = Iterator<RegExpExecArray>;
 
-/** Expands the values of a .env file. It never reads the environment, so a file means the same on every machine. */
+/** Expands variables in .env values. It never reads the environment, so results are the same on every machine. */
 export class Interpolator {
   readonly #options: FileOptions;
   readonly #given: ReadonlyMap<string, string>;
   readonly #values = new Map<string, string>();
-  /** Notes on the value that is being expanded. */
+  /** Warnings for the value being expanded. */
   readonly #pending = new Set<string>();
   #expandedChars = 0;
   #isDollarEscaped = false;
@@ -35,7 +35,7 @@ export class Interpolator {
     this.#given = new Map(options.var?.map(parseVariable));
   }
 
-  /** `--var` takes the place of Compose's environment, and so wins over the file. */
+  /** `--var` overrides the file, as the environment does in Compose. */
   lookUp(name: string): string | undefined {
     return this.#given.get(name) ?? this.#values.get(name);
   }
@@ -44,7 +44,7 @@ export class Interpolator {
     this.#values.set(name, value);
   }
 
-  /** Returns the notes on what was expanded since the last call. */
+  /** Returns and clears the pending warnings. */
   takeNotes(): string[] {
     const notes = [...this.#pending];
     this.#pending.clear();
@@ -53,7 +53,8 @@ export class Interpolator {
 
   expand(text: string, style: keyof typeof tokenPatterns): string {
     if (!/[\\$]/.test(text)) return text;
-    // Where `$$` prevents no reference, as in the password `pa$$`, only Compose reads it as one dollar sign.
+    // Except in Compose mode, `$$` is an escape only if the value uses it before a reference, so a password like `pa$$`
+    // stays intact.
     this.#isDollarEscaped = this.#options.format === 'compose' || /\$\$[A-Za-z_{(]/.test(text);
     return this.#expandTokens(text.matchAll(tokenPatterns[style]), 0, true);
   }
@@ -71,7 +72,7 @@ export class Interpolator {
       result += this.#expandToken(token, tokens, depth, isUsed);
       if (result.length > sizes.valueBytesMax) throw tooLarge();
     }
-    if (depth > 0) throw invalid('a variable has no closing brace');
+    if (depth > 0) throw invalid('missing closing brace in variable reference');
     return result;
   }
 
@@ -96,7 +97,7 @@ export class Interpolator {
     });
   }
 
-  /** `$$`, `$(`, or a `${` that starts no reference. */
+  /** Handles `$$`, `$(`, or a `${` that doesn't start a valid reference. */
   #expandDollar(token: string): string {
     if (token === '$(' && this.#options.format === 'compose') return token;
     if (token !== '$$') throw invalid(`unsupported substitution after ${token}`);
@@ -113,13 +114,17 @@ export class Interpolator {
   #substitute(name: string): string {
     const value = this.lookUp(name);
     if (value === undefined && this.#options.format !== 'compose') {
-      // The text after the $ may be a part of a password, and stays out of the message.
-      throw new MokvError('USAGE', 'the variable after the $ is not set on an earlier line', {
-        hint: 'set it with --var NAME=VALUE, keep the text with --no-interpolate, or read it as empty with --format compose',
-      });
+      // Keep the name out of the message: the text after the $ may be part of a password.
+      throw new MokvError(
+        'USAGE',
+        'reference to a variable that is not defined on an earlier line',
+        {
+          hint: 'set it with --var NAME=VALUE, keep the text with --no-interpolate, or read it as empty with --format compose',
+        },
+      );
     }
     if (value === undefined)
-      this.#pending.add('with an unset variable read as empty; --var sets it');
+      this.#pending.add('with an unset variable expanded to an empty string; set it with --var');
     this.#expandedChars += value?.length ?? 0;
     if (this.#expandedChars > limits.expandedCharsMax) throw tooLarge();
     return value ?? '';
@@ -129,7 +134,7 @@ export class Interpolator {
 function parseVariable(text: string): [name: string, value: string] {
   const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
   if (name !== undefined) return [name, value];
-  throw new MokvError('USAGE', '--var needs NAME=value', {
+  throw new MokvError('USAGE', 'invalid --var: expected NAME=value', {
     hint: 'to pass an environment variable: --var HOME="$HOME"',
   });
 }
@@ -140,6 +145,6 @@ function invalid(message: string): MokvError {
 
 function tooLarge(): MokvError {
   return new MokvError('USAGE', 'the expanded value is too large', {
-    hint: `a value has at most ${sizes.valueBytesMax} bytes, and all variables expand to at most ${limits.expandedCharsMax}`,
+    hint: `the limit is ${sizes.valueBytesMax} bytes per value and ${limits.expandedCharsMax} characters for all expansions`,
   });
 }

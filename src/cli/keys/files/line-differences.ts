@@ -1,6 +1,6 @@
 /**
- * Returns the lines that differ between two texts, with `-` or `+` before them. It finds the longest common
- * subsequence of what remains without the common beginning and end.
+ * Returns the differing lines of two texts, prefixed with `-` or `+`. Trims the common prefix and suffix, then finds
+ * the longest common subsequence (LCS) of the rest.
  */
 export function lineDifferences(before: string, after: string): string[] {
   const a = linesOf(before);
@@ -11,7 +11,7 @@ export function lineDifferences(before: string, after: string): string[] {
 }
 
 const limits = {
-  /** The size of the table of the algorithm. For larger changes all lines are shown as removed and added. */
+  /** Maximum size of the LCS table. Larger diffs show all lines as removed and added. */
   cellsMax: 4_000_000,
 } as const;
 
@@ -38,7 +38,7 @@ function changedLines(a: readonly string[], b: readonly string[]): string[] {
   return lines;
 }
 
-/** Returns the length of the longest common subsequence from each pair of positions on. */
+/** Builds the table of LCS lengths for every pair of suffixes of `a` and `b`. */
 function commonLengths(a: readonly string[], b: readonly string[]): Uint32Array {
   const width = b.length + 1;
   const lengths = new Uint32Array((a.length + 1) * width);
@@ -68,7 +68,7 @@ function added(line: string): string {
   return `+${line}`;
 }
 
-/** How many items both begin with. */
+/** Returns the length of the common prefix of `a` and `b`. */
 export function sharedStart<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
   let length = 0;
   while (length < a.length && a[length] === b[length]) length += 1;

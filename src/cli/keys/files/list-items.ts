@@ -1,21 +1,27 @@
 import type { Values } from './plan.ts';
 
-/** The fields that say which thing a list item is. The first one that a stored item has counts. */
+/** Fields that identify a list item, in order of precedence. */
 const identityFields = ['id', 'name', 'key', 'user', 'username', 'email', 'host', 'url'] as const;
 
-/** The values of one item, by the rest of their keys after the index. */
+/** A list item's values, keyed by the key suffix after the index. */
 type Fields = Map<string, Uint8Array>;
-/** The items of one list, by their keys up to and including the index. */
+/** A list's items, keyed by the key prefix up to and including the index. */
 type Items = Map<string, Fields>;
 
-/** The lists that contain the key, outermost first. A list is what precedes the index: `hosts/` or `hosts[`. */
+/**
+ * Returns the lists that contain the key, outermost first. A list is identified by the prefix before its index:
+ * `hosts/` or `hosts[`.
+ */
 export function listsAround(key: string, lists: ReadonlySet<string>): string[] {
   return Array.from(key.matchAll(/[/[]/g), ({ index }) => key.slice(0, index + 1)).filter((start) =>
     lists.has(start),
   );
 }
 
-/** The folders at or below the prefix whose names are 0, 1, 2 and so on. Stored keys do not record what was a list. */
+/**
+ * Finds folders under the prefix whose children are named 0, 1, 2 and so on. The store doesn't record which folders
+ * were lists.
+ */
 export function inferLists(keys: Iterable<string>, prefix: string): Set<string> {
   const folders = new Map<string, Set<string>>();
   for (const key of keys) {
@@ -30,8 +36,8 @@ export function inferLists(keys: Iterable<string>, prefix: string): Set<string> 
 }
 
 /**
- * Returns the stored keys that would become fields of a different list item if `desired` were written and nothing
- * deleted. Items past the end of a list, and the extra fields of an item that stays in its place, are not among them.
+ * Returns the stored keys that would end up as fields of a different list item if `desired` were written without
+ * deletions. Excludes items past the end of a list and extra fields of items that keep their position.
  */
 export function findInheritedKeys(
   lists: ReadonlySet<string>,
@@ -51,12 +57,12 @@ function inheritedInList(stored: Items, desired: Items): string[] {
   const isSameItem = (before: Fields, after: Fields): boolean => {
     const changed = [...after].filter(([name, value]) => !isEqual(before.get(name), value));
     if (changed.length === 0) return true;
-    // It has moved here from another position.
+    // The item moved here from another index.
     if (contents.has(contentOf(after))) return false;
     const identity = identityOf(before);
     if (identity !== '' && identity === identityOf(after) && identities.get(identity)?.length === 1)
       return true;
-    // Without an identity, only an item that merely gains fields is recognizably the same.
+    // Without an identifying field, treat the item as the same only if it just gains fields.
     return changed.length < after.size && changed.every(([name]) => !before.has(name));
   };
   return [...desired].flatMap(([item, after]) => {

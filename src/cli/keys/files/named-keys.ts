@@ -14,17 +14,17 @@ import { type InputContext, readLines } from '../../arguments/read-input.ts';
 import { findEach } from '../read-keys.ts';
 
 const limits = {
-  /** One read of Node.js takes less than 2 GiB. */
+  /** Node.js limits a single read to just under 2 GiB. */
   logBytesMax: 2 ** 31 - 2,
 } as const;
 
 /**
- * Returns the keys to ask a server of mökv for, which lists only values. `path` is a file with a key on each line, or
- * the data directory of a node.
+ * Returns the keys to request from a mökv server, which can list values but not keys. `path` is a node's data directory
+ * or a file with one key per line.
  */
 export async function readKeyNames(context: InputContext, path: string): Promise<string[]> {
   const names = new Set<string>();
-  // Reading the lines says what is wrong with a path that cannot be used.
+  // Ignore stat errors: `readLines` below reports an unusable path.
   const found = await stat(path).catch(() => undefined);
   if (found?.isDirectory()) {
     const { bytes: log } = await readSmallFile(join(path, 'raft', 'log'), {
@@ -39,7 +39,10 @@ export async function readKeyNames(context: InputContext, path: string): Promise
     .sort();
 }
 
-/** Reads all named keys, and yields the selected ones. Then throws CONDITION_FAILED if the server lists other values. */
+/**
+ * Reads all named keys and yields the selected ones. Throws CONDITION_FAILED at the end if the values don't match the
+ * server's listing.
+ */
 export async function* readNamedKeys(
   client: KvClient,
   names: readonly string[],
@@ -55,19 +58,19 @@ export async function* readNamedKeys(
   const listed = new Tally();
   for await (const { value } of client.list(call)) listed.add(value);
   if (listed.count > read.count) {
-    const message = `the export is not whole: it has ${read.count} of ${listed.count} keys`;
+    const message = `the export is incomplete: found ${read.count} of ${listed.count} keys`;
     throw new MokvError('CONDITION_FAILED', message, {
-      hint: 'stop all writers; if keys are still missing, give --keys-from a file with the names of all',
+      hint: 'stop all writers; if keys are still missing, pass --keys-from a file that lists every key',
     });
   }
   if (listed.count < read.count || listed.checksum !== read.checksum) {
-    throw new MokvError('CONDITION_FAILED', 'keys have changed during the export', {
-      hint: 'stop all writers, and export again',
+    throw new MokvError('CONDITION_FAILED', 'keys changed during the export', {
+      hint: 'stop all writers and export again',
     });
   }
 }
 
-/** Counts and sums values, so that their order does not matter. */
+/** Computes a count and an order-independent checksum of values. */
 class Tally {
   count = 0;
   checksum = 0;
@@ -78,12 +81,13 @@ class Tally {
   }
 }
 
-/** The name of the field of a log entry that holds its command, in msgpack. */
+/** The msgpack-encoded name of the log entry field that holds the command. */
 const dataField = Buffer.from('\xa4Data', 'latin1');
 
 /**
- * Searches the bytes of a BoltDB file for entries. Unlike a walk of its tree, that needs no lock, and finds deleted
- * entries whose pages were not used again. A false find does no harm, because the server does not have that key.
+ * Scans the raw bytes of a BoltDB file for log entries. Unlike walking the tree, this needs no lock and also finds
+ * deleted entries whose pages haven't been reused. False positives are harmless, because the server won't have those
+ * keys.
  */
 function* keysInLog(log: Buffer): Generator<string> {
   for (let at = log.indexOf(dataField); at >= 0; at = log.indexOf(dataField, at + 1)) {
@@ -100,6 +104,6 @@ function keysOfCommand(rest: Buffer): string[] {
     const key = data[0] === 0 ? api.SetRequest.decode(data.subarray(1)).key : '';
     return key.isWellFormed() ? [key] : [];
   } catch {
-    return []; // these bytes are part of a value, or of a page that is half overwritten
+    return []; // false match inside a value or a partly overwritten page
   }
 }

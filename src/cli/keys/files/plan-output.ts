@@ -17,8 +17,8 @@ const colors: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
 };
 
 /**
- * Prints a line such as "+ cfg/a" for each change, unless the output is quiet or JSON. By default only a terminal gets
- * the values, because the log of a job is no place for secrets.
+ * Prints a line such as "+ cfg/a" per change, except with --quiet or JSON output. By default, values are shown only on
+ * a terminal, to keep secrets out of CI logs.
  */
 export async function printPlan(
   { stdout, options, environment }: LocalRun,
@@ -37,7 +37,7 @@ export async function printPlan(
   }
 }
 
-/** Prints what a plan has done, or under --dry-run what it would do. `outcomeSchema` describes the record. */
+/** Prints the result of a plan, or the expected result with --dry-run. `outcomeSchema` describes the JSON record. */
 export function printOutcome(
   run: LocalRun<{ readonly dryRun: boolean | undefined }>,
   plan: Plan,
@@ -69,7 +69,7 @@ export function outcomeSchema({ z, keySchema, revisionSchema }: SchemaParts) {
     deleted: z.number(),
     unchanged: z.number(),
     rev: revisionSchema.optional(),
-    revisions: z.number().optional().describe('how many it takes, if more than one'),
+    revisions: z.number().optional().describe('number of revisions needed, if more than one'),
     dry_run: z.literal(true).optional().describe('nothing was changed'),
   });
 }
@@ -98,27 +98,27 @@ function valuesText(change: PlannedChange): string {
 }
 
 const limits = {
-  /** A long line with one change shows so many characters before and after the change. */
+  /** Characters of context to show on each side of a change within a long line. */
   contextChars: 40,
 } as const;
 
-/** Both values if they are short, or else the lines that differ. */
+/** Shows both values if they are short, and a line diff otherwise. */
 function updateText(before: Buffer, after: Buffer): string {
-  if (before.equals(after)) return '\t(the same value)';
+  if (before.equals(after)) return '\t(value unchanged)';
   const both = `\t${shown(before)} -> ${shown(after)}`;
   if (!isUtf8(before) || !isUtf8(after)) {
-    return `${both}, from offset ${sharedStart(before, after)} on`;
+    return `${both}, first difference at offset ${sharedStart(before, after)}`;
   }
   const [old, next] = [before.toString(), after.toString()];
   if (quoted(old) === jsonText(old) && quoted(next) === jsonText(next)) return both;
   const lines = narrowed(lineDifferences(old, next));
   if (old.endsWith('\n') !== next.endsWith('\n')) {
-    lines.push(`(the last line end is ${next.endsWith('\n') ? 'added' : 'removed'})`);
+    lines.push(`(trailing newline ${next.endsWith('\n') ? 'added' : 'removed'})`);
   }
   return lines.map((line) => `\n\t${escapeBytes(Buffer.from(line))}`).join('');
 }
 
-/** If one line replaces one, cuts off what both begin and end with: JSON without blanks is one long line. */
+/** Trims the common prefix and suffix from a single-line change, so diffs of minified JSON stay readable. */
 function narrowed(lines: string[]): string[] {
   const [[minus, ...old] = '', [plus, ...next] = ''] = lines;
   if (lines.length !== 2 || minus !== '-' || plus !== '+') return lines;
@@ -131,7 +131,7 @@ function narrowed(lines: string[]): string[] {
   return [`-${part(old)}`, `+${part(next)}`];
 }
 
-/** The beginning of a value in quotes, or its size if it is not text. */
+/** Returns a quoted preview of a text value, or the size of a binary value. */
 function shown(value: Uint8Array): string {
   return isUtf8(value) ? quoted(Buffer.from(value).toString()) : `(${formatBytes(value.length)})`;
 }

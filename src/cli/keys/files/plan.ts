@@ -9,7 +9,7 @@ export interface Plan {
   readonly unchanged: number;
 }
 
-/** The change of one key. It is made only if the key is still as `before`, or still absent. */
+/** A change to one key. It applies only if the key still matches `before` or, for a create, is still absent. */
 export type PlannedChange =
   | ({ readonly action: 'create'; readonly key: string } & Written)
   | ({ readonly action: 'update'; readonly key: string; readonly before: Item } & Written)
@@ -17,15 +17,15 @@ export type PlannedChange =
 
 interface Written {
   readonly after: Uint8Array;
-  /** Without it the key does not expire. */
+  /** If omitted, the key does not expire. */
   readonly expiry?: Pick<SetOptions, 'ttlMs' | 'leaseId' | 'keepTtl'>;
-  /** When it expires by the clock of this machine, however long the question waits for its answer. */
+  /** Absolute expiry time on the local clock, so time spent at the confirmation prompt doesn't extend the TTL. */
   readonly endsAtMs?: number | undefined;
 }
 
 export type Values = ReadonlyMap<string, Uint8Array>;
 
-/** The changes that give all desired keys their values, in byte order of the keys. */
+/** Returns the creates and updates needed to reach the desired values, sorted by key bytes. */
 export function planChanges(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
   const changes: PlannedChange[] = [];
   for (const [key, after] of desired) {
@@ -37,7 +37,7 @@ export function planChanges(desired: Values, current: ReadonlyMap<string, Item>)
   return sorted(changes);
 }
 
-/** Deletes the keys that are not desired. Keys of leases stay: they end with their leases. */
+/** Plans the deletion of keys not in `desired`. Leased keys are left to expire with their leases. */
 export function planPruning(
   desired: Pick<Values, 'has'>,
   current: ReadonlyMap<string, Item>,
@@ -50,12 +50,12 @@ export function planPruning(
   return sorted(changes);
 }
 
-/** The revision of the last change of the key when the plan was made; 0 if it was absent. */
+/** Returns the key's mod revision at planning time, or 0 if the key didn't exist. */
 export function plannedRevision(change: PlannedChange): number {
   return change.action === 'create' ? 0 : change.before.modRevision;
 }
 
-/** The transaction fails if one of its keys was changed after the plan was made. */
+/** Builds a transaction that fails if any of its keys changed after planning. */
 export function transactionOf(part: readonly PlannedChange[]): Transaction {
   return {
     compares: part.map((change) => isAtRevision(change.key, plannedRevision(change))),
@@ -65,8 +65,8 @@ export function transactionOf(part: readonly PlannedChange[]): Transaction {
 }
 
 /**
- * Splits the changes into parts that each fit into one transaction. Of several parts, the deletions come last, so that
- * an interrupted move leaves one complete tree.
+ * Splits the changes into parts that each fit in one transaction. With multiple parts, deletions go last so an
+ * interrupted move always leaves one complete tree.
  */
 export function partsOf(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
   const parts = split(plan, keysMax);
@@ -95,7 +95,7 @@ function split(plan: readonly PlannedChange[], keysMax: number): PlannedChange[]
   return parts;
 }
 
-/** What a change adds to a transaction: its key is in a comparison and in an operation. */
+/** Returns the bytes a change adds to a transaction. The key counts twice: in the comparison and in the operation. */
 function bytesOf(change: PlannedChange): number {
   const value = change.action === 'delete' ? 0 : change.after.length;
   return 2 * Buffer.byteLength(change.key) + value;

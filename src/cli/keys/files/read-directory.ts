@@ -26,7 +26,7 @@ export async function readDirectory(
         content.skip(name);
         await write(
           stderr,
-          `${escapeLine(`${path} is skipped: it is not a regular file inside ${directory}`)}\n`,
+          `${escapeLine(`skipping ${path}: not a regular file inside ${directory}`)}\n`,
         );
       }
     }
@@ -54,7 +54,10 @@ async function* walk(
   }
 }
 
-/** The files of a mounted ConfigMap are such links. One that leads outside could publish any file of the machine. */
+/**
+ * Allows only symlinks that resolve inside the directory, as in a mounted ConfigMap. Other links could publish any file
+ * on the machine.
+ */
 async function leadsToFileIn(directory: string, link: string): Promise<boolean> {
   const target = await realpath(link).catch(() => undefined);
   if (!target?.startsWith(`${await realpath(directory)}${sep}`)) return false;

@@ -11,40 +11,40 @@ import { KeyTally } from '../key-selection.ts';
 import type { ExportFormat } from './file-format.ts';
 
 const limits = {
-  /** So many keys of another store, or so many characters, tell whether its export is still in Base64. */
+  /** Sample size, in keys or characters, for detecting whether a Consul or etcd export is still Base64-encoded. */
   sampleKeys: 1000,
   sampleChars: 32 * 1024 * 1024,
-  /** An export counts as decoded if it has more than so many plain strings for each that looks like Base64. */
+  /** An export is considered decoded if its ratio of plain to Base64-looking strings exceeds this. */
   plainPerEncoded: 4,
   fieldNamesMax: 10,
 } as const;
 
-/** Reads the exports of mokv, Consul and etcd, and keeps count of what they say that mokv cannot hold. */
+/** Reads mokv, Consul and etcd exports, and tracks any data that can't be imported. */
 export class ExportReader {
-  /** Left out, because they would never expire. */
+  /** Leased keys, skipped because imported copies would never expire. */
   readonly leased = new KeyTally();
-  /** Left out, because only etcd's API can write them. */
+  /** Non-UTF-8 keys, skipped because only the etcd API can write them. */
   readonly #binary = new KeyTally();
   readonly #flagged = new KeyTally();
   readonly #unknownFields = new Set<string>();
-  /** Whether etcd cut the export off at a limit. */
+  /** True if etcd truncated the export because of a limit. */
   isPartial = false;
-  /** The store whose Base64 is decoded. */
+  /** Name of the source store, set once its Base64 has been decoded. */
   #decoded: string | undefined;
   /** Ambiguous keys whose value is stored as written, although it looks like Base64. */
   readonly #undecoded = new KeyTally();
-  /** Keys whose value is decoded to binary, although it looks like a word that was edited by hand. */
+  /** Keys whose value was decoded to binary but looks like hand-edited plain text. */
   readonly #words = new KeyTally();
-  /** Whether lines were decoded that could also be a user's own NDJSON. */
+  /** True if any decoded lines could have been user-written NDJSON rather than a Consul export. */
   #isGuess = false;
   readonly #format: ExportFormat | undefined;
 
-  /** Without a format, the fields and values decide. */
+  /** If `format` is undefined, it is detected from the fields and values. */
   constructor(format: ExportFormat | undefined) {
     this.#format = format;
   }
 
-  /** Throws USAGE with the number of the line. */
+  /** Throws USAGE with the line number if a record is invalid. */
   async *items(
     records: AsyncIterable<JsonRecord> | Iterable<JsonRecord>,
   ): AsyncGenerator<ImportedItem, void, void> {
@@ -57,34 +57,34 @@ export class ExportReader {
     yield* this.#itemsOf(sample.end(), sample);
   }
 
-  /** What the user should hear about the keys that were read. */
+  /** Returns warnings about the keys read so far. */
   notes(): string[] {
     const fields = [...this.#unknownFields].map(quoted).join(', ');
     return [
-      this.#decoded && `this is an export of ${this.#decoded}, so its Base64 is decoded`,
+      this.#decoded && `detected ${this.#decoded} export format; decoding Base64`,
       this.#isGuess && '--format mokv stores the values as written instead',
       this.#undecoded.note('stored as written; --format consul decodes Base64'),
-      this.#words.note('decoded to binary data; a value that you edited must be Base64, too'),
-      this.#flagged.note('without the flags of Consul, which mokv does not have'),
-      this.leased.note('left out, because a lease cannot be carried over'),
-      fields && `fields that mokv does not know are left out: ${fields}`,
-      this.isPartial && 'etcd has more keys than this export, which was made with --limit',
+      this.#words.note('decoded to binary data; edited values must also be Base64-encoded'),
+      this.#flagged.note('with Consul flags dropped: mokv does not support them'),
+      this.leased.note('skipped: leases cannot be imported'),
+      fields && `ignoring unknown fields: ${fields}`,
+      this.isPartial && 'this etcd export is incomplete because it was created with --limit',
     ].flatMap((note) => note || []);
   }
 
-  /** Throws INVALID_ARGUMENT if keys were left out that are not UTF-8. */
+  /** Throws INVALID_ARGUMENT if any non-UTF-8 keys were skipped. */
   refuseBinaryKeys(): void {
-    const note = this.#binary.note('left out, because a key that is not UTF-8 cannot be imported');
+    const note = this.#binary.note('skipped: non-UTF-8 keys cannot be imported');
     if (note)
       throw new MokvError('INVALID_ARGUMENT', note, {
-        hint: 'a client of etcd can write such keys to mokv',
+        hint: 'use an etcd client to write these keys to mokv',
       });
   }
 
   #entryOf({ number, text, isInArray }: JsonRecord): Entry | undefined {
     if (text.startsWith('mokv snapshot ')) {
       throw new MokvError('USAGE', 'this is a snapshot, not an export', {
-        hint: "'mokv snapshot restore' takes it",
+        hint: "use 'mokv snapshot restore' instead",
       });
     }
     const fields = parseJsonRecord(text);
@@ -94,7 +94,7 @@ export class ExportReader {
     }
     if (!isInArray && isMap(fields)) {
       throw new MokvError('USAGE', 'this is a map of keys and values, not an export', {
-        hint: "'mokv apply FILE' sets its keys; add --dry-run to preview them",
+        hint: "use 'mokv apply FILE' instead; add --dry-run to preview the changes",
       });
     }
     const isLine = !isInArray && !text.includes('\n');
@@ -113,9 +113,9 @@ export class ExportReader {
 
   #noteField(name: string, fields: Readonly<Record<string, unknown>>): void {
     if (/^\s*(ttl|expires_at_ms$)/i.test(name) && 'ttl_ms' in fields) return;
-    // To leave it out would make the key last for ever.
+    // Ignoring a misspelled TTL field would make the key permanent.
     if (/^\s*ttl/i.test(name)) {
-      throw new MokvError('USAGE', `${quoted(name)} is not known: the time to live is ttl_ms`);
+      throw new MokvError('USAGE', `unknown field ${quoted(name)}: use ttl_ms to set a TTL`);
     }
     if (this.#unknownFields.size < limits.fieldNamesMax) this.#unknownFields.add(name);
   }
@@ -152,11 +152,11 @@ export class ExportReader {
   }
 }
 
-/** A key of any export, with its key and value as they are written. */
+/** A record from any export format, with the key and value not yet decoded. */
 interface Fields {
   readonly store?: 'Consul' | 'etcd';
   readonly key: string;
-  /** Undefined only from etcd, which leaves out an empty value. */
+  /** Undefined only in etcd exports, which omit empty values. */
   readonly value: string | undefined;
   readonly isBase64?: boolean;
   readonly isLeased?: boolean;
@@ -166,16 +166,19 @@ interface Fields {
 
 interface Entry extends Fields {
   readonly number: number;
-  /** Either Consul's or the user's own: a line of NDJSON with `flags`, or an array item without. */
+  /**
+   * True if the record could be either Consul's or user-written: an NDJSON line with `flags`, or an array item without
+   * `flags`.
+   */
   readonly isAmbiguous: boolean;
-  /** An ambiguous line with more fields than Consul's, or with them neither in Consul's order nor sorted. */
+  /** True for an ambiguous line that has extra fields, or whose fields are neither sorted nor in Consul's order. */
   readonly isReshaped: boolean;
 }
 
-/** A field that describes the old cluster, and not the key. */
+/** Schema for source-cluster metadata, which is accepted but ignored. */
 const history = z.unknown().optional();
 
-/** Tools that write JSON put null for what is absent. */
+/** A record from `mokv export`. Optional fields accept null, which JSON tools often write for missing values. */
 const ofMokv = z
   .object({
     key: z.string(),
@@ -195,7 +198,7 @@ const ofMokv = z
     const isLeased = typeof lease_id === 'string';
     const isBase64 = typeof value_b64 === 'string';
     if (!isLeased && isBase64 === (typeof value === 'string')) {
-      throw new MokvError('USAGE', 'there must be a value or a value_b64');
+      throw new MokvError('USAGE', 'expected exactly one of value and value_b64');
     }
     return { key, value: value ?? value_b64 ?? '', isBase64, isLeased, ttlMs: ttl_ms };
   });
@@ -252,7 +255,7 @@ const ofEtcd = z
     }),
   );
 
-/** What is left of an answer of etcd when its keys are taken out. */
+/** The etcd response envelope that remains after its keys have been extracted. */
 const answerOfEtcd = z.strictObject({
   header: z.object({}).optional(),
   kvs: z.tuple([]).nullish(),
@@ -260,7 +263,7 @@ const answerOfEtcd = z.strictObject({
   count: history,
 });
 
-/** Every record of an export has a key and a value, and a faulty one has at least one of them. */
+/** Distinguishes a plain map from an export record, which has a key or value field even when malformed. */
 function isMap(fields: object): boolean {
   const names = Object.keys(fields);
   return names.length > 0 && !names.some((name) => /^(key|value|value_b64)$/i.test(name));
@@ -279,14 +282,14 @@ function formatOf(fields: Readonly<Record<string, unknown>>, format: ExportForma
 /** Consul writes an array. `jq -c '.[]'` turns it into lines, with the fields in one of these orders. */
 const consulOrders = ['key,flags,value', 'flags,key,value'];
 
-/** Without the fields that only Consul Enterprise writes. */
+/** Returns the field names, excluding those specific to Consul Enterprise. */
 function namesOf(fields: object): string[] {
   return Object.keys(fields).filter((name) => name !== 'namespace' && name !== 'partition');
 }
 
 /**
- * Holds back the first keys of another store, because one key does not tell two things: whether a script has decoded
- * the export already (`8080` is Base64, too), and whether etcd was asked for the values at all.
+ * Buffers the first records of a Consul or etcd export. One record isn't enough to detect whether a script already
+ * decoded the export (`8080` is valid Base64) or whether it was created with --keys-only.
  */
 class Sample {
   isDecoded = false;
@@ -294,7 +297,7 @@ class Sample {
   #chars = 0;
   #hasValue = false;
 
-  /** Returns the entries that may be read now. */
+  /** Adds an entry and returns the entries that are ready to process. */
   add(entry: Entry, chars: number): readonly Entry[] {
     if (this.#held === undefined || (this.#held.length === 0 && !entry.store)) return [entry];
     this.#held.push(entry);
@@ -308,9 +311,13 @@ class Sample {
     const held = this.#held ?? [];
     this.#held = undefined;
     if (!this.#hasValue && held.some(({ isLeased }) => !isLeased)) {
-      throw new MokvError('USAGE', 'no key has a value, as after etcdctl get --keys-only', {
-        hint: `export without that flag; if the values are empty, say so: jq -c '.kvs[] | .value //= ""'`,
-      });
+      throw new MokvError(
+        'USAGE',
+        'the export contains no values; it may come from etcdctl get --keys-only',
+        {
+          hint: `export without --keys-only; if all values really are empty, pipe through: jq -c '.kvs[] | .value //= ""'`,
+        },
+      );
     }
     const texts = held
       .flatMap(({ store, key, value = '' }) =>
@@ -328,18 +335,20 @@ function arePlain(texts: readonly string[]): boolean {
   return texts.filter((text) => !isBase64(text)).length > limits.plainPerEncoded * encoded;
 }
 
-/** NDJSON is mokv's own format, so it takes more evidence to decode it: hex digests are valid Base64, too. */
+/**
+ * NDJSON is mokv's native format, so require stronger evidence before decoding it: hex digests are also valid Base64.
+ */
 function isOwnFormat(entries: readonly Entry[], texts: readonly string[]): boolean {
   if (!entries.some(({ isAmbiguous }) => isAmbiguous)) return false;
   const encoded = texts.filter(looksEncoded).length;
   const isReshaped = entries.some((entry) => entry.isReshaped);
   if (!texts.every(isBase64)) return isReshaped || 2 * encoded <= texts.length;
-  // Few keys in Consul have flags, whereas a program that adds the field uses it.
+  // Consul keys rarely have nonzero flags, so frequent flags suggest an application-defined field.
   const flagged = entries.filter(({ hasFlags }) => hasFlags).length;
   return encoded === 0 || (isReshaped && 2 * flagged >= entries.length);
 }
 
-/** This could be the Base64 of a few bytes, but `true`, `8080` and `prod` are far more likely. */
+/** Short words such as `true`, `8080` and `prod` are valid Base64, but are far more likely to be plain text. */
 function isWord(text: string): boolean {
   return /^[A-Za-z0-9]{1,12}$/.test(text);
 }
@@ -348,14 +357,14 @@ function isBase64(text: string): boolean {
   return text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
 }
 
-/** A word such as `true` is Base64 of bytes, but seldom of text, and it has no padding. */
+/** Requires padding or a valid UTF-8 result, which rules out most plain words such as `true`. */
 function looksEncoded(text: string): boolean {
   return isBase64(text) && (text.endsWith('=') || isUtf8(Buffer.from(text, 'base64')));
 }
 
 function decode(field: string, text: string): Buffer {
   if (isBase64(text)) return Buffer.from(text, 'base64');
-  throw new MokvError('USAGE', `the ${field} is not Base64, as others of this export are`, {
+  throw new MokvError('USAGE', `the ${field} is not valid Base64, unlike the rest of the export`, {
     hint: 'import the unmodified export, or use --format mokv to store keys and values as written',
   });
 }
@@ -368,7 +377,7 @@ function atLine<Result>({ number }: { readonly number: number }, read: () => Res
     throw malformed(
       `line ${number}`,
       issue ? [...issue.path, issue.message].join(': ') : error,
-      "an export is what 'mokv export', 'consul kv export' or 'etcdctl get -w json' prints",
+      "expected the output of 'mokv export', 'consul kv export' or 'etcdctl get -w json'",
     );
   }
 }

@@ -6,11 +6,11 @@ import { underPrefix } from '../../arguments/key-argument.ts';
 import { findEach } from '../read-keys.ts';
 
 const limits = {
-  /** Gets that are under way at once. */
+  /** Maximum number of concurrent get requests. */
   getsOpenMax: 512,
 } as const;
 
-/** Reads those of the keys that exist. */
+/** Reads the given keys, omitting any that don't exist. */
 export async function readItems(
   client: KvClient,
   keys: readonly string[],
@@ -23,7 +23,6 @@ export async function readItems(
   return items;
 }
 
-/** Reads all keys under the prefix. */
 export async function readAllItems(
   client: KvClient,
   prefix: string,
@@ -35,9 +34,9 @@ export async function readAllItems(
     if (entry.rawKey) {
       throw new MokvError(
         'INVALID_ARGUMENT',
-        `the key ${quoted(entry.key)} is not UTF-8, and cannot be part of a plan`,
+        `cannot plan changes: key ${quoted(entry.key)} is not UTF-8`,
         {
-          hint: 'delete it with a client of etcd, or choose a prefix without it',
+          hint: 'delete the key with an etcd client, or choose a prefix that excludes it',
         },
       );
     }

@@ -8,7 +8,7 @@ import type { FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
 
 const limits = {
-  /** The parser returns all lines at once. */
+  /** Bounds memory use, since the parser doesn't stream. */
   charsMax: 4 * 1024 * 1024,
 } as const;
 
@@ -22,7 +22,7 @@ export async function readProperties(
   content: FileContent,
 ): Promise<void> {
   const bytes = Buffer.concat(await readChunks(context, file, limits.charsMax));
-  // Java's resource bundles fall back the same way.
+  // Fall back to ISO-8859-1, as Java resource bundles do.
   const isLatin1 = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
   if (isLatin1) content.notes.push('the file is not valid UTF-8, so it is read as ISO-8859-1');
   const text = await decodeDocument(
@@ -60,7 +60,7 @@ function parseDocuments(text: string, content: FileContent): Properties[] {
   return documents;
 }
 
-/** The parser would drop the backslash of `C:\users`, which Java rejects. */
+/** Rejects invalid Unicode escapes such as `C:\users`, as Java does. The parser would silently drop the backslash. */
 function checkEscapes(text: string): void {
   for (const { 1: invalid, index } of text.matchAll(
     /^[ \t\f]*[#!].*|(\\u(?![\da-fA-F]{4}))|\\[\\\n]/gm,
@@ -74,7 +74,7 @@ function checkEscapes(text: string): void {
   }
 }
 
-/** As in Spring, a list comes whole from the last document that has it. */
+/** Merges documents as Spring does: a list in a later document replaces the entire earlier list. */
 function merge(documents: readonly Properties[]): [name: string, value: string][] {
   const rootOf = (name: string): string => name.replace(/\[\d+\].*/s, '');
   const owners = new Map<string, Properties>();

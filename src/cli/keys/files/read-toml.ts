@@ -6,7 +6,7 @@ import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 
 const limits = {
-  /** The syntax tree takes up to 500 bytes for each character. */
+  /** Bounds memory use: the syntax tree needs up to 500 bytes per input character. */
   charsMax: 1024 * 1024,
 } as const;
 
@@ -19,7 +19,7 @@ export async function readToml(
   content: FileContent,
 ): Promise<void> {
   const text = await decodeDocument(await readChunks(context, file, limits.charsMax), file);
-  // Rejects a huge array before it becomes a syntax tree. Half of the commas may be in strings.
+  // Reject huge arrays before parsing, allowing for half of the commas to be inside strings.
   content.checkCount(text.split(',').length / 2);
   try {
     const [root] = parseTOML(text.replaceAll('\r\n', '\n'), { tomlVersion: '1.1' }).body;
@@ -37,7 +37,7 @@ export async function readToml(
       throw malformed(where, error, 'if the input is not TOML, select its format with --format');
     }
     if (!(error instanceof RangeError)) throw error;
-    // The parser overflows the stack on both.
+    // Deep nesting and very long strings both overflow the parser's stack.
     throw malformed(
       'the TOML is nested too deeply, or has a string of over 100000 characters',
       error,
@@ -52,7 +52,7 @@ function addTable(content: FileContent, { kind, resolvedKey, body }: AST.TOMLTab
   addPairs(content, resolvedKey, body);
 }
 
-/** A header without pairs is not empty if it has subtables. */
+/** Warns about tables that have neither key-value pairs nor subtables. */
 function noteEmptyTables(content: FileContent, tables: readonly AST.TOMLTable[]): void {
   const parents = new Set(tables.flatMap(({ resolvedKey }) => foldersOf(resolvedKey.join('/'))));
   for (const { resolvedKey, body } of tables) {

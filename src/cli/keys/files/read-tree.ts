@@ -3,17 +3,20 @@ import type { LocalRun } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
 import { keysText } from '../key-selection.ts';
 
-/** Whether a prefix lacks a separator such as `/` or `:` at its end, so that `app` also selects `apple`. */
+/** Returns true if a prefix has no trailing separator such as `/` or `:`, so `app` would also match `apple`. */
 export function endsInName(prefix: string): boolean {
   return /[\p{L}\p{M}\p{N}]$/u.test(prefix);
 }
 
-/** The key of a lease belongs to a running program. Its copy would be a lock or a service that nobody ends. */
+/**
+ * Filters out leased keys with a warning. They belong to running processes, and a copied lock or service registration
+ * would never be released.
+ */
 export async function withoutLeased(run: LocalRun, items: readonly Item[]): Promise<Item[]> {
   await warnOfKeys(
     run,
     items.filter(({ leaseId }) => leaseId !== 0),
-    'left out, because of a lease',
+    'skipped: attached to a lease',
   );
   return items.filter(({ leaseId }) => leaseId === 0);
 }
@@ -32,7 +35,7 @@ export function expiring(items: readonly Item[]): Item[] {
   return items.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
 }
 
-/** The prefix that `-r` covers. As with `cp -r`, `app` means the folder `app/`. */
+/** Returns the prefix for `-r`. As with `cp -r`, `app` means the folder `app/`. */
 export function treePrefix(name: string): string {
   return endsInName(name) ? `${name}/` : name;
 }

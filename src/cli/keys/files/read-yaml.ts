@@ -18,7 +18,7 @@ function isBlank(node: unknown): boolean {
   return node instanceof YamlScalar && node.style === 'blank';
 }
 
-/** For each field, its values in the order of the maps. */
+/** Groups the values of several maps by field name, preserving map order. */
 function fieldsOf(maps: readonly object[]): Map<string, unknown[]> {
   const fields = new Map<string, unknown[]>();
   for (const [name, value] of maps.flatMap((map) => Object.entries(map))) {
@@ -31,8 +31,8 @@ function fieldsOf(maps: readonly object[]): Map<string, unknown[]> {
 }
 
 /**
- * `layers` are the values of one path in several documents. As in Spring and Helm, maps are merged and anything else
- * replaces what came before. `isNumbered`: a map on the path has the keys 0, 1, 2, like a list.
+ * Adds the keys under `path`. `layers` holds that path's value in each document. As in Spring and Helm, maps are merged
+ * and other values replace earlier ones. `isNumbered` is true inside a map with list-like keys (0, 1, 2).
  */
 function addNode(
   content: FileContent,
@@ -68,12 +68,12 @@ function addScalar(content: FileContent, name: string, { value, style }: YamlSca
   else content.setScalar(name, value, style === 'plain' && isTyped(value));
 }
 
-/** Helm and Spring read YAML 1.1, in which `no` and `2026-01-01` are not strings either. */
+/** Include YAML 1.1 types because Helm and Spring use that version, where `no` and `2026-01-01` are not strings. */
 const typePatterns = ['core', 'yaml-1.1'].flatMap((schema) =>
   new Schema({ schema }).tags.flatMap((tag) => ('test' in tag && tag.test ? [tag.test] : [])),
 );
 
 function isTyped(text: string): boolean {
-  // Most parsers read `y`, `n` and `.` as strings, whatever the specification says.
+  // Despite the specification, most parsers treat `y`, `n` and `.` as strings.
   return !/^\D$/.test(text) && typePatterns.some((pattern) => pattern.test(text));
 }

@@ -7,10 +7,10 @@ import { endsInName } from './read-tree.ts';
 
 export const siblingsFlag = flag(
   '--include-siblings',
-  'let --prefix app also affect other trees, such as app-eu/',
+  'allow --prefix app to also affect sibling trees such as app-eu/',
 );
 
-/** The trees that a prefix without a separator may stand for, the most likely first. */
+/** Returns the trees that a prefix with no trailing separator might refer to, most likely first. */
 export function treesOfPrefix(prefix: string): string[] {
   return endsInName(prefix) ? ['/', ':', '.'].map((separator) => prefix + separator) : [];
 }
@@ -19,19 +19,19 @@ interface Reach {
   readonly prefix: string;
   /** The keys that the plan deletes or reverts. */
   readonly affected: readonly string[];
-  /** Keys or folders that show which tree the user means, such as the keys of the file. */
+  /** Keys or folders that indicate the intended tree, such as the keys in the file. */
   readonly intended: readonly string[];
-  /** True if none of the intended keys is stored, so nothing shows that the prefix was used without a separator before. */
+  /** True if none of the intended keys exist yet, so there is no evidence that the separator was omitted on purpose. */
   readonly isFirstUse?: boolean;
 }
 
-/** The affected keys that belong to another tree, as `shop-eu/pool` does for the prefix `shop`. */
+/** Returns the affected keys that belong to a sibling tree, e.g. `shop-eu/pool` for the prefix `shop`. */
 export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): string[] {
   if (!endsInName(prefix)) return [];
-  // Unless something shows otherwise, `flag` means `flag_a` and `flag-b`.
+  // With no intended keys to go by, assume that the prefix `flag` is meant to cover `flag_a` and `flag-b`.
   const folder = intended.length > 0 ? /^(.*?[/:]|[._-])/s : /^.*?[/:]/s;
   const folderOf = (key: string): string | undefined => folder.exec(key.slice(prefix.length))?.[0];
-  // A file with the prefix `shop` writes keys such as `shoppool` and `shopdb/host`. They are its own.
+  // A file applied with the prefix `shop` writes keys such as `shoppool` and `shopdb/host`, which aren't siblings.
   const ownFolders = new Set(intended.map(folderOf));
   const tree = treesOfPrefix(prefix).find((one) => intended.some((key) => key.startsWith(one)));
   if (tree === undefined) ownFolders.add(undefined);
@@ -45,7 +45,7 @@ export function siblingKeys({ prefix, affected, intended, isFirstUse }: Reach): 
   });
 }
 
-/** The USAGE error for a plan that affects a sibling tree, unless --include-siblings allows that. */
+/** Returns a USAGE error if the plan affects a sibling tree and --include-siblings is not set. */
 export function siblingError(
   place: Place,
   { includeSiblings }: OptionsOf<typeof siblingsFlag>,

@@ -14,10 +14,13 @@ import { warnOfKeys } from './read-tree.ts';
 
 export const replaceListsFlag = flag(
   '--replace-lists',
-  'replace lists whole, without pruning other keys',
+  'replace entire lists without pruning other keys',
 );
 
-/** Reads the stored keys of the lists. A list that is replaced must be fully readable, or hidden fields would remain. */
+/**
+ * Reads the lists' stored keys. Replacing a list requires read access to all of it, or hidden fields would be left
+ * behind.
+ */
 export async function readLists(
   run: Run<typeof replaceListsFlag>,
   client: KvClient,
@@ -46,7 +49,10 @@ export async function readLists(
   return items;
 }
 
-/** The keys that remain when `hosts: a` becomes `hosts: [a, b]`. The permission for a list need not cover them. */
+/**
+ * Finds scalar keys left over when `hosts: a` becomes `hosts: [a, b]`. Permission errors are ignored, because access to
+ * `hosts/` may not cover `hosts`.
+ */
 async function formerScalars(
   client: KvClient,
   lists: readonly string[],
@@ -60,7 +66,7 @@ async function formerScalars(
   return items;
 }
 
-const hint = '--replace-lists replaces lists whole and keeps all other keys';
+const hint = '--replace-lists replaces entire lists and keeps all other keys';
 
 export function mixedItemsError(
   lists: ReadonlySet<string>,
@@ -82,7 +88,10 @@ function listedItems(stored: ReadonlyMap<string, Item>): Item[] {
   return [...stored.values()].filter((item) => item.leaseId === 0 && !isFolderKey(item, ''));
 }
 
-/** For a plan that deletes nothing: returns an error if list items would be mixed, and otherwise warns of what remains. */
+/**
+ * Checks a plan that has no deletions. Returns an error if fields of different list items would be mixed, and otherwise
+ * warns about leftover keys.
+ */
 export async function checkLeftovers(
   run: Run,
   { lists, values }: FileContent,

@@ -11,13 +11,13 @@ import { readAllItems } from './read-items.ts';
 import { treePrefix, withoutLeased } from './read-tree.ts';
 
 export const treeFlags = [
-  flag('-r, --recursive', 'the arguments are two prefixes, with all their keys'),
-  flag('--from-context <context>', 'with -r: the cluster of the first prefix'),
-  flag('--to-context <context>', 'with -r: the cluster of the second prefix'),
+  flag('-r, --recursive', 'treat the arguments as prefixes and include all keys under them'),
+  flag('--from-context <context>', 'context for the source prefix (with -r)'),
+  flag('--to-context <context>', 'context for the destination prefix (with -r)'),
 ];
 export type TreeOptions = OptionsOf<typeof treeFlags>;
 
-/** Throws USAGE for a flag that a command without -r would ignore. `own` has its further ones by their names. */
+/** Throws USAGE if a flag that requires -r is set. `own` holds additional command-specific flags, keyed by name. */
 export function refuseTreeFlags(
   { fromContext, toContext }: TreeOptions,
   own: Readonly<Record<string, unknown>>,
@@ -25,8 +25,8 @@ export function refuseTreeFlags(
   const flags = { '--from-context': fromContext, '--to-context': toContext, ...own };
   const [name] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
   if (name !== undefined)
-    throw new MokvError('USAGE', `${name} needs -r`, {
-      hint: 'with -r the arguments are two prefixes',
+    throw new MokvError('USAGE', `${name} requires -r`, {
+      hint: 'add -r to treat the arguments as prefixes',
     });
 }
 
@@ -34,11 +34,11 @@ export function refuseTreeFlags(
 export interface Tree<Options = unknown> {
   readonly run: Run<Options>;
   readonly prefix: string;
-  /** For messages. */
+  /** Display name for messages. */
   readonly name: string;
 }
 
-/** Flags such as -e would win over the context, so they count only for a tree that has none of its own. */
+/** Clears the connection flags for a tree that has its own context, since flags such as -e would override it. */
 const noAddress = {
   endpoints: undefined,
   addr: undefined,
@@ -61,7 +61,7 @@ export function treeOf<Options>(
   return { run: there, prefix, name: `${quoted(prefix)} in ${context}` };
 }
 
-/** Reads all keys of a tree at one revision. With `mustBeWhole`, a user from whom keys can be hidden is refused. */
+/** Reads all keys in a tree at one revision. With `mustBeWhole`, fails unless the user can read the entire prefix. */
 export function readTree(
   { run, prefix }: Tree,
   { mustBeWhole } = { mustBeWhole: false },
@@ -83,13 +83,13 @@ export function keyIn(target: Tree, source: Tree, key: string): string {
   return target.prefix + key.slice(source.prefix.length);
 }
 
-/** The changes that would give the second tree the keys and values of the first. */
+/** Plans the changes that would make `target` match `source`. */
 export async function compareTrees(source: Tree, target: Tree): Promise<Plan> {
   const items = await withoutLeased(source.run, [...(await readTree(source)).values()]);
   const present = await readTree(target);
-  // Two misspelled prefixes must not pass for equal trees.
+  // Don't report two misspelled prefixes as identical trees.
   if (items.length === 0 && present.size === 0) {
-    throw new MokvError('NOT_FOUND', `there is no key under ${source.name} or ${target.name}`);
+    throw new MokvError('NOT_FOUND', `no keys found under ${source.name} or ${target.name}`);
   }
   const desired = new Map(items.map(({ key, value }) => [keyIn(target, source, key), value]));
   const changes = planChanges(desired, present);

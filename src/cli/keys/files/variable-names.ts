@@ -3,25 +3,28 @@ import { quoted } from '../../../shared/text/quoted.ts';
 
 const limits = { namesShown: 5 } as const;
 
-export const keepNamesHint = 'to leave the names as they are, add --keep-names';
+export const keepNamesHint = 'use --keep-names to preserve the original names';
 
 /**
- * The environment variable for a key without its prefix: `db/host`, `db.host` and `db-host` are `DB_HOST`. Undefined if
- * no shell could name it.
+ * Converts a relative key to an environment variable name: `db/host`, `db.host` and `db-host` all become `DB_HOST`.
+ * Returns undefined if the result isn't a valid shell variable name.
  */
 export function variableName(relativeKey: string): string | undefined {
   if (!/^[A-Za-z_/.-][\w/.-]*$/.test(relativeKey)) return undefined;
   return relativeKey.replaceAll(/[/.-]/g, '_').toUpperCase();
 }
 
-/** The name as the key spells it, except that `/` is `_`. It covers what .env and Compose files can hold. */
+/**
+ * Converts a relative key to a variable name, replacing only `/` with `_`. Accepts any name that is valid in .env and
+ * Compose files.
+ */
 export function verbatimName(relativeKey: string): string | undefined {
   return /^[\p{L}\w./[\]-]+$/u.test(relativeKey) ? relativeKey.replaceAll('/', '_') : undefined;
 }
 
 /**
- * Describes the variables whose names probably lose their meaning in upper case: those in mixed case, and the proxy
- * settings, which curl reads only in lower case. Undefined if there are none.
+ * Returns a notice listing variables that uppercasing is likely to break, if any: mixed-case names, and proxy settings,
+ * which curl reads only in lowercase.
  */
 export function describeRenamed(
   named: ReadonlyMap<string, { readonly key: string }>,
@@ -30,17 +33,17 @@ export function describeRenamed(
     const spelled = key.slice(-name.length);
     const isMixed = /[a-z]/.test(spelled) && /[A-Z]/.test(spelled);
     const isProxy = /^(https?|all|no|ftp)_proxy$/.test(spelled);
-    return spelled !== name && (isMixed || isProxy) ? [`${spelled} is ${name}`] : [];
+    return spelled !== name && (isMixed || isProxy) ? [`${spelled} -> ${name}`] : [];
   });
   if (renamed.length === 0) return undefined;
   const more = renamed.length - limits.namesShown;
   const shown = renamed.slice(0, limits.namesShown).join(', ');
-  return `names are changed to upper case: ${shown}${more > 0 ? `, and ${more} more` : ''}`;
+  return `names converted to uppercase: ${shown}${more > 0 ? `, and ${more} more` : ''}`;
 }
 
 /**
- * Returns the items, whose keys begin with `prefix`, by the names of their variables. Throws INVALID_ARGUMENT for a key
- * that gives no name, and for two that give the same.
+ * Indexes the items under `prefix` by variable name. Throws INVALID_ARGUMENT if a key has no valid name or two keys map
+ * to the same name.
  */
 export function byVariableName<Item extends { readonly key: string }>(
   items: Iterable<Item>,
@@ -51,15 +54,19 @@ export function byVariableName<Item extends { readonly key: string }>(
   for (const item of items) {
     const name = nameOf(item.key.slice(prefix.length));
     if (name === undefined) {
-      throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(item.key)} cannot be a variable`, {
-        hint: 'after the prefix it may have A-Z, a-z, 0-9 and _ / . -, but no digit first',
-      });
+      throw new MokvError(
+        'INVALID_ARGUMENT',
+        `cannot convert key ${quoted(item.key)} to a variable name`,
+        {
+          hint: 'the part after the prefix may contain only A-Z, a-z, 0-9 and _ / . -, and cannot start with a digit',
+        },
+      );
     }
     const other = named.get(name);
     if (other !== undefined) {
-      const message = `the keys ${quoted(other.key)} and ${quoted(item.key)} are both the variable ${name}`;
+      const message = `keys ${quoted(other.key)} and ${quoted(item.key)} both map to the variable ${name}`;
       const differ = verbatimName(other.key) !== verbatimName(item.key);
-      const hint = differ ? keepNamesHint : 'rename or delete one of them';
+      const hint = differ ? keepNamesHint : 'rename or delete one of the keys';
       throw new MokvError('INVALID_ARGUMENT', message, { hint });
     }
     named.set(name, item);

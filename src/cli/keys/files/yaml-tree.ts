@@ -4,24 +4,24 @@ import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { emptyKeyComments, foldersOf, isFolderKey, type Leaf } from './empty-keys.ts';
 
 const limits = {
-  /** Parsers recurse, so what lies deeper keeps its slashes in one name. */
+  /** Maximum nesting depth, since YAML parsers are recursive. Deeper segments stay joined by slashes. */
   depthMax: 32,
-  /** YAML wants a `?` before a name of more than 1,024 characters. */
+  /** YAML requires the explicit `?` syntax for keys longer than 1,024 characters. */
   nameCharsMax: 1000,
 } as const;
 
 type Folder = Map<string, Folder | Leaf>;
 
 /**
- * Writes keys as nested YAML. The package `yaml` would leave characters unescaped that a terminal
- * obeys, so all that is not plainly harmless is a string of JSON here.
+ * Formats keys as nested YAML. The `yaml` package leaves terminal control characters unescaped, so this writes anything
+ * that isn't clearly safe as a JSON string.
  */
 export function yamlOf(items: readonly Leaf[], prefix: string): string {
   const root: Folder = new Map();
   const folders = new Set(items.flatMap(({ key }) => foldersOf(key)));
   const isPlaceholder = (item: Leaf): boolean =>
     isFolderKey(item, prefix) || (item.value.length === 0 && folders.has(`${item.key}/`));
-  // In this order a value comes before the keys for which it would be a folder.
+  // Sort so that `a` is inserted before `a/b`, which lets `insert` detect the conflict.
   const sorted = items
     .filter((item) => !isPlaceholder(item))
     .sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -55,9 +55,9 @@ function insert(root: Folder, segments: string[], item: Leaf): void {
   for (const segment of segments) {
     const next: Folder | Leaf = folder.get(segment) ?? new Map();
     if (!(next instanceof Map)) {
-      const message = `${quoted(next.key)} cannot be both a value and the folder of ${quoted(item.key)}`;
+      const message = `${quoted(next.key)} cannot be both a value and the parent of ${quoted(item.key)}`;
       throw new MokvError('INVALID_ARGUMENT', message, {
-        hint: 'rename one of them, or export without -o yaml',
+        hint: 'rename one of the keys, or export without -o yaml',
       });
     }
     folder.set(segment, next);
@@ -75,7 +75,7 @@ function mapText(folder: Folder, indent: string): string {
   return entries.join('');
 }
 
-/** What follows the colon. A folder with the names 0, 1, 2 and so on is a list. */
+/** Formats the part of a map entry after the colon. A folder with children 0, 1, 2 and so on becomes a list. */
 function nodeText(node: Folder | Leaf, indent: string): string {
   if (!(node instanceof Map)) return ` ${valueText(Buffer.from(node.value), indent)}\n`;
   const list = Array.from({ length: node.size }, (_, index) => node.get(`${index}`));

@@ -16,15 +16,14 @@ import { graceFlag, runWhileHeld } from './held-program.ts';
 import { firstInQueue, queueTtlFlag } from './queue.ts';
 
 const flags = [
-  flag('--observe', 'print who leads, now and at each change'),
-  flag('--count <n>', 'with --observe: end after so many lines', parseWholeNumber),
+  flag('--observe', 'print the current leader and every leader change'),
+  flag('--count <n>', 'exit after n lines (with --observe)', parseWholeNumber),
   queueTtlFlag,
   graceFlag,
 ];
 
 export const command = defineCommand({
-  sentence:
-    'Campaign in an election, and lead until Ctrl-C or while a program runs; or observe one.',
+  sentence: 'Campaign for leadership until Ctrl-C or a program exits, or observe an election.',
   examples: [
     'mokv elect jobs/leader web-1',
     'mokv elect jobs/leader web-1 -- ./scheduler',
@@ -32,31 +31,31 @@ export const command = defineCommand({
     'mokv elect jobs/leader --observe --count 1 -j',
   ],
   exitCodes: [0, 1, 2, 5, 6, 7],
-  notes: `A program starts when this candidate is elected, and is supervised as under 'mokv lock'.
-It gets MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN, and mokv exits with its exit code.`,
+  notes: `The program starts once this candidate is elected, and is supervised as in 'mokv lock'.
+It receives MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN. mokv exits with its exit code.`,
   arguments: [
-    argument('<election>', 'name of the election: the keys under ELECTION/ are its candidates'),
-    argument('[value]', 'what observers see of this candidate (by default the name of this host)'),
+    argument('<election>', 'election name; candidates are stored under ELECTION/'),
+    argument('[value]', 'value shown to observers (default: the hostname)'),
     argument('[words...]', 'the program to run while leading, after VALUE and --'),
   ],
   flags,
-  // One document for each line: this candidate once it leads, or each leader under --observe.
+  // One JSON document per line: this candidate once elected, or each leader with --observe.
   schema: ({ z, valueShape }) =>
     z.object({
       leader: z
         .object({
-          token: z.number().describe('grows from one leader to the next'),
+          token: z.number().describe('fencing token; increases with each new leader'),
           ...valueShape,
         })
         .nullable()
-        .describe('null: nobody leads'),
+        .describe('null if there is no leader'),
     }),
   action: elect,
 });
 
 interface Candidate {
   readonly value: string | undefined;
-  /** The program, if there is one. */
+  /** The program and its arguments; empty if there is none. */
   readonly words: readonly string[];
 }
 
@@ -76,7 +75,10 @@ async function elect(
   return options.observe ? observeLeaders(run, name) : lead(run, name, candidate);
 }
 
-/** A program follows `--`. A single word there has always been the value, which may begin with a dash. */
+/**
+ * Separates the value from the program after `--`. For backward compatibility, a single word after `--` is the value,
+ * which may start with a dash.
+ */
 async function candidateOf(run: Run<typeof flags>, given: Candidate): Promise<Candidate> {
   const { value = '', words } = given;
   const dashes = run.argv.indexOf('--');
@@ -84,7 +86,12 @@ async function candidateOf(run: Run<typeof flags>, given: Candidate): Promise<Ca
   const hint = 'to run a program: mokv elect NAME VALUE -- PROGRAM';
   if (words.length === 0) {
     const isAmbiguous = afterDashes === 1 && given.value !== undefined && !value.startsWith('-');
-    if (isAmbiguous) await printNote(run, `${quoted(value)} is the value, and is not run`, hint);
+    if (isAmbiguous)
+      await printNote(
+        run,
+        `treating ${quoted(value)} as the candidate's value, not as a program`,
+        hint,
+      );
     return given;
   }
   if (run.options.observe) throw new MokvError('USAGE', '--observe cannot run a program');
@@ -94,7 +101,7 @@ async function candidateOf(run: Run<typeof flags>, given: Candidate): Promise<Ca
   throw new MokvError('USAGE', 'too many arguments', { hint });
 }
 
-/** Waits until this candidate is elected, and leads until a signal or the exit of its program. */
+/** Waits to be elected, then holds leadership until a signal arrives or the program exits. */
 async function lead(run: Run<typeof flags>, name: string, candidate: Candidate): Promise<void> {
   const { campaign } = await import('../../../client/keys/election.ts');
   const { words } = candidate;
@@ -116,7 +123,8 @@ async function lead(run: Run<typeof flags>, name: string, candidate: Candidate):
       words.length > 0
         ? await runWhileHeld(run, { words, variables, lost: leadership.lost })
         : await untilInterrupted(run, leadership.lost);
-    if (leadership.lost.aborted && !signal.aborted) throw lost(name, leadership.lost.reason);
+    if (leadership.lost.aborted && !signal.aborted)
+      throw leadershipLostError(name, leadership.lost.reason);
     return code;
   });
   if (exit !== 0) throw new ReportedExit(exit);
@@ -127,7 +135,7 @@ async function untilInterrupted({ signal }: Run, lost: AbortSignal): Promise<num
   return exitCodeOfSignal(signal.reason);
 }
 
-/** Prints who leads, now and at each change. */
+/** Prints the current leader and every leader change. */
 async function observeLeaders(run: Run<typeof flags>, name: string): Promise<void> {
   const { observe } = await import('../../../client/keys/election.ts');
   let remaining = run.options.count ?? Number.POSITIVE_INFINITY;
@@ -142,7 +150,7 @@ async function observeLeaders(run: Run<typeof flags>, name: string): Promise<voi
   });
 }
 
-/** Prints the fencing token and the value of the leader, or "-" if there is none. */
+/** Prints the leader's fencing token and value, or "-" if there is no leader. */
 function printLeader(run: Run, leader: ElectedLeader | undefined): Promise<void> {
   const { stdout, options } = run;
   if (isJson(options.output)) {
@@ -154,12 +162,8 @@ function printLeader(run: Run, leader: ElectedLeader | undefined): Promise<void>
   return write(stdout, valueLine(`${leader.fencingToken}\t`, value));
 }
 
-function lost(name: string, reason: unknown): MokvError {
-  return new MokvError(
-    'CANCELLED',
-    `the leadership of ${quoted(name)} was lost: ${messageOf(reason)}`,
-    {
-      hint: 'somebody else may lead now; run it again to stand again',
-    },
-  );
+function leadershipLostError(name: string, reason: unknown): MokvError {
+  return new MokvError('CANCELLED', `lost leadership of ${quoted(name)}: ${messageOf(reason)}`, {
+    hint: 'another candidate may be the leader now; rerun the command to campaign again',
+  });
 }

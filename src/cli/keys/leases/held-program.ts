@@ -11,14 +11,14 @@ interface HeldProgram {
   readonly lost: AbortSignal;
 }
 
-/** Runs the program of a lock holder or leader, and returns its exit code once it is safe to release the key. */
+/** Runs a program while a lock or leadership is held. Returns its exit code once it is safe to release the key. */
 export async function runWhileHeld(
   run: Run<[typeof queueTtlFlag, typeof graceFlag]>,
   { words, variables, lost }: HeldProgram,
 ): Promise<number> {
   const { ttl, grace } = run.options;
   await using launcher = await Launcher.open(run);
-  // If mokv dies, its lease has at least two thirds of the TTL left.
+  // If mokv dies, at least two thirds of the lease TTL remain, so the program is killed before the lease expires.
   const orphanedMsMax = ttl / 3;
   return await launcher.startMain({ words, variables, end: lost, graceMs: grace, orphanedMsMax })
     .exited;

@@ -17,19 +17,19 @@ import {
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
 const limits = {
-  /** A server lists no more leases. */
+  /** Maximum number of leases that a server returns. */
   listedMax: 10_000,
 } as const;
 
-const leaseArgument = argument('<lease>', 'the id of the lease', (text) => {
+const leaseArgument = argument('<lease>', 'lease ID', (text) => {
   if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError("It must be an id that 'mokv lease list' shows.");
+  throw new InvalidArgumentError("Expected a lease ID from 'mokv lease list'.");
 });
 
-const keepAliveFlags = [flag('--once', 'renew it once, and end')];
+const keepAliveFlags = [flag('--once', 'renew the lease once and exit')];
 
 export const command: GroupDeclaration = {
-  sentence: 'Let keys end together, unless somebody keeps their lease alive.',
+  sentence: 'Manage leases.',
   examples: [
     'mokv lease grant 30s',
     'mokv set nodes/web-1 up --lease 12',
@@ -38,18 +38,16 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     grant: defineCommand({
-      sentence: 'Create a lease, and print its id.',
+      sentence: 'Create a lease and print its ID.',
       examples: ['mokv lease grant 30s', 'mokv set nodes/web-1 up --lease $(mokv lease grant 1m)'],
       exitCodes: [0, 2, 5, 6, 7],
-      arguments: [
-        argument('<duration>', 'how long it stays without a renewal: 1s to 365d', parseTerm),
-      ],
+      arguments: [argument('<duration>', 'lease TTL, from 1s to 365d', parseTerm)],
       flags: [requestIdFlag],
       schema: termSchema,
       action: grant,
     }),
     list: defineCommand({
-      sentence: 'List your leases, or all if you may observe the cluster.',
+      sentence: 'List your leases, or all leases if you have the observe permission.',
       examples: ['mokv lease list', 'mokv lease list -o name'],
       exitCodes: [0, 2, 5, 6],
       alias: 'ls',
@@ -58,19 +56,21 @@ export const command: GroupDeclaration = {
       action: list,
     }),
     show: defineCommand({
-      sentence: 'Print how long a lease stays, and its keys.',
+      sentence: "Show a lease's remaining TTL and attached keys.",
       examples: ['mokv lease show 12', 'mokv lease show 12 -j | jq -r .keys[]'],
       exitCodes: [0, 2, 3, 5, 6],
       alias: 'timetolive',
       arguments: [leaseArgument],
       schema: (parts) =>
         leaseSchema(parts).extend({
-          keys: parts.z.array(parts.keySchema).describe('those that you may read, up to 10,000'),
+          keys: parts.z
+            .array(parts.keySchema)
+            .describe('attached keys that you can read, up to 10,000'),
         }),
       action: show,
     }),
     'keep-alive': defineCommand({
-      sentence: 'Renew a lease until Ctrl-C; it then ends when its time is over.',
+      sentence: 'Keep a lease alive until Ctrl-C, then let it expire.',
       examples: ['mokv lease keep-alive 12', 'mokv lease keep-alive 12 --once'],
       exitCodes: [0, 2, 3, 5, 6],
       arguments: [leaseArgument],
@@ -79,7 +79,7 @@ export const command: GroupDeclaration = {
       action: keepAlive,
     }),
     revoke: defineCommand({
-      sentence: 'End a lease now, and delete its keys.',
+      sentence: 'Revoke a lease and delete its keys.',
       examples: ['mokv lease revoke 12'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [leaseArgument],
@@ -87,7 +87,7 @@ export const command: GroupDeclaration = {
       schema: ({ z, revisionSchema }) =>
         z.object({
           lease_id: z.string(),
-          deleted: z.number().describe('its keys'),
+          deleted: z.number().describe('number of keys deleted'),
           rev: revisionSchema,
         }),
       action: revoke,
@@ -95,7 +95,7 @@ export const command: GroupDeclaration = {
   },
 };
 
-/** etcdctl takes a number of seconds. */
+/** Accepts a bare number as seconds, as etcdctl does. */
 function parseTerm(text: string): number {
   return parseTtl(/^\d+$/.test(text) ? `${text}s` : text);
 }
@@ -103,7 +103,7 @@ function parseTerm(text: string): number {
 function termSchema({ z }: SchemaParts) {
   return z.object({
     lease_id: z.string(),
-    granted_ttl_ms: z.number().describe('how long it stays after each renewal'),
+    granted_ttl_ms: z.number().describe('TTL after each renewal'),
   });
 }
 
@@ -111,7 +111,7 @@ function leaseSchema(parts: SchemaParts) {
   const { z, unixMs } = parts;
   return termSchema(parts).extend({
     owner: z.string(),
-    ttl_ms: z.number().describe('what is left of that'),
+    ttl_ms: z.number().describe('remaining TTL'),
     expires_at_ms: unixMs,
     keys_count: z.number(),
   });
@@ -123,7 +123,7 @@ async function grant(run: Run<typeof requestIdFlag>, ttlMs: number): Promise<voi
   );
   await printData(run, { text: `${id}`, record: termOf(id, ttlMs) });
   if (run.stdout.isTTY) {
-    await printNote(run, `lease ${id} ends in ${formatTtl(ttlMs)} unless it is kept alive`);
+    await printNote(run, `lease ${id} expires in ${formatTtl(ttlMs)} unless it is kept alive`);
   }
 }
 
@@ -143,7 +143,7 @@ async function list(run: Run): Promise<void> {
     document: (leases) => ({ leases }),
   });
   if (items.length >= limits.listedMax) {
-    await printNote(run, `these are the first ${items.length}; there may be more`);
+    await printNote(run, `showing the first ${items.length} leases; there may be more`);
   }
 }
 

@@ -18,25 +18,29 @@ import { firstInQueue, queueTtlFlag } from './queue.ts';
 
 const flags = [
   queueTtlFlag,
-  flag('--wait <duration>', 'give up after this time; 0: unless it is free', parseDurationOrZero),
+  flag(
+    '--wait <duration>',
+    'maximum time to wait for the lock; 0 fails if it is held',
+    parseDurationOrZero,
+  ),
   graceFlag,
 ];
 
 export const command = defineCommand({
-  sentence: 'Run a program while holding a lock, and end with its exit code.',
+  sentence: 'Run a program while holding a lock, and exit with its exit code.',
   examples: [
     'mokv lock jobs/report -- ./report.sh',
     'mokv lock jobs/cron --wait 0 -- ./nightly.sh',
     "mokv lock db/migrate --wait 1m -- sh -c 'echo token $MOKV_FENCING_TOKEN'",
   ],
   exitCodes: [0, 1, 2, 4, 5, 6, 7],
-  notes: `The program gets MOKV_LOCK (the name), MOKV_LOCK_KEY and MOKV_FENCING_TOKEN, a number that grows
-from one holder to the next: what it writes to should refuse a smaller one than it has seen.
-If the lock is lost, the program gets SIGTERM, after --grace SIGKILL, and the exit code is 1.
-When the program is stopped, the lock is held until everything that it started has exited.
-A program that is killed by a signal counts as 128 + the number of the signal.`,
+  notes: `The program receives MOKV_LOCK (the name), MOKV_LOCK_KEY and MOKV_FENCING_TOKEN. The token
+increases with each holder; protected resources should reject tokens lower than the highest seen.
+If the lock is lost, the program gets SIGTERM, then SIGKILL after --grace, and mokv exits with 1.
+When the program is stopped, the lock is held until all of its child processes have exited.
+If a signal kills the program, the exit code is 128 + the signal number.`,
   arguments: [
-    argument('<lock>', 'name of the lock: the keys under LOCK/ are its queue'),
+    argument('<lock>', 'lock name; waiters are queued under LOCK/'),
     argument('[words...]', 'the program to run, after --'),
   ],
   flags,
@@ -45,16 +49,16 @@ A program that is killed by a signal counts as 128 + the number of the signal.`,
 });
 
 const limits = {
-  /** With --wait 0: time to take a lock that was free a moment ago. */
+  /** With --wait 0, the time allowed to acquire a lock that was just seen to be free. */
   freeWaitMs: 1000,
 } as const;
 
-/** Runs the program while holding the lock, and ends with its exit code. */
+/** Runs the program while holding the lock, and exits with its exit code. */
 async function runUnderLock(run: Run<typeof flags>, name: string, words: string[]): Promise<void> {
   checkKey(name);
   if (words.length === 0) {
-    throw new MokvError('USAGE', 'there is no program to run', {
-      hint: 'give it after --, as in: mokv lock NAME -- ./program',
+    throw new MokvError('USAGE', 'no program specified', {
+      hint: 'specify the program after --, e.g. mokv lock NAME -- ./program',
     });
   }
   await noteTakenFlags(run, words);
@@ -66,7 +70,7 @@ async function runUnderLock(run: Run<typeof flags>, name: string, words: string[
       MOKV_FENCING_TOKEN: `${held.fencingToken}`,
     };
     const code = await runWhileHeld(run, { words, variables, lost: held.lost });
-    if (held.lost.aborted) throw lost(name, held.lost.reason);
+    if (held.lost.aborted) throw lockLostError(name, held.lost.reason);
     return code;
   });
   if (exit !== 0) throw new ReportedExit(exit);
@@ -91,7 +95,7 @@ async function acquire(
     return await lock(client, name, { ttlMs: options.ttl, signal, ...contactNotes(run) });
   } catch (error) {
     if (!timer.signal.aborted || run.signal.aborted) throw error;
-    // The time is also over when the cluster has not answered. Then this read says so.
+    // The wait also times out if the cluster is unreachable. In that case, this read throws the real error.
     const again = { deadline: Date.now() + options.timeout, signal: run.signal };
     throw alreadyHeld(run, name, (await firstInQueue(client, name, again)) ?? first);
   } finally {
@@ -101,18 +105,19 @@ async function acquire(
 
 function alreadyHeld(place: Place, name: string, holder: Item | undefined): MokvError {
   const since =
-    holder && `mokv get ${keyToPaste(place, holder.key, 'KEY')} --meta tells since when`;
-  return new MokvError('CONDITION_FAILED', `somebody else holds the lock ${quoted(name)}`, {
+    holder &&
+    `to see when it was acquired: mokv get ${keyToPaste(place, holder.key, 'KEY')} --meta`;
+  return new MokvError('CONDITION_FAILED', `lock ${quoted(name)} is already held`, {
     hint: holder?.leaseId === 0 ? strayHint(holder) : since,
   });
 }
 
-/** Every key under the name of a lock is in its queue, also one that nobody will release. */
+/** Any key under the lock's prefix counts as a waiter, including an unleased key that will never be released. */
 function strayHint({ key }: Item): string {
-  return `${quoted(key)} is in its queue and has no lease: delete it, or give the lock another name`;
+  return `${quoted(key)} is blocking the lock and has no lease; delete the key or use a different lock name`;
 }
 
-function lost(name: string, reason: unknown): MokvError {
+function lockLostError(name: string, reason: unknown): MokvError {
   return new MokvError('CANCELLED', `the lock ${quoted(name)} was lost: ${messageOf(reason)}`, {
     hint: 'the program was stopped; another process may hold the lock now',
   });

@@ -2,14 +2,17 @@ import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { durationOption } from '../../arguments/flags.ts';
 import { peek } from '../read-keys.ts';
-/** A lock and an election are both a queue: the keys under NAME/, each with the lease of one who waits. */
+/** Locks and elections are both queues of keys under NAME/, each attached to its waiter's lease. */
 export const queueTtlFlag = durationOption(
   '--ttl',
-  'how long others wait when this machine dies (1s or more)',
+  'lease TTL: how long others wait if this machine dies (minimum 1s)',
   '10s',
 );
 
-/** Waiting in a queue has no deadline. This read has one, and so fails within --timeout if the cluster is away. */
+/**
+ * Reads the first key in the queue. Unlike waiting in the queue, this fails within --timeout if the cluster is
+ * unreachable.
+ */
 export async function firstInQueue(client: KvClient, name: string, call: CallLimits) {
   return (await peek(client, { prefix: `${name}/` }, call)).first;
 }

@@ -19,44 +19,46 @@ import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
 export const command = defineCommand({
-  sentence:
-    'Do many operations as fast as the server does them, each on its own; --timeout is for each.',
+  sentence: 'Run many independent operations concurrently; --timeout applies to each.',
   examples: [
     'mokv batch operations.txt',
     "printf 'set a 1\\nset b 2\\nget a\\n' | mokv batch",
     'mokv batch - -o ndjson < operations.ndjson',
   ],
   exitCodes: [0, 1, 2, 3, 4, 5, 6, 7],
-  notes: `A line is  set KEY VALUE,  get KEY,  delete KEY,  incr KEY [N]  (quotes as in a shell),
+  notes: `Each line is  set KEY VALUE,  get KEY,  delete KEY,  incr KEY [N]  (with shell quoting),
 or JSON:
   {"op":"set","key":"a","value":"1","ttl":"30s","if_rev":7,"request_id":"job-1/7"}
   {"op":"set","key":"a","value_b64":"AP8=","if_absent":true}
   {"op":"delete","key":"a","if_value":"1"}    {"op":"incr","key":"n","by":5}
   {"op":"get","key":"a"}    {"op":"touch","key":"a","ttl":"1h"}
-Each line has one line of output, in the same order. What is about one key is done in order.
-One that fails does not stop the others; the exit code is that of the first that failed.
-A malformed line stops the reading: what stands before it is done.`,
-  arguments: [argument('[file]', 'operations, one on each line; - or none: stdin')],
-  // One document for each line of the input.
+Results are printed one per line, in input order. Operations on the same key run in order.
+A failed operation does not stop the others; the first failure determines the exit code.
+A malformed line stops the batch, but the lines before it are still executed.`,
+  arguments: [argument('[file]', 'file with one operation per line; reads stdin if omitted or -')],
+  // One JSON document per input line.
   flags: [noteFlag],
   schema: ({ z, operationResultShape }) =>
-    z.object({ line: z.number().describe('of the input, from 1'), ...operationResultShape }),
+    z.object({
+      line: z.number().describe('input line number, starting at 1'),
+      ...operationResultShape,
+    }),
   action: runBatch,
 });
 
 const limits = {
-  /** Concurrent operations; a server accepts no more from one client. */
+  /** Maximum concurrent operations, matching the server's per-client limit. */
   openMax: 1024,
 } as const;
 
-/** Runs many operations at a time, and prints their results in the order of the input. */
+/** Runs operations concurrently and prints their results in input order. */
 async function runBatch(run: Run, file: string | undefined): Promise<void> {
   const printer = new ResultPrinter(run);
   await withClient(run, async (client, limited) => {
-    // If the cluster is unavailable, each line reports that itself.
+    // Ignore errors here: if the cluster is unavailable, each operation reports its own failure.
     const all = await inChangeset(client, limited).catch(() => limited);
     const open: Promise<void>[] = [];
-    // A marker can take several requests, which later operations on its key must not overtake.
+    // A marker (a set without a value) can take several requests, so later operations on its key must wait.
     const markers = new Map<string, Promise<OperationResult>>();
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {
@@ -64,8 +66,8 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
         if (losesQuotes(line.text))
           await printNote(
             run,
-            `line ${line.number}: the JSON loses its double quotes`,
-            'put it in single quotes',
+            `line ${line.number}: double quotes will be stripped from the JSON value`,
+            'wrap the value in single quotes',
           );
         const { key } = operation;
         if (markers.has(key)) await markers.get(key);
@@ -90,7 +92,7 @@ function losesQuotes(text: string): boolean {
   return /^\s*set\s.*\s[[{]/.test(text) && hasBareJson(text, splitText(text).commands);
 }
 
-/** Throws USAGE with the number of the line. */
+/** Throws USAGE with the line number if the line is malformed. */
 function operationIn({ number, text }: InputLine): SingleOperation {
   try {
     return text.trimStart().startsWith('{')
@@ -100,7 +102,7 @@ function operationIn({ number, text }: InputLine): SingleOperation {
     throw malformed(
       `line ${number}`,
       error,
-      "see 'mokv batch --help'; the lines before it are done",
+      "see 'mokv batch --help'; the preceding lines were executed",
     );
   }
 }
@@ -118,8 +120,8 @@ function operationOfWords(text: string): SingleOperation {
   if (isOne && (name === 'get' || name === 'delete') && value === undefined) {
     return { type: name, key: checkKey(key) };
   }
-  throw new MokvError('USAGE', `${quoted(text)} is no operation`, {
-    hint: 'set KEY VALUE, get KEY, delete KEY and incr KEY are, and JSON',
+  throw new MokvError('USAGE', `invalid operation ${quoted(text)}`, {
+    hint: 'expected set KEY VALUE, get KEY, delete KEY, incr KEY or a JSON object',
   });
 }
 
@@ -157,7 +159,7 @@ async function callClient(
   }
 }
 
-/** Prints results in the order in which the operations came. */
+/** Prints results in input order. */
 class ResultPrinter {
   /** The exit code of the first operation that failed. */
   firstFailure: number | undefined;
@@ -177,7 +179,7 @@ class ResultPrinter {
     this.#printed = this.#printed.then(async () =>
       this.#printResult(line, operation, await result),
     );
-    // The caller awaits this promise later; without a handler an early rejection would end the process.
+    // The caller awaits this promise later; without a handler, an early rejection would crash the process.
     this.#printed.catch(() => undefined);
     return this.#printed;
   }

@@ -24,11 +24,11 @@ export function isMarker(operation: AnyOperation): operation is Marker {
   return operation.type === 'set' && operation.ifEmpty === true;
 }
 
-/** `isIdUsed`: the cluster remembers this failure as the outcome of the request ID. */
+/** `isIdUsed` means the cluster has recorded this failure for the request ID, so a retry needs a new ID. */
 export function missingValueError(key: string | undefined, isIdUsed = false): MokvError {
   const which = key === undefined ? 'a key' : `the key ${quoted(key)}`;
   return new MokvError('USAGE', `missing value for ${which}: its current value would be erased`, {
-    hint: `give value or value_b64${isIdUsed ? ', and a new request ID' : ''}; an empty value is written ""`,
+    hint: `specify value or value_b64${isIdUsed ? ', and a new request ID' : ''}; use "" for an empty value`,
   });
 }
 
@@ -59,7 +59,7 @@ export async function setMarker(
   );
 }
 
-/** Is atomic on older clusters too. It takes two writes, so it cannot be used with a request ID. */
+/** Emulates `ifEmpty` atomically on older clusters. It takes up to two writes, so it can't use a request ID. */
 async function setWithOlderConditions(
   client: KvClient,
   key: string,
@@ -91,7 +91,9 @@ export function txnWithMarkers(
   });
 }
 
-/** Before cluster version 10, a check that precedes the write has to replace the atomic condition. */
+/**
+ * Sends the write with `ifEmpty`. Before cluster version 10, falls back to a non-atomic check followed by the write.
+ */
 async function writeMarkers<Result>(
   client: KvClient,
   transaction: AnyTransaction,
@@ -100,7 +102,7 @@ async function writeMarkers<Result>(
 ): Promise<Result> {
   const result = await orFailure(send(true), ['CONDITION_FAILED', ...unsupportedCodes]);
   if (!(result instanceof MokvError)) return result;
-  // An increment of the transaction failed.
+  // A `reason` means that an increment in the transaction failed, not a marker.
   if (result.metadata.reason !== undefined) throw result;
   const hasFailed = result.code === 'CONDITION_FAILED';
   // A retry writes nothing, and must get the original result.
@@ -112,7 +114,7 @@ async function writeMarkers<Result>(
   return send(false);
 }
 
-/** The first key whose value a marker would erase in the branch that the transaction takes now. */
+/** Returns the first key whose value a marker would erase if the transaction ran now. */
 async function findErasedKey(
   client: KvClient,
   { compares, success, failure }: AnyTransaction,
@@ -125,7 +127,7 @@ async function findErasedKey(
   return undefined;
 }
 
-/** A user who may only write can still learn whether the key exists. */
+/** For write-only users, falls back to a dry-run delete to check whether the key exists. */
 async function mayHaveValue(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
   const item = await orFailure(client.find(key, call), ['PERMISSION_DENIED']);
   if (!(item instanceof MokvError)) return Boolean(item?.value.length);
