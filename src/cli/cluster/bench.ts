@@ -33,12 +33,15 @@ const limits = {
 const drivers = ['mokv', 'grpc-js'] as const;
 
 const flags = [
-  durationOption('--duration', 'how long to measure', '10s'),
-  flag('--clients <n>', 'callers at a time', numberUpTo(limits.clientsMax)).default(16),
+  durationOption('--duration', 'how long to run the benchmark', '10s'),
+  flag('--clients <n>', 'number of concurrent clients', numberUpTo(limits.clientsMax)).default(16),
   flag('--value-size <bytes>', 'size of each value', numberUpTo(limits.valueBytesMax)).default(128),
-  flag('--read <percent>', 'share of reads', parsePercent).default(0.8, '80%'),
-  flag('--keys <n>', 'how many keys', numberUpTo(limits.keysMax)).default(1000),
-  flag('--prefix <prefix>', 'what its keys start with').default('mokv-bench/'),
+  flag('--read <percent>', 'percentage of operations that are reads', parsePercent).default(
+    0.8,
+    '80%',
+  ),
+  flag('--keys <n>', 'number of keys', numberUpTo(limits.keysMax)).default(1000),
+  flag('--prefix <prefix>', 'prefix for the benchmark keys').default('mokv-bench/'),
   flag('--driver <name>', "mokv's own client, or grpc-js with the mokv:/// resolver")
     .choices(drivers)
     .default('mokv'),
@@ -46,7 +49,7 @@ const flags = [
 ];
 
 export const command = defineCommand({
-  sentence: 'Measure a live cluster under load, on keys of its own that are gone afterwards.',
+  sentence: 'Benchmark a live cluster using temporary keys.',
   examples: [
     'mokv bench',
     'mokv bench --duration 30s --clients 64 --read 50%',
@@ -74,7 +77,7 @@ export const command = defineCommand({
       read_share: z.number().describe('0 to 1'),
       elapsed_ms: z.number(),
       operations: z.array(operations),
-      errors: z.record(z.string(), z.number()).describe('how often, by code'),
+      errors: z.record(z.string(), z.number()).describe('error counts by code'),
     });
   },
   action: bench,
@@ -85,21 +88,21 @@ function parsePercent(text: string): number {
   const [, digits] = /^(\d{1,3})%?$/.exec(text) ?? [];
   const percent = Number(digits ?? Number.NaN);
   if (percent <= 100) return percent / 100;
-  throw new InvalidArgumentError('It must be a share from 0% to 100%.');
+  throw new InvalidArgumentError('Expected a percentage from 0% to 100%.');
 }
 
-/** Puts load on a live cluster. Its keys are deleted afterwards, also after an interruption. */
+/** Benchmarks a live cluster. Deletes the benchmark keys afterwards, even if interrupted. */
 async function bench(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const { production } = await resolveConnection(run.environment, options);
   if (production) {
-    requireAnswer(run, 'load on a production cluster');
+    requireAnswer(run, 'benchmarking a production cluster');
     const seconds = options.duration / 1000;
-    await confirm(run, `Put load on this cluster for ${seconds}s?`);
+    await confirm(run, `Benchmark this cluster for ${seconds}s?`);
   }
   const load = loadOf(options);
   const result = await withClient(run, async (client) => {
-    // If nothing can be written, there is nothing to clean up.
+    // Try one write outside the try block: if it is rejected, there is nothing to clean up.
     await orFailure(client.set(keyOf(load, 0), '', { signal: run.signal }), ['OUTCOME_UNKNOWN']);
     try {
       return await measure(run, client, load);
@@ -111,13 +114,9 @@ async function bench(run: Run<typeof flags>): Promise<void> {
   const { reads, writes, errors } = result;
   if (reads.count + writes.count === 0) {
     const codes = [...errors.keys()];
-    throw new MokvError(
-      codes[0] ?? 'UNAVAILABLE',
-      `not one operation succeeded: ${codes.join(', ')}`,
-      {
-        hint: "'mokv status' tells whether the cluster can be reached, 'mokv acl whoami' your rights",
-      },
-    );
+    throw new MokvError(codes[0] ?? 'UNAVAILABLE', `all operations failed: ${codes.join(', ')}`, {
+      hint: "run 'mokv status' to check connectivity and 'mokv acl whoami' to check your permissions",
+    });
   }
   await printResult(run, {
     text: (options.driver === 'mokv' ? '' : `${options.driver}, `) + benchText(load, result),
@@ -144,13 +143,15 @@ async function openGrpcJs(run: Run, load: Load): Promise<Driver & Disposable> {
   return GrpcJsDriver.open(connection, keyOf(load, 0), limit);
 }
 
-/** Goes on after an interruption, but gives up when there is no leader. */
+/** Deletes the benchmark keys. Ignores interrupts, but times out if the cluster has no leader. */
 async function cleanUp(run: Run, client: KvClient, { prefix }: Load): Promise<void> {
   const call = { deadline: Date.now() + limits.cleanUpMs, patienceMs: run.options.timeout };
   const answer = await orFailure(client.deleteRange({ prefix }, call));
   if (!(answer instanceof MokvError)) return;
   const remedy = `mokv delete --prefix ${shellWord(prefix)}`;
-  await writeLines(run.stderr, [`the keys were not deleted: ${answer.message}; ${remedy}`]);
+  await writeLines(run.stderr, [
+    `failed to delete the benchmark keys: ${answer.message}; run: ${remedy}`,
+  ]);
 }
 
 function loadOf({
@@ -178,7 +179,7 @@ const quantiles = [
   ['p99.9', 0.999],
 ] as const;
 
-/** The throughput and a table of latencies. */
+/** Formats the throughput and latency report. */
 export function benchText(load: Load, result: LoadResult): string {
   const { clients, keys, valueBytes, readShare } = load;
   const rows = rowsOf(result).map(([name, histogram]) => [

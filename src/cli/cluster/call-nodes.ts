@@ -11,7 +11,7 @@ import type { LocalRun, Run } from '../command-context.ts';
 import { orFailure, reworded } from '../errors.ts';
 import { isJson, printJsonList, writeLines } from '../output/output.ts';
 
-/** A node that a command addresses. */
+/** A node targeted by a command. */
 export interface NodeTarget {
   readonly id: string;
   readonly at: HostPort;
@@ -22,18 +22,18 @@ export type NodeOutcome<Answer> =
   | { readonly type: 'answer'; readonly id: string; readonly answer: Answer }
   | { readonly type: 'failure'; readonly id: string; readonly failure: MokvError };
 
-/** Makes a call to the node that `call` names. */
+/** Sends a request to the node at `call.at`. */
 type Ask<Answer> = (client: KvClient, call: CallLimits & Pick<NodeTarget, 'at'>) => Promise<Answer>;
 
-/** What one node did: the words after its name, and its fields in JSON. */
+/** One node's result: the text printed after its name, and its fields for JSON output. */
 export interface NodeReport {
   readonly text: string;
   readonly record: object;
 }
 
-export const allFlag = flag('--all', 'every node of the cluster');
+export const allFlag = flag('--all', 'apply to all nodes in the cluster');
 
-/** Asks the node with this name, or else the one that answers. */
+/** Calls the node with the given ID, or any available node if `id` is undefined. */
 export function askNode<Answer>(
   run: Run,
   id: string | undefined,
@@ -51,7 +51,10 @@ export function askEveryNode<Answer>(run: Run, ask: Ask<Answer>): Promise<NodeOu
   );
 }
 
-/** Acts on the node with this name, on all under --all, or else on the only endpoint, and prints what each one did. */
+/**
+ * Runs `act` on the given node, on all nodes with --all, or else on the single configured endpoint. Prints each node's
+ * result.
+ */
 export async function actOnNodes(
   run: Run<Partial<OptionsOf<typeof allFlag>>>,
   id: string | undefined,
@@ -59,8 +62,8 @@ export async function actOnNodes(
 ): Promise<void> {
   if (run.options.all) {
     if (id === undefined) return printOutcomes(run, await askEveryNode(run, act));
-    throw new MokvError('USAGE', `${id} is named, and --all is given`, {
-      hint: 'give one of them',
+    throw new MokvError('USAGE', `cannot specify both a node (${id}) and --all`, {
+      hint: 'specify either a node or --all',
     });
   }
   const outcome = await withClient(run, async (client, call) => {
@@ -71,7 +74,7 @@ export async function actOnNodes(
   await printOutcomes(run, [outcome]);
 }
 
-/** Returns all nodes of the Raft configuration. */
+/** Returns all nodes in the Raft configuration. */
 export async function everyNode(cluster: ClusterClient, call: CallLimits): Promise<NodeTarget[]> {
   const { servers } = await cluster.status(call);
   return servers.map(({ id, addr }) => ({ id: id ?? '', at: parseEndpoint(addr ?? '') }));
@@ -87,7 +90,7 @@ export async function nodeNamed(
   return { id, at: parseEndpoint(memberNamed(id, servers).addr ?? '') };
 }
 
-/** Throws NOT_FOUND, with the names that exist, if none has this one. */
+/** Finds a member by ID, or throws NOT_FOUND with the list of valid IDs. */
 export function memberNamed<Member extends { readonly id?: string | null }>(
   id: string,
   members: readonly Member[],
@@ -101,7 +104,7 @@ async function onlyNode(cluster: ClusterClient, call: CallLimits): Promise<NodeT
   return { at: cluster.only, id: (await cluster.statusOfOnly(call)).nodeId };
 }
 
-/** Asks all nodes at the same time and waits for all answers. */
+/** Calls all targets concurrently and waits for every result. */
 export function callEach<Target extends NodeTarget, Answer>(
   targets: readonly Target[],
   call: (target: Target) => Promise<Answer>,
@@ -144,11 +147,11 @@ function outcomeRecord(outcome: NodeOutcome<NodeReport>): object {
   return { id: outcome.id, error: { code, message } };
 }
 
-/** Throws the first failure, if there is one, with the name of its node. */
+/** Throws the first failure, if any, prefixed with the node ID. */
 export function throwFailure(outcomes: readonly NodeOutcome<unknown>[]): void {
   const [first, ...others] = failuresOf(outcomes);
   if (first === undefined) return;
   const names = others.map(({ id }) => id).join(', ');
-  const rest = names && `; and ${names} failed, too`;
+  const rest = names && `; also failed on ${names}`;
   throw reworded(first.failure, { message: `${first.id}: ${first.failure.message}${rest}` });
 }

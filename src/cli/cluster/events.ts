@@ -26,16 +26,16 @@ const transientCodes = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED'
 const flags = [
   flag(
     '--since <duration>',
-    'how far back, or a time such as 14:30 (by default all events)',
+    'only events newer than a duration, or a time such as 14:30 (default: all)',
     parseSince,
   ),
   flag('-n, --last <n>', 'only the last n past events', parseWholeNumber),
-  flag('-f, --follow', 'go on until interrupted'),
-  flag('--node <node>', 'only the events of this node'),
+  flag('-f, --follow', 'stream new events until interrupted'),
+  flag('--node <node>', 'only events from this node'),
 ];
 
 export const command = defineCommand({
-  sentence: 'Tell what happened in the cluster and why, merged from all nodes by time.',
+  sentence: 'Show cluster events from all nodes in chronological order.',
   examples: [
     'mokv events --since 1h',
     'mokv events -f',
@@ -47,13 +47,15 @@ export const command = defineCommand({
   schema: ({ z, unixMs }) =>
     z.object({
       time_ms: unixMs,
-      node: z.string().describe('who tells it'),
+      node: z.string().describe('the node that reported the event'),
       cursor: z
         .number()
-        .describe('of this node, from 1 since its start, administration of earlier starts first'),
+        .describe(
+          'per-node sequence number; restarts at 1 with the node, beginning with admin events from earlier runs',
+        ),
       type: z.string().describe('"leader", "election", "member-failed" and so on'),
       text: z.string(),
-      cause: z.string().nullable().describe('null: the node does not know'),
+      cause: z.string().nullable().describe('null if unknown'),
       fields: z.record(z.string(), z.string()),
     }),
   action: printEvents,
@@ -61,7 +63,7 @@ export const command = defineCommand({
 
 type ClusterEvent = mokv.v1.ClusterEvent;
 
-/** Prints the past events of all nodes in order of time, and with --follow also the new ones. */
+/** Prints past events from all nodes in chronological order, then streams new ones if --follow is set. */
 async function printEvents(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   await withClient(run, async ({ cluster }, call) => {
@@ -72,7 +74,7 @@ async function printEvents(run: Run<typeof flags>): Promise<void> {
     const answers = answersOf(outcomes);
     if (answers.length === 0) throwFailure(outcomes);
     for (const { id, failure } of failuresOf(outcomes)) {
-      await note(run, `${id} does not tell what it knows: ${failure.message}`);
+      await note(run, `cannot get events from ${id}: ${failure.message}`);
     }
     const past = answers.flatMap(({ answer }) => answer).toSorted(byTime);
     for (const event of selectEvents(past, options)) await printEvent(run, event);
@@ -96,14 +98,14 @@ function selectEvents(
   return last === undefined ? recent : recent.slice(-last);
 }
 
-/** Events of one node stay in their order when they have the same millisecond. */
+/** Orders by time, preserving each node's own order within the same millisecond. */
 function byTime(a: ClusterEvent, b: ClusterEvent): number {
   if (a.timeMs !== b.timeMs) return a.timeMs - b.timeMs;
   if (a.nodeId !== b.nodeId) return a.nodeId < b.nodeId ? -1 : 1;
   return a.cursor - b.cursor;
 }
 
-/** Prints the events after `printed` until the signal comes. A node whose stream breaks off is asked again each second. */
+/** Streams the events after `printed` until interrupted. Reconnects every second if the stream fails. */
 async function followNode(
   run: Run,
   cluster: ClusterClient,
@@ -114,7 +116,7 @@ async function followNode(
   let last = printed;
   let isLost = false;
   const follow = async (): Promise<undefined> => {
-    // After a restart, the cursors of a node begin again; then the time tells which events are new.
+    // Cursors reset when a node restarts, so after a disconnect fetch all events and deduplicate by time.
     const after = isLost ? 0 : (last?.cursor ?? 0);
     for await (const event of cluster.events({ after, follow: true }, { at, signal })) {
       isLost = false;
@@ -124,8 +126,9 @@ async function followNode(
     }
   };
   for (;;) {
-    const reason = (await orFailure(follow(), transientCodes))?.message ?? 'it ended the stream';
-    if (!isLost) await note(run, `${id} is lost: ${reason}; trying again`);
+    const reason =
+      (await orFailure(follow(), transientCodes))?.message ?? 'the node closed the stream';
+    if (!isLost) await note(run, `lost connection to ${id}: ${reason}; retrying`);
     isLost = true;
     await delay(limits.retryMs, undefined, { signal });
   }
@@ -135,7 +138,7 @@ function isNewer(event: ClusterEvent, last: ClusterEvent): boolean {
   return event.timeMs > last.timeMs || (event.timeMs === last.timeMs && event.cursor > last.cursor);
 }
 
-/** A terminal gets a sentence. A pipe gets the node's own text, which is stable across versions. */
+/** Prints a readable sentence on a terminal. When piped, prints the raw event text, which is stable across versions. */
 function printEvent(run: Run, event: ClusterEvent): Promise<void> {
   const { timeMs, nodeId, cursor, type, text, cause, fields } = event;
   const line = run.stdout.isTTY ? formatEvent(event) : `${text}${cause && `: ${cause}`}`;

@@ -14,34 +14,37 @@ import { printNote, printResult } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 
 const flags = [
-  flag('--etcd-cacert <file>', 'CA of the servers of etcd'),
-  flag('--etcd-cert <file>', 'your certificate for etcd'),
-  flag('--etcd-key <file>', 'its key'),
+  flag('--etcd-cacert <file>', 'CA certificate for the etcd servers'),
+  flag('--etcd-cert <file>', 'client certificate for etcd'),
+  flag('--etcd-key <file>', 'client private key for etcd'),
   flag('--etcd-user <user>', 'NAME:PASSWORD, or NAME with ETCDCTL_PASSWORD'),
-  flag('--allow-writes', 'go on if etcd changes, and leave those writes behind'),
-  flag('--dry-run', 'read and check everything, and change nothing'),
+  flag(
+    '--allow-writes',
+    'continue if etcd is written to during the copy; those writes are not copied',
+  ),
+  flag('--dry-run', 'read and validate the data without changing anything'),
   ...confirmFlags,
 ];
 
 export const command = defineCommand({
-  sentence: 'Replace all keys by the keys and leases of a running etcd.',
+  sentence: 'Replace all keys with the keys and leases from a running etcd cluster.',
   examples: [
     'mokv from-etcd 127.0.0.1:2379',
     'mokv from-etcd etcd1:2379 --etcd-cacert ca.crt --etcd-user root:secret',
     'mokv from-etcd etcd1:2379,etcd2:2379 --dry-run --allow-writes',
   ],
-  notes: `Stop the programs that write to etcd first. The command only reads there, and
-asks before it replaces keys here. The variables ETCDCTL_ENDPOINTS, _CACERT,
-_CERT, _KEY, _USER and _PASSWORD count as they do for etcdctl.`,
+  notes: `Stop all writers to etcd first. This command only reads from etcd, and prompts
+before replacing existing keys. Like etcdctl, it honors ETCDCTL_ENDPOINTS,
+_CACERT, _CERT, _KEY, _USER and _PASSWORD.`,
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
-  arguments: [argument('[etcd]', 'its endpoints, with commas between them')],
+  arguments: [argument('[etcd]', 'comma-separated etcd endpoints')],
   flags,
   connection: 'transfer',
   schema: ({ z, revisionSchema }) =>
     z.object({
       rev: revisionSchema,
-      etcd_rev: z.number().describe('at which etcd was read'),
-      keys: z.number().describe('that the store has now, or would have'),
+      etcd_rev: z.number().describe('the etcd revision that was copied'),
+      keys: z.number().describe('number of keys after the copy (projected with --dry-run)'),
       leases: z.number(),
       keys_before: z.number(),
       dry_run: z.boolean(),
@@ -49,7 +52,7 @@ _CERT, _KEY, _USER and _PASSWORD count as they do for etcdctl.`,
   action: moveFromEtcd,
 });
 
-/** The cluster that gets the keys. */
+/** The destination cluster. */
 interface Target {
   readonly cluster: ClusterClient;
   readonly call: CallOptions;
@@ -58,7 +61,7 @@ interface Target {
 async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefined): Promise<void> {
   const { allowWrites, dryRun = false, yes } = run.options;
   const access = accessOf(run, endpoints);
-  // Help and completion load this file, and should not load grpc-js.
+  // Import lazily so that help and completion, which load this file, don't load grpc-js.
   const { EtcdClient } = await import('../../client/etcd/etcd-client.ts');
   using connection = await EtcdClient.open(access);
   await withTransferClient(run, async ({ cluster }, call) => {
@@ -66,8 +69,11 @@ async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefine
     const { keys: present } = await cluster.leaderStatus(call);
     await checkTarget(target);
     if (present > 0 && !dryRun) {
-      requireAnswer(run, `replacing the ${count(present, 'key')} of this cluster`);
-      await confirm(run, `Replace the ${count(present, 'key')} of this cluster by those of etcd?`);
+      requireAnswer(run, `replacing the ${count(present, 'key')} in this cluster`);
+      await confirm(
+        run,
+        `Replace the ${count(present, 'key')} in this cluster with the keys from etcd?`,
+      );
     }
     const mustStayEmpty = present === 0 && !yes && !dryRun;
     const etcd = await EtcdReader.begin(connection, allowWrites ? 'allowed' : 'refused');
@@ -96,7 +102,7 @@ async function moveFromEtcd(run: Run<typeof flags>, endpoints: string | undefine
     });
   });
   if (access.user)
-    await printNote(run, "the users of etcd are not copied: 'mokv user add' makes them here");
+    await printNote(run, "etcd users are not copied; create them with 'mokv user add'");
 }
 
 function accessOf(run: Run<typeof flags>, given: string | undefined): EtcdAccess {
@@ -104,13 +110,13 @@ function accessOf(run: Run<typeof flags>, given: string | undefined): EtcdAccess
   const { etcdCacert, etcdCert: cert, etcdKey: key, etcdUser } = { ...environment, ...options };
   const endpoints = given ?? environment.etcdEndpoints;
   if (endpoints === undefined) {
-    throw new MokvError('USAGE', 'the endpoints of etcd are missing', {
-      hint: "as in 'mokv from-etcd 127.0.0.1:2379'; -e names those of mokv",
+    throw new MokvError('USAGE', 'no etcd endpoints specified', {
+      hint: "for example: 'mokv from-etcd 127.0.0.1:2379'; -e sets the mokv endpoints",
     });
   }
   if (!cert !== !key) {
-    throw new MokvError('USAGE', '--etcd-cert and --etcd-key belong together', {
-      hint: 'give both',
+    throw new MokvError('USAGE', '--etcd-cert and --etcd-key must be used together', {
+      hint: 'pass both flags',
     });
   }
   return {
@@ -123,26 +129,29 @@ function accessOf(run: Run<typeof flags>, given: string | undefined): EtcdAccess
   };
 }
 
-/** As in etcdctl, a name may have a colon if the password is given apart. */
+/** As in etcdctl, the user name may contain a colon if the password is supplied separately. */
 function userOf(user: string, password: string | undefined): EtcdAccess['user'] {
   if (password !== undefined) return { name: user, password };
   const colon = user.indexOf(':');
   if (colon !== -1) return { name: user.slice(0, colon), password: user.slice(colon + 1) };
-  throw new MokvError('USAGE', `the password of ${quoted(user)} is missing`, {
-    hint: 'set ETCDCTL_PASSWORD, or give --etcd-user NAME:PASSWORD',
+  throw new MokvError('USAGE', `missing password for ${quoted(user)}`, {
+    hint: 'set ETCDCTL_PASSWORD, or pass --etcd-user NAME:PASSWORD',
   });
 }
 
-/** Makes sure that the user may restore, and that the cluster can keep all that etcd has. */
+/** Uses a dry run to check that the user is allowed to restore and that the cluster can preserve all of etcd's data. */
 async function checkTarget({ cluster, call }: Target): Promise<void> {
   const trial = await cluster.restoreSnapshot({ read: emptyBackup }, { ...call, dryRun: true });
   if (trial.keepsVersions) return;
-  throw new MokvError('CONDITION_FAILED', "not every member of the cluster can take etcd's data", {
-    hint: "nothing was changed; all members must be up and run this version of mokv: 'mokv member list'",
+  throw new MokvError('CONDITION_FAILED', 'not all cluster members support importing etcd data', {
+    hint: "nothing was changed; all members must be up and running this version of mokv (see 'mokv member list')",
   });
 }
 
-/** The client would take a failure of `source` for one of its server, and try the next. So the call is cancelled. */
+/**
+ * Restores from `source`, canceling the call if `source` fails. Otherwise the client would treat the error as a server
+ * failure and retry on the next server.
+ */
 async function restore(
   run: Run<typeof flags>,
   { cluster, call }: Target,
@@ -167,7 +176,11 @@ async function restore(
 }
 
 function writtenMeanwhile(): MokvError {
-  return new MokvError('CONDITION_FAILED', 'somebody has written to this cluster during the copy', {
-    hint: 'nothing was changed; start its clients after the copy, or give -y to replace their keys',
-  });
+  return new MokvError(
+    'CONDITION_FAILED',
+    'the destination cluster was written to during the copy',
+    {
+      hint: 'nothing was changed; start clients after the copy, or pass -y to overwrite their keys',
+    },
+  );
 }

@@ -17,24 +17,24 @@ import {
 
 const limits = {
   /**
-   * Nodes hash their current contents. While somebody writes, these differ, and the nodes are asked
-   * again up to so many times.
+   * Maximum attempts to get comparable content hashes. Each node hashes its current contents, so concurrent writes can
+   * leave the hashes at different indexes.
    */
   contentsAttempts: 3,
 } as const;
 
 const flags = [
-  flag('--all', 'ask every node at one index; exit code 8 when they differ'),
+  flag('--all', 'compare all nodes at the same index; exit 8 if they differ'),
   flag(
     '--at-index <index>',
-    'after this entry of the log (by default what is committed now)',
+    'hash at this log index (default: the current commit index)',
     parseWholeNumber,
   ),
-  flag('--contents', 'also hash the keys and values, which takes a while'),
+  flag('--contents', 'also hash the keys and values (slow)'),
 ];
 
 export const command = defineCommand({
-  sentence: 'Show the hash of everything applied; with --all compare all nodes at one index.',
+  sentence: 'Show the hash of the applied log, or compare all nodes with --all.',
   examples: [
     'mokv hash',
     'mokv hash --all',
@@ -48,14 +48,17 @@ export const command = defineCommand({
   schema: ({ z, revisionSchema, listSchemas }) => {
     const node = z.object({
       id: z.string(),
-      index: z.number().describe('of the log'),
+      index: z.number().describe('log index'),
       rev: revisionSchema,
-      applied_hash: z.string().describe('of everything applied up to the index'),
-      contents_hash: z.string().nullable().describe('SHA-256 of keys and values under --contents'),
-      contents_index: z.number().nullable().describe('at which the contents were hashed'),
+      applied_hash: z.string().describe('hash of all entries applied up to the index'),
+      contents_hash: z
+        .string()
+        .nullable()
+        .describe('SHA-256 of the keys and values, with --contents'),
+      contents_index: z.number().nullable().describe('log index at which the contents were hashed'),
     });
     return listSchemas('nodes', node, {
-      equal: z.boolean().describe('all that answered are the same'),
+      equal: z.boolean().describe('whether all responding nodes have the same hash'),
     });
   },
   action: printHashes,
@@ -63,7 +66,7 @@ export const command = defineCommand({
 
 type Hash = mokv.v1.HashResponse;
 
-/** Throws UNHEALTHY when the hashes differ or a node does not answer. */
+/** Throws UNHEALTHY if the hashes differ or a node doesn't respond. */
 async function printHashes(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const outcomes = await withClient(run, ({ cluster }, call) =>
@@ -127,9 +130,9 @@ function areComparable(hashes: readonly Hash[]): boolean {
 }
 
 const divergedHint =
-  "'mokv doctor' names who has to begin anew; save first what each one has: mokv -e HOST:PORT snapshot save FILE";
+  "run 'mokv doctor' to see which nodes to rebuild; back up each node first: mokv -e HOST:PORT snapshot save FILE";
 
-/** Undefined when all hashes are equal. */
+/** Returns an error that describes the mismatch, or undefined if all hashes are equal. */
 function verdictOf(hashes: readonly Hash[]): MokvError | undefined {
   const at = hashes[0]?.index ?? 0;
   if (new Set(hashes.map(({ appliedHash }) => appliedHash)).size > 1) {
@@ -138,8 +141,8 @@ function verdictOf(hashes: readonly Hash[]): MokvError | undefined {
     });
   }
   if (!areComparable(hashes)) {
-    return new MokvError('UNHEALTHY', 'the contents cannot be compared while somebody writes', {
-      hint: 'try again when it is quiet; without --contents one index is compared',
+    return new MokvError('UNHEALTHY', 'cannot compare contents while writes are in progress', {
+      hint: 'retry when the cluster is idle, or omit --contents to compare at a fixed index',
     });
   }
   if (new Set(hashes.map(({ contentsHash }) => contentsHash)).size <= 1) return undefined;

@@ -5,27 +5,27 @@ import { defineCommand, type GroupDeclaration, type Run } from '../command-conte
 import { printResult } from '../output/output.ts';
 
 export const command: GroupDeclaration = {
-  sentence: 'Show and change who leads.',
+  sentence: 'Show or change the cluster leader.',
   examples: ['mokv leader show', 'mokv leader transfer n2', 'mokv leader step-down'],
   subcommands: {
     show: defineCommand({
-      sentence: 'Print name and address of the leader, after asking it whether it still leads.',
+      sentence: "Print the leader's name and address, as confirmed by the leader.",
       examples: ['mokv leader show', 'mokv leader show | cut -f1'],
       exitCodes: [0, 2, 5, 6],
       schema: ({ z, addressedSchema }) => addressedSchema.extend({ term: z.number() }),
       action: showLeader,
     }),
     transfer: defineCommand({
-      sentence: 'Hand leadership over, by default to the voter that holds most of the log.',
+      sentence: 'Transfer leadership, by default to the most up-to-date voter.',
       examples: ['mokv leader transfer', 'mokv leader transfer n2'],
       exitCodes: [0, 2, 3, 5, 6, 7],
-      arguments: [argument('[name]', 'the voter that is to lead')],
+      arguments: [argument('[name]', 'the voter to make leader')],
       timeout: '10s',
       schema: ({ z }) => z.object({ id: z.string() }),
       action: transferLeadership,
     }),
     'step-down': defineCommand({
-      sentence: 'Make the leader a follower; the voters elect one, perhaps the same again.',
+      sentence: 'Make the leader step down; it may be reelected.',
       examples: ['mokv leader step-down', 'mokv leader step-down && mokv wait --leader'],
       exitCodes: [0, 2, 5, 6, 7],
       schema: ({ z }) => z.object({ stepped_down: z.boolean() }),

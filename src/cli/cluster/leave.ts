@@ -5,7 +5,7 @@ import { printResult } from '../output/output.ts';
 import { removalText } from './member/preview-change.ts';
 
 export const command = defineCommand({
-  sentence: 'Have a node leave the cluster and the gossip pool for good, and stop.',
+  sentence: 'Permanently remove a node from the cluster and gossip pool, and stop it.',
   examples: ['mokv -e 10.0.0.3:8400 leave', 'mokv -e 10.0.0.3:8400 leave -y'],
   exitCodes: [0, 2, 4, 5, 6, 7, 9],
   flags: confirmFlags,
@@ -14,15 +14,15 @@ export const command = defineCommand({
   action: leave,
 });
 
-/** Asks the leader first: it refuses when the cluster would stop without the node. */
+/** Removes the member through the leader first, which rejects the request if the cluster would lose quorum. */
 async function leave(run: Run<ConfirmOptions>): Promise<void> {
   requireAnswer(run, 'leaving the cluster');
   const status = await withClient(run, ({ cluster }, call) => cluster.statusOfOnly(call));
   const id = status.nodeId;
   const server = status.servers.find((one) => one.id === id);
-  const consequence = server === undefined ? `${id} is no member` : removalText(status, server);
-  await confirm(run, `${consequence}. Have ${id} leave and stop?`);
-  // This has a deadline of its own, because the user may have thought about the question for long.
+  const consequence = server === undefined ? `${id} is not a member` : removalText(status, server);
+  await confirm(run, `${consequence}. Remove and stop ${id}?`);
+  // Start a new deadline, because the user may have spent a long time at the prompt.
   await withClient(run, async ({ cluster, gossip }, call) => {
     if (server !== undefined) await cluster.removeMember(id, call);
     await gossip.leave(call);

@@ -11,31 +11,30 @@ import type { SchemaParts } from '../output/schema-parts.ts';
 import { actOnNodes, allFlag, askNode } from './call-nodes.ts';
 
 const tailFlags = [
-  flag('-n, --last <n>', 'how many entries, at most 1000', parseWholeNumber).default(20),
+  flag('-n, --last <n>', 'number of entries, up to 1000', parseWholeNumber).default(20),
 ];
 
 export const command: GroupDeclaration = {
-  sentence: 'Look at the consensus underneath.',
+  sentence: 'Inspect the Raft consensus state.',
   examples: ['mokv raft info', 'mokv raft info n2', 'mokv raft log tail', 'mokv raft config'],
   subcommands: {
     info: defineCommand({
-      sentence:
-        'Show term, log and snapshot of a node, and on the leader how far each other one is.',
+      sentence: "Show a node's term, log and snapshot and, on the leader, follower progress.",
       examples: ['mokv raft info', 'mokv raft info n2', 'mokv raft info -o json'],
       exitCodes: [0, 2, 3, 5, 6],
-      arguments: [argument('[name]', 'the node to ask (by default the leader)')],
+      arguments: [argument('[name]', 'node to query (default: the leader)')],
       schema: infoSchema,
       action: printRaftInfo,
     }),
     log: {
-      sentence: 'Look into the Raft log.',
+      sentence: 'Inspect the Raft log.',
       examples: ['mokv raft log tail', 'mokv raft log tail n2 -n 100'],
       subcommands: {
         tail: defineCommand({
-          sentence: 'List the last entries of the log of a node: what they are, not what they say.',
+          sentence: "List a node's most recent log entries, without their contents.",
           examples: ['mokv raft log tail', 'mokv raft log tail n2 -n 100', 'mokv raft log tail -j'],
           exitCodes: [0, 2, 3, 5, 6],
-          arguments: [argument('[name]', 'the node to ask (by default the one that answers)')],
+          arguments: [argument('[name]', 'node to query (default: the node that responds)')],
           flags: tailFlags,
           formats: listFormats,
           schema: tailSchema,
@@ -44,17 +43,17 @@ export const command: GroupDeclaration = {
       },
     },
     compact: defineCommand({
-      sentence: 'Have a node write a snapshot and drop the entries that it covers.',
+      sentence: 'Take a snapshot on a node and discard the log entries it covers.',
       examples: ['mokv raft compact n2', 'mokv raft compact --all'],
       exitCodes: [0, 2, 3, 5, 6, 7],
-      arguments: [argument('[name]', 'name of the node (by default the only endpoint)')],
+      arguments: [argument('[name]', 'node name (default: the single configured endpoint)')],
       flags: [allFlag],
       timeout: '60s',
       schema: ({ z, nodesSchemas }) => nodesSchemas({ snapshot_index: z.number().optional() }),
       action: compactLogs,
     }),
     config: defineCommand({
-      sentence: 'List who belongs to the cluster and who votes, as the leader has it.',
+      sentence: "List the voters and non-voters in the leader's Raft configuration.",
       examples: ['mokv raft config', 'mokv raft config -o table', 'mokv raft config -j'],
       exitCodes: [0, 2, 5, 6],
       formats: listFormats,
@@ -100,7 +99,7 @@ function compactLogs(run: Run<typeof allFlag>, id?: string): Promise<void> {
   });
 }
 
-/** Lists the servers of the configuration that the leader has. */
+/** Lists the servers in the leader's Raft configuration. */
 async function printConfiguration(run: Run): Promise<void> {
   const status = await withClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
   const { servers, configurationIndex, leaderId } = status;
@@ -125,7 +124,7 @@ function entryRecord(entry: mokv.v1.IRaftLogEntry): object {
   return { index, term, type, bytes, commands, committed };
 }
 
-/** The Raft state of one node. Only a leader knows the progress of the others. */
+/** Formats a node's Raft state. Peer progress is only available on the leader. */
 export function raftScreen(status: mokv.v1.StatusResponse): string {
   const { nodeId, role, term, leaderId, leaderAddr, snapshotIndex } = status;
   const lines = fieldLines({
@@ -182,7 +181,10 @@ function infoSchema({ z, addressedSchema }: SchemaParts) {
     match_index: z.number(),
     next_index: z.number(),
     in_flight: z.number(),
-    contact_ms: z.number().nullable().describe('null: it never answered this leader'),
+    contact_ms: z
+      .number()
+      .nullable()
+      .describe('null if the peer has never responded to this leader'),
   });
   return z.object({
     node: z.object({ id: z.string(), role: z.string() }),
@@ -192,9 +194,9 @@ function infoSchema({ z, addressedSchema }: SchemaParts) {
     applied_index: z.number(),
     last_index: z.number(),
     log_bytes: z.number(),
-    snapshot_index: z.number().describe('0: no snapshot'),
+    snapshot_index: z.number().describe('0 if there is no snapshot'),
     configuration_index: z.number(),
-    peers: z.array(peer).describe('empty unless the node leads'),
+    peers: z.array(peer).describe('empty unless the node is the leader'),
   });
 }
 
@@ -208,7 +210,7 @@ function tailSchema({ z, listSchemas }: SchemaParts) {
     committed: z.boolean(),
   });
   return listSchemas('entries', entry, {
-    first_index: z.number().describe('that the log still holds'),
+    first_index: z.number().describe('index of the oldest entry still in the log'),
   });
 }
 

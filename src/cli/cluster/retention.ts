@@ -17,21 +17,25 @@ import {
 } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
-const prefixArgument = argument('<prefix>', "the keys that start with this; '' for all");
+const prefixArgument = argument('<prefix>', "key prefix; '' for all keys");
 
 const setFlags = [
   flag(
     '--versions <n>',
-    'how many values, with the present one',
+    'number of versions to retain, including the current one',
     numberUpTo(limits.versionsMax),
   ).makeOptionMandatory(),
-  flag('--deleted-for <duration>', 'how long a deleted key keeps them; at first 30d', parseTtl),
+  flag(
+    '--deleted-for <duration>',
+    "how long to retain a deleted key's versions (30d for a new rule)",
+    parseTtl,
+  ),
 ];
 
-const purgeFlags = [flag('--prefix <prefix>', 'all keys that start with this'), ...confirmFlags];
+const purgeFlags = [flag('--prefix <prefix>', 'purge all keys with this prefix'), ...confirmFlags];
 
 export const command: GroupDeclaration = {
-  sentence: 'Let the keys of a prefix keep their last versions, whatever else is written.',
+  sentence: 'Manage per-prefix rules for retaining previous versions of keys.',
   examples: [
     'mokv retention set config/ --versions 50',
     'mokv retention list',
@@ -39,21 +43,22 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     set: defineCommand({
-      sentence: 'Add or change the rule of a prefix.',
+      sentence: 'Create or update the retention rule for a prefix.',
       examples: [
         'mokv retention set config/ --versions 50',
         'mokv retention set flags/ --versions 5 --deleted-for 7d',
       ],
       exitCodes: [0, 2, 5, 6, 7],
-      notes: `A key follows the rule with the longest prefix, from its next change on. Kept
-versions count in the size of the store. Keys with a lease keep none.`,
+      notes: `The rule with the longest matching prefix applies, starting with a key's next
+change. Retained versions count toward the store size. Keys attached to a lease
+retain no versions.`,
       arguments: [prefixArgument],
       flags: setFlags,
       schema: ({ z }) => z.object({ prefix: z.string(), versions: z.number() }),
       action: set,
     }),
     list: defineCommand({
-      sentence: 'List the rules, with the size of what they keep.',
+      sentence: 'List the retention rules and the space they use.',
       examples: ['mokv retention list', 'mokv retention list -j'],
       exitCodes: [0, 2, 5, 6],
       alias: 'ls',
@@ -62,7 +67,7 @@ versions count in the size of the store. Keys with a lease keep none.`,
       action: list,
     }),
     remove: defineCommand({
-      sentence: 'Remove a rule, and the versions that no other rule keeps.',
+      sentence: 'Remove a rule and any versions that no other rule retains.',
       examples: ['mokv retention remove config/'],
       exitCodes: [0, 1, 2, 3, 5, 6, 7],
       alias: 'rm',
@@ -72,20 +77,24 @@ versions count in the size of the store. Keys with a lease keep none.`,
       action: remove,
     }),
     purge: defineCommand({
-      sentence: 'Forget all earlier values of a key, such as a secret written by mistake.',
+      sentence: 'Erase all previous values of a key, such as a secret written by mistake.',
       examples: [
         'mokv retention purge config/db/password',
         'mokv retention purge --prefix config/ -y',
       ],
       exitCodes: [0, 1, 2, 5, 6, 7],
-      notes: `The present value stays, so replace or delete it first. If the recent history has
-an earlier value, it is cut there for all keys. Their kept versions stay.`,
-      arguments: [argument('[key]', 'key whose past to forget')],
+      notes: `The current value is kept, so overwrite or delete it first. If the recent
+history contains a previous value, history is compacted up to that revision for
+all keys. Retained versions of other keys are not affected.`,
+      arguments: [argument('[key]', 'key to purge')],
       flags: purgeFlags,
       schema: ({ z }) =>
         z.object({
           freed_bytes: z.number(),
-          compacted_rev: z.number().optional().describe('the history up to here is forgotten'),
+          compacted_rev: z
+            .number()
+            .optional()
+            .describe('revision up to which history was compacted'),
         }),
       action: purge,
     }),
@@ -97,21 +106,23 @@ function ruleSchema({ z, unixMs }: SchemaParts) {
     prefix: z.string(),
     versions: z.number(),
     deleted_for_ms: z.number(),
-    since_rev: z.number().describe('from here on the prefix can be read and reverted as a whole'),
+    since_rev: z
+      .number()
+      .describe('oldest revision at which the whole prefix can be read or reverted'),
     since_ms: unixMs,
-    bytes: z.number().describe('what its kept versions add to the store'),
+    bytes: z.number().describe("space used by the rule's retained versions"),
   });
 }
 
 async function set(run: Run<typeof setFlags>, prefix: string): Promise<void> {
   const { versions, deletedFor: deletedMs } = run.options;
-  // A rule for "config/*" would keep nothing, and nobody would notice before it is needed.
+  // A rule for "config/*" would silently retain nothing, which the user would only discover when it is too late.
   if (prefix.endsWith('*')) {
     throw new MokvError(
       'USAGE',
-      `${quoted(prefix)} looks like a pattern, and a rule has a prefix`,
+      `${quoted(prefix)} looks like a pattern, but retention rules match a literal prefix`,
       {
-        hint: 'leave out the *',
+        hint: 'omit the *',
       },
     );
   }
@@ -158,13 +169,13 @@ async function remove(run: Run<ConfirmOptions>, prefix: string): Promise<void> {
   requireAnswer(run, 'removing a rule');
   const rule = (await rulesOf(run)).find((one) => one.prefix === prefix);
   if (rule === undefined) {
-    throw new MokvError('NOT_FOUND', `there is no rule for ${quoted(prefix)}`, {
-      hint: "'mokv retention list' shows the rules",
+    throw new MokvError('NOT_FOUND', `no retention rule found for ${quoted(prefix)}`, {
+      hint: "run 'mokv retention list' to see the rules",
     });
   }
   await confirm(
     run,
-    `Remove the rule for ${quoted(prefix)}, and up to ${formatBytes(rule.bytes)} of kept versions?`,
+    `Remove the rule for ${quoted(prefix)} and up to ${formatBytes(rule.bytes)} of retained versions?`,
   );
   const { freedBytes } = await withClient(run, (client, call) =>
     client.retention.remove(prefix, call),
@@ -178,7 +189,7 @@ async function remove(run: Run<ConfirmOptions>, prefix: string): Promise<void> {
 async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Promise<void> {
   const { prefix } = run.options;
   if ((key === undefined) === (prefix === undefined)) {
-    throw new MokvError('USAGE', 'give either a key or --prefix');
+    throw new MokvError('USAGE', 'specify either a key or --prefix');
   }
   const [range, subject] =
     key === undefined
@@ -187,7 +198,7 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
   requireAnswer(run, 'purging');
   await confirm(
     run,
-    `Forget every earlier value of ${subject}, and the history of all keys up to the last of them?`,
+    `Erase all previous values of ${subject}, and compact the history of all keys up to the last erased value?`,
   );
   const { freedBytes, compactedRevision } = await withClient(run, (client, call) =>
     client.retention.purge(range, call),
@@ -209,8 +220,9 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
     );
   await printNote(
     run,
-    'present values stay; copies of earlier ones remain in the log and snapshot files of the nodes, in answers remembered for request ids, in backups, and with whoever read them',
-    'if it was a secret, change it',
+    'current values are kept; copies of previous values remain in node log and snapshot files, ' +
+      'in responses cached for request IDs, in backups, and with any client that read them',
+    'if the value was a secret, rotate it',
   );
 }
 

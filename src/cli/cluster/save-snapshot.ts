@@ -10,7 +10,7 @@ import { printResult, write } from '../output/output.ts';
 import { createProgress, type Progress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
-export const replaceFileFlag = flag('--force', 'replace a file that is there');
+export const replaceFileFlag = flag('--force', 'overwrite an existing file');
 
 /** Opens a snapshot, passes its parts to `take`, and returns the result of `take`. */
 type SnapshotSource = <Result>(take: (parts: SnapshotParts) => Promise<Result>) => Promise<Result>;
@@ -22,8 +22,8 @@ export async function saveParts(
 ): Promise<void> {
   if (file === '-') return saveToStdout(run, source);
   if (!run.options.force && existsSync(file)) {
-    throw new MokvError('ALREADY_EXISTS', `${file} exists already`, {
-      hint: 'give another name, or --force to replace it',
+    throw new MokvError('ALREADY_EXISTS', `${file} already exists`, {
+      hint: 'choose another name, or pass --force to overwrite it',
     });
   }
   const { origin, result: fileBytes } = await saveWithProgress(run, source, (pieces) =>
@@ -36,8 +36,8 @@ export async function saveParts(
 
 async function saveToStdout(run: LocalRun, source: SnapshotSource): Promise<void> {
   if (run.stdout.isTTY) {
-    throw new MokvError('USAGE', 'a snapshot is not for a terminal', {
-      hint: "as in 'mokv snapshot save - > backup.snap', or name a file",
+    throw new MokvError('USAGE', 'cannot write a snapshot to a terminal', {
+      hint: "specify a file, or redirect stdout: 'mokv snapshot save - > backup.snap'",
     });
   }
   await saveWithProgress(run, source, async (pieces) => {
@@ -53,7 +53,7 @@ async function saveWithProgress<Result>(
   let started: { readonly origin: SnapshotOrigin; readonly progress: Progress } | undefined;
   const onRecords = (origin: SnapshotOrigin, records: number): void => {
     const task = { label: 'saving', unit: 'keys', total: origin.keys } as const;
-    // A save that starts over has another origin.
+    // A new origin means that the save has restarted, so reset the progress bar.
     if (started?.origin !== origin) {
       started?.progress.end();
       started = { origin, progress: createProgress(run, task) };
@@ -62,7 +62,7 @@ async function saveWithProgress<Result>(
   };
   try {
     const result = await source((parts) => take(snapshotBytes(parts, onRecords)));
-    invariant(started !== undefined, 'a snapshot has at least a header');
+    invariant(started !== undefined, 'a snapshot must contain at least a header');
     return { origin: started.origin, result };
   } finally {
     started?.progress.end();
@@ -73,16 +73,16 @@ export function savedSnapshotSchema(parts: SchemaParts) {
   return snapshotOriginSchema(parts).extend({ file: parts.z.string() });
 }
 
-/** The origin of a snapshot, which every command that reads or writes one prints. */
+/** Schema for the snapshot metadata printed by every command that reads or writes a snapshot. */
 export function snapshotOriginSchema({ z, revisionSchema, unixMs }: SchemaParts) {
   return z.object({
-    index: z.number().describe('of the log'),
+    index: z.number().describe('log index'),
     term: z.number(),
     rev: revisionSchema,
     keys: z.number(),
     time_ms: unixMs,
-    node: z.string().describe('that it was taken from'),
-    version: z.string().describe('of mokv'),
+    node: z.string().describe('the node that the snapshot was taken from'),
+    version: z.string().describe('mokv version'),
     file_bytes: z.number(),
   });
 }

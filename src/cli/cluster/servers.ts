@@ -3,7 +3,7 @@ import { defineCommand, type Run } from '../command-context.ts';
 import { listFormats, printListing } from '../output/output.ts';
 
 export const command = defineCommand({
-  sentence: 'List the servers of the cluster and which one leads.',
+  sentence: "List the cluster's servers and show which one is the leader.",
   examples: ['mokv servers', 'mokv servers -o json', 'mokv servers -o plain | cut -f2'],
   exitCodes: [0, 2, 5, 6],
   formats: listFormats,

@@ -35,14 +35,14 @@ const restoreFlags = [
   flag('--with-users', 'also replace users, roles, passwords and tokens'),
   flag(
     '--discard-existing',
-    'empty the store first to make room; it stays empty if the restore fails',
+    'empty the store first to free space; it stays empty if the restore fails',
   ),
-  flag('--dry-run', 'have the server check everything, and change nothing'),
+  flag('--dry-run', 'validate the snapshot on the server without restoring it'),
   ...confirmFlags,
 ];
 
 export const command: GroupDeclaration = {
-  sentence: 'Back the whole store up and restore it.',
+  sentence: 'Back up and restore the store.',
   examples: [
     'mokv snapshot save backup.snap && mokv snapshot verify backup.snap',
     'mokv snapshot save - | gzip > backup.snap.gz',
@@ -50,38 +50,38 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     save: defineCommand({
-      sentence: 'Save all keys as they are at one revision; a failure leaves no file.',
+      sentence: 'Save a consistent snapshot of all keys; no file is left on failure.',
       examples: ['mokv snapshot save backup.snap', 'mokv snapshot save - | gzip > backup.snap.gz'],
       exitCodes: [0, 2, 4, 5, 6],
-      arguments: [argument('<file>', 'the file to write; - writes it to stdout')],
+      arguments: [argument('<file>', 'output file, or - for stdout')],
       flags: [replaceFileFlag],
       connection: 'transfer',
       schema: savedSnapshotSchema,
       action: saveSnapshot,
     }),
     verify: defineCommand({
-      sentence: 'Check digest, records and number of keys of a file; needs no cluster.',
+      sentence: "Verify a snapshot file's digest, records and key count offline.",
       examples: [
         'mokv snapshot verify backup.snap',
         'zcat backup.snap.gz | mokv snapshot verify -',
       ],
       exitCodes: [0, 2, 8],
-      arguments: [argument('<file>', 'what to check; - reads it from stdin')],
+      arguments: [argument('<file>', 'snapshot file, or - for stdin')],
       connection: 'none',
       schema: contentsSchema,
       action: verifySnapshot,
     }),
     inspect: defineCommand({
-      sentence: 'Show where a snapshot comes from and what it holds; needs no cluster.',
+      sentence: "Show a snapshot file's origin and a summary of its contents offline.",
       examples: ['mokv snapshot inspect backup.snap', 'mokv snapshot inspect backup.snap -j'],
       exitCodes: [0, 2, 8],
-      arguments: [argument('<file>', 'what to look at; - reads it from stdin')],
+      arguments: [argument('<file>', 'snapshot file, or - for stdin')],
       connection: 'none',
       schema: contentsSchema,
       action: inspectSnapshot,
     }),
     restore: defineCommand({
-      sentence: 'Replace all keys, on all nodes and at one revision.',
+      sentence: 'Atomically replace all keys in the cluster with those in a snapshot.',
       examples: [
         'mokv snapshot restore backup.snap --dry-run',
         'mokv snapshot restore backup.snap',
@@ -89,28 +89,28 @@ export const command: GroupDeclaration = {
         'zcat backup.snap.gz | mokv snapshot restore - -y',
       ],
       exitCodes: [0, 2, 4, 5, 6, 7, 8, 9],
-      arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
+      arguments: [argument('<file>', 'snapshot file, or - for stdin')],
       flags: restoreFlags,
       connection: 'transfer',
       schema: ({ z, revisionSchema }) =>
         z.object({
           rev: revisionSchema,
-          keys: z.number().describe('that the store has now, or would have'),
+          keys: z.number().describe('number of keys after the restore (projected with --dry-run)'),
           keys_before: z.number(),
           dry_run: z.boolean(),
-          ...usersSchema(z, 'with --with-users'),
+          ...usersSchema(z, 'only with --with-users'),
         }),
       action: restoreSnapshot,
     }),
   },
 };
 
-const whatComesBack = 'removed users, revoked tokens and old passwords come back';
+const whatComesBack = 'removed users, revoked tokens and old passwords become valid again';
 
 function saveSnapshot(run: Run<typeof replaceFileFlag>, file: string): Promise<void> {
   return saveParts(run, file, (take) =>
     withTransferClient(run, ({ cluster }, call) => {
-      // What was written to stdout cannot be taken back.
+      // A save to stdout can't be retried, because the partial output has already been written.
       if (file === '-') return take(cluster.saveSnapshot(call));
       return startingOver((begun) => take(notifying(cluster.saveSnapshot(call), begun)));
     }),
@@ -127,7 +127,7 @@ async function* notifying<Part>(
   }
 }
 
-/** Throws UNHEALTHY when the file is damaged. */
+/** Throws UNHEALTHY if the file is corrupt. */
 async function verifySnapshot(run: LocalRun, file: string): Promise<void> {
   const contents = await withFile(run, file, (path) => examined(run, path));
   await printResult(run, {
@@ -144,7 +144,7 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
     taken: new Date(origin.timeMs).toISOString(),
     revision: `${origin.revision}`,
     log: `entry ${origin.index} of term ${origin.term}`,
-    keys: `${origin.keys}, ${expiringKeys} of them with an end`,
+    keys: `${origin.keys}, ${expiringKeys} of them expiring`,
     ...(contents.keptBytes > 0 && {
       kept: `${formatBytes(contents.keptBytes)} of rules and earlier versions`,
     }),
@@ -155,7 +155,7 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
   await printResult(run, { lines, record: contentsRecord(contents) });
 }
 
-/** Reads the whole file before it asks the user or sends anything. */
+/** Verifies the whole file before prompting the user or sending any data. */
 async function restoreSnapshot(run: Run<typeof restoreFlags>, file: string): Promise<void> {
   if (!run.options.dryRun) requireAnswer(run, 'replacing all keys');
   await withFile(run, file, async (path) => {
@@ -173,14 +173,14 @@ async function confirmRestore(
   const { keys, revision } = await withTransferClient(run, ({ cluster }, call) =>
     cluster.leaderStatus(call),
   );
-  const now = `all ${count(keys, 'key')} of revision ${revision}`;
+  const now = `all ${count(keys, 'key')} at revision ${revision}`;
   const users = run.options.withUsers
-    ? `, and all users and roles by ${usersOf(contents)}, so that ${whatComesBack}`
+    ? `, and all users and roles with ${usersOf(contents)} (${whatComesBack})`
     : '';
   const risk = run.options.discardExisting
     ? 'The store is emptied first, and stays empty if the restore fails. '
     : '';
-  await confirm(run, `${risk}Replace ${now} by ${summaryOf(contents)}${users}?`);
+  await confirm(run, `${risk}Replace ${now} with ${summaryOf(contents)}${users}?`);
 }
 
 async function restore(
@@ -212,12 +212,12 @@ async function restore(
   if (!answer.keepsVersions) {
     await printWarning(
       run,
-      'versions and the order of creation are restored only once all members have run this release',
+      'key versions and creation order can be restored only after all members have been upgraded to this release',
     );
   }
 }
 
-/** Prints the result of a restore, and what became of the users of the backup. */
+/** Prints the result of a restore, including whether the backup's users were restored. */
 export async function printRestored(
   run: LocalRun<Partial<OptionsOf<typeof restoreFlags>>>,
   contents: SnapshotContents,
@@ -228,7 +228,7 @@ export async function printRestored(
   if (!withUsers) {
     await printResult(run, result);
     if (hasUsers(contents))
-      await printNote(run, `the backup has ${users}, which only --with-users restores`);
+      await printNote(run, `the backup contains ${users}; pass --with-users to restore them`);
     return;
   }
   const [first = '', ...others] = result.lines;
@@ -257,7 +257,7 @@ export function usersSchema(z: SchemaParts['z'], when: string) {
   return { users: number(), roles: number() };
 }
 
-/** Reports a CORRUPT file as UNHEALTHY, because these commands check whether the file is whole. */
+/** Reads and verifies a snapshot file. Maps CORRUPT to UNHEALTHY, because here a corrupt file is a failed check. */
 export async function examined(run: LocalRun, path: string): Promise<SnapshotContents> {
   const progress = createProgress(run, { label: 'reading', unit: 'bytes' });
   try {
@@ -269,7 +269,7 @@ export async function examined(run: LocalRun, path: string): Promise<SnapshotCon
   }
 }
 
-/** Keeps the data of a pipe in a temporary file while `use` runs. */
+/** Calls `use` with the file's path. For `-`, spools stdin to a temporary file first. */
 export function withFile<Result>(
   context: CommandContext,
   file: string,
@@ -303,8 +303,11 @@ function contentsSchema(parts: SchemaParts) {
   return snapshotOriginSchema(parts).extend({
     key_bytes: z.number(),
     value_bytes: z.number(),
-    kept_bytes: z.number().optional().describe('rules of retention and kept versions, if any'),
+    kept_bytes: z
+      .number()
+      .optional()
+      .describe('size of the retention rules and retained versions, if any'),
     expiring_keys: z.number(),
-    ...usersSchema(z, 'if it has users or roles'),
+    ...usersSchema(z, 'only if the snapshot contains users or roles'),
   });
 }

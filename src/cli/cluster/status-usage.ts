@@ -4,10 +4,10 @@ import type { SchemaParts } from '../output/schema-parts.ts';
 
 type Usage = Pick<mokv.v1.IStatusResponse, 'memory' | 'clients'>;
 
-/** What 80 columns leave after the labels of `mokv status`. */
+/** Width available after the labels of `mokv status` on an 80-column terminal. */
 const columns = 67;
 
-/** The lines of `mokv status` on what uses the node's memory. An older node has none. */
+/** Returns the memory and client lines of `mokv status`. Older nodes don't report this data. */
 export function usageFields({ memory, clients }: Usage): Record<keyof Usage, string[]> {
   return {
     memory: memory ? [poolText(memory), ...waitingTexts(memory)] : [],
@@ -84,34 +84,36 @@ export function usageSchemas({ z }: SchemaParts) {
   const consumer = z.object({
     name: z.string(),
     used_bytes: z.number(),
-    limit_bytes: z.number().describe('at present; it depends on what the others use'),
+    limit_bytes: z.number().describe("current limit, which depends on the other consumers' usage"),
   });
   const queue = z.object({
     name: z.string(),
     used_bytes: z.number(),
-    waiting: z.number().describe('calls that wait for memory'),
+    waiting: z.number().describe('calls waiting for memory'),
     rejections: z.number(),
-    stalls: z.number().describe('stalled calls that were cancelled'),
+    stalls: z.number().describe('stalled calls that were canceled'),
   });
   const memory = z.object({
     pool_bytes: z.number(),
     consumers: z.array(consumer),
-    queues: z.array(queue).describe('the parts of the consumer "calls"'),
+    queues: z.array(queue).describe('breakdown of the "calls" consumer'),
     client_rejections: z.number().describe('watches and streams rejected for lack of memory'),
-    cancelled_readers: z.number().describe('slow readers cancelled to free pinned memory'),
-    apply_paused_ms: z.number().describe('how long applying waited for pinned memory'),
+    cancelled_readers: z.number().describe('slow readers canceled to free pinned memory'),
+    apply_paused_ms: z
+      .number()
+      .describe('time that applying entries was paused, waiting for pinned memory'),
   });
   const clients = z.object({
     connections: z.number(),
-    streams: z.number().describe('long-lived streams, such as those of watches'),
+    streams: z.number().describe('long-lived streams, such as watch streams'),
     watches: z.number(),
-    leases: z.number().describe('of the whole cluster'),
-    pending_writes: z.number().describe('writes that wait for their commit'),
+    leases: z.number().describe('cluster-wide lease count'),
+    pending_writes: z.number().describe('writes waiting to be committed'),
   });
   return {
     memory: memory
       .nullable()
-      .describe('totals count from the start of the node; null: an older node'),
-    clients: clients.nullable().describe('of this node; null: an older node'),
+      .describe('counters are cumulative since the node started; null for older nodes'),
+    clients: clients.nullable().describe('client usage on this node; null for older nodes'),
   };
 }

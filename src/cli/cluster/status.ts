@@ -29,7 +29,7 @@ import type { SchemaParts } from '../output/schema-parts.ts';
 import { usageFields, usageRecord, usageSchemas } from './status-usage.ts';
 
 export const command = defineCommand({
-  sentence: 'Show the cluster as the server that answers sees it, on one screen.',
+  sentence: 'Show the status of the cluster and the responding node.',
   examples: ['mokv status', 'mokv status -o json', 'mokv -e 10.0.0.2:8400 status'],
   exitCodes: [0, 2, 5, 6],
   schema: statusSchema,
@@ -47,12 +47,12 @@ async function printStatus(run: Run): Promise<void> {
 
 const dayMs = 86_400_000;
 
-/** The status of one node, and the health of its cluster. */
+/** Formats a node's status and its cluster's health. */
 export function statusScreen(status: mokv.v1.StatusResponse, assessment: Assessment): string {
   const { now } = assessment;
   const { leaderId, leaderAddr } = status;
   const refusals = refusedFiles(status).map(
-    ({ use, reason }) => `! new ${use} files are refused: ${reason}`,
+    ({ use, reason }) => `! new ${use} files were rejected: ${reason}`,
   );
   const lines = fieldLines({
     node: `${status.nodeId} (${status.role}), mokv ${buildText(status)}, up ${formatAge(status.uptimeMs)}`,
@@ -67,7 +67,7 @@ export function statusScreen(status: mokv.v1.StatusResponse, assessment: Assessm
     ...usageFields(status),
     certificate: [certificateText(status, now), ...refusals],
     backup: backupTexts(status, now),
-    cluster: status.clusterId || 'without an id yet',
+    cluster: status.clusterId || 'no ID yet',
     server: status.servers.map((server) => serverText(server, assessment)),
     problem: causesOf(assessment).map(({ what }) => `! ${what}`),
   });
@@ -161,7 +161,7 @@ function stateText(status: mokv.v1.StatusResponse): string {
   }
   if (state !== 'no-leader') return `! not ready, ${describeState('it', state)}`;
   const contact = leaderContactMs == null ? 'never' : `${formatContact(leaderContactMs)} ago`;
-  return `! not ready, last heard from a leader: ${contact}`;
+  return `! not ready, last leader contact: ${contact}`;
 }
 
 function storeText(status: mokv.v1.StatusResponse): string {
@@ -176,7 +176,10 @@ function logText(status: mokv.v1.StatusResponse): string {
   return `last ${lastIndex}, commit ${commitIndex}, applied ${appliedIndex}, ${snapshot}, ${formatBytes(logBytes)}`;
 }
 
-/** Tells when the most urgent certificate ends, and how long the others last. The server's goes without a name. */
+/**
+ * Formats the expiry of the most urgent certificate, followed by the time left on the others. The first certificate is
+ * unlabeled if it is the server certificate.
+ */
 function certificateText(status: mokv.v1.StatusResponse, now: number): string {
   const all = certificatesInForce(status);
   const first = all.find((one) => endsSoon(one, now)) ?? all[0];
@@ -190,7 +193,7 @@ function certificateText(status: mokv.v1.StatusResponse, now: number): string {
   return [
     endsSoon(first, now) ? '! ' : '',
     first.use === 'server' ? '' : `${first.use} `,
-    leftMs < 0 ? `ended on ${date}` : `ends in ${left}, on ${date}`,
+    leftMs < 0 ? `expired on ${date}` : `expires in ${left}, on ${date}`,
     others.length === 0 ? '' : ` (${others.join(', ')})`,
   ].join('');
 }
@@ -201,7 +204,7 @@ function backupTexts({ backup }: mokv.v1.StatusResponse, now: number): string[] 
   return [
     state === 'ok' ? text : `! ${text}`,
     ...(backup.failure ? [`! ${backup.failure}`] : []),
-    ...(backup.failingNodes ?? []).map((id) => `! failed on ${id}: 'mokv check' tells why`),
+    ...(backup.failingNodes ?? []).map((id) => `! failed on ${id}: run 'mokv check' for details`),
   ];
 }
 
@@ -231,34 +234,38 @@ function statusSchema(parts: SchemaParts) {
     node: nodeSchema(parts),
     leader: addressedSchema.nullable(),
     cluster: z.object({
-      id: z
-        .string()
-        .nullable()
-        .describe('the same on all members for ever; null until all of them know it'),
-      version: z.int().describe('which rules the log follows'),
+      id: z.string().nullable().describe('permanent cluster ID; null until all members have it'),
+      version: z.int().describe('cluster version, which determines how log entries are applied'),
     }),
     term: z.number(),
-    election_timeout_ms: z.number().describe('in force: the longest of all members'),
+    election_timeout_ms: z
+      .number()
+      .describe('effective timeout: the longest configured on any member'),
     quorum: quorumSchema.extend({
       in_contact: z
         .int()
         .nullable()
-        .describe('voters that the leader hears from, itself included; null: no leader says'),
-      can_lose_now: z.int().nullable().describe('of those that can vote, how many more may fail'),
+        .describe(
+          'voters reachable from the leader, including itself; null if no leader responded',
+        ),
+      can_lose_now: z
+        .int()
+        .nullable()
+        .describe('number of additional voter failures that the cluster can tolerate'),
     }),
     log: z.object({
       commit_index: z.number(),
       applied_index: z.number(),
       last_index: z.number(),
-      snapshot_index: z.number().describe('0: no snapshot'),
+      snapshot_index: z.number().describe('0 if there is no snapshot'),
       bytes: z.number(),
     }),
     store: z.object({
       keys: z.number(),
       bytes: z.number(),
-      bytes_max: z.number().describe('above which writes are refused; 0: none'),
+      bytes_max: z.number().describe('size above which writes are rejected; 0 means unlimited'),
       revision: z.number(),
-      compacted_revision: z.number().describe('later changes are known to this node'),
+      compacted_revision: z.number().describe('this node has history for all later revisions'),
     }),
     ...usageSchemas(parts),
     certificate_expiry_ms: unixMs,
@@ -272,22 +279,24 @@ function statusSchema(parts: SchemaParts) {
         }),
       )
       .describe(
-        'those in force, the first to end first; use is "server", "peer", "ca" or "peer-ca"',
+        'active certificates, earliest expiry first; use is "server", "peer", "ca" or "peer-ca"',
       ),
     refused_files: z
       .array(z.object({ use: z.string(), reason: z.string() }))
-      .describe('changed certificate files that are not in force'),
+      .describe('changed certificate files that the node rejected'),
     backup: z
       .object({
         interval_ms: z.number(),
-        last_success_ms: unixMs.nullable().describe('of any node; null: there is none'),
+        last_success_ms: unixMs
+          .nullable()
+          .describe('last successful backup on any node; null if none'),
         last_success_node: z.string().nullable(),
-        failure: z.string().nullable().describe('of the last attempt of this node'),
-        failing_nodes: z.array(z.string()).describe('others whose last attempt failed'),
+        failure: z.string().nullable().describe("error from this node's last attempt"),
+        failing_nodes: z.array(z.string()).describe('other nodes whose last attempt failed'),
       })
       .nullable()
-      .describe('null: this node has no backup-dir'),
-    alarms: z.array(alarmSchema).describe('of this node, oldest first'),
+      .describe('null if this node has no backup-dir'),
+    alarms: z.array(alarmSchema).describe("this node's alarms, oldest first"),
     servers: z.array(addressedSchema.extend({ voter: z.boolean(), state: parts.stateSchema })),
     findings: parts.findingsSchema,
   });
@@ -300,15 +309,24 @@ function nodeSchema({ z, commitSchema }: SchemaParts) {
     version: z.string(),
     commit: commitSchema,
     uptime_ms: z.number(),
-    ready: z.boolean().describe('knows a leader, and is neither behind nor drained'),
-    not_ready_reason: z.string().nullable().describe('such as "replaying"; null when it is ready'),
-    behind: z.boolean().nullable().describe('knows no leader, or lags by more than a few seconds'),
-    lag_ms: z.number().nullable().describe('has applied all that was committed so long ago'),
+    ready: z.boolean().describe('whether the node has a leader and is neither behind nor drained'),
+    not_ready_reason: z
+      .string()
+      .nullable()
+      .describe('reason code, such as "replaying"; null if ready'),
+    behind: z
+      .boolean()
+      .nullable()
+      .describe('whether the node has no leader or lags by more than a few seconds'),
+    lag_ms: z
+      .number()
+      .nullable()
+      .describe('the node has applied everything committed up to this long ago'),
     drained: z.boolean(),
     leader_contact_ms: z
       .number()
       .nullable()
-      .describe('since it heard from a leader; null: never; 0 on the leader'),
+      .describe('time since the last leader contact; null if never, 0 on the leader'),
     rss_bytes: z.number(),
     operations_per_second: z.number(),
   });

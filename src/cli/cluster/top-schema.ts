@@ -3,11 +3,11 @@ import type { SchemaParts } from '../output/schema-parts.ts';
 /** The schema of `snapshotRecord` in tui/text/page.ts. */
 export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: SchemaParts) {
   const rates = {
-    per_second: z.number().describe('over the last 5 seconds'),
+    per_second: z.number().describe('rate over the last 5 seconds'),
     p50_us: z.number(),
     p99_us: z.number(),
-    max_us: z.number().describe('over the last minute'),
-    error_share: z.number().describe('over the last minute, 0 to 1'),
+    max_us: z.number().describe('maximum latency over the last minute'),
+    error_share: z.number().describe('error ratio over the last minute, from 0 to 1'),
   };
 
   const node = z.object({
@@ -16,12 +16,15 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
     raft: z.enum(['leader', 'voter', 'non-voter']).nullable(),
     gossip: z.string().nullable(),
     ghost: z.enum(['gossip-only', 'raft-only']).nullable(),
-    role: z.enum(['leader', 'follower', 'candidate']).nullable().describe('as the node says'),
+    role: z
+      .enum(['leader', 'follower', 'candidate'])
+      .nullable()
+      .describe('role as reported by the node'),
     applied_index: z.number().nullable(),
-    lag: z.number().nullable().describe('committed entries that it has not applied'),
-    contact_ms: z.number().nullable().describe('since it answered the leader'),
-    rtt_ms: z.number().nullable().describe('from here'),
-    timed_out: z.boolean().describe('it does not answer here'),
+    lag: z.number().nullable().describe('number of committed entries not yet applied'),
+    contact_ms: z.number().nullable().describe('time since the node last responded to the leader'),
+    rtt_ms: z.number().nullable().describe('round-trip time from this client'),
+    timed_out: z.boolean().describe('whether requests from this client to the node time out'),
     ops_per_second: z.number().nullable(),
     rss_bytes: z.number().nullable(),
     keys: z.number().nullable(),
@@ -46,10 +49,10 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
     time_ms: unixMs,
     healthy: z.boolean(),
     connection: z.enum(['connecting', 'live', 'stale']),
-    stale_ms: z.number().nullable().describe('how old all of it is; null: it is not'),
+    stale_ms: z.number().nullable().describe('age of the data; null if it is up to date'),
     cluster: z
       .object({
-        connected: z.string().describe('the node that answers'),
+        connected: z.string().describe('the node that the client is connected to'),
         leader: z.string().nullable(),
         term: z.number(),
         commit_index: z.number(),
@@ -59,10 +62,10 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
           voters: z.int(),
           healthy: z.int(),
           needed: z.int(),
-          can_lose: z.int().describe('negative: the quorum is lost'),
-          known: z.boolean().describe('false: healthy and can_lose are estimates'),
+          can_lose: z.int().describe('negative if quorum is lost'),
+          known: z.boolean().describe('if false, healthy and can_lose are estimates'),
         }),
-        alarms: z.array(z.string()).describe('worst first'),
+        alarms: z.array(z.string()).describe('most severe first'),
       })
       .nullable(),
     nodes: z.array(node),
@@ -72,14 +75,16 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
         end_second: z.number().describe('Unix seconds'),
         all: z.object(rates),
         kinds: z.array(z.object({ kind: z.string(), ...rates })),
-        keys_written_per_second: z.number().describe('by any request, over the last 5 seconds'),
-        loop_delay_us: z.number().describe('the longest in the last minute'),
+        keys_written_per_second: z
+          .number()
+          .describe('across all request types, over the last 5 seconds'),
+        loop_delay_us: z.number().describe('maximum event loop delay in the last minute'),
       })
       .nullable()
-      .describe('of all nodes together'),
+      .describe('aggregated across all nodes'),
     events: z.array(event).describe('newest first, at most 15'),
     denied: z
       .array(z.enum(['cluster', 'load', 'events']))
-      .describe('what the access control list keeps from you'),
+      .describe('sections that you do not have permission to view'),
   });
 }

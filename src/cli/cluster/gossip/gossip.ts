@@ -8,14 +8,14 @@ import { keysCommand } from './keys.ts';
 import { eventCommand, eventsCommand, queryCommand } from './messages.ts';
 import { poolCells, poolColumns, poolMemberSchema, poolRecord } from './pool-member.ts';
 
-const forceLeaveFlags = [flag('--prune', 'forget it at once, too')];
+const forceLeaveFlags = [flag('--prune', 'also remove it from the member list immediately')];
 
 export const command: GroupDeclaration = {
-  sentence: 'Look at and change the pool in which nodes find each other.',
+  sentence: 'Manage the gossip pool that nodes use to discover each other.',
   examples: ['mokv gossip members', 'mokv gossip join 10.0.0.2:8401', 'mokv gossip keys list'],
   subcommands: {
     members: defineCommand({
-      sentence: 'List the pool as one of its members sees it.',
+      sentence: 'List the gossip pool members, as seen by one node.',
       examples: ['mokv gossip members', 'mokv gossip members -o table', 'mokv gossip members -j'],
       exitCodes: [0, 2, 5, 6],
       formats: ['plain', 'table', 'json', 'ndjson'],
@@ -27,10 +27,12 @@ export const command: GroupDeclaration = {
       action: listPool,
     }),
     join: defineCommand({
-      sentence: 'Have a node join the pool of others; one of the addresses must answer.',
+      sentence: 'Join a node to a gossip pool; at least one address must respond.',
       examples: ['mokv gossip join 10.0.0.2:8401', 'mokv -e 10.0.0.4:8400 gossip join n1:8401'],
       exitCodes: [0, 2, 5, 6, 7],
-      arguments: [argument('<addr...>', 'host:port of the bind-addr of a member')],
+      arguments: [
+        argument('<addr...>', 'gossip address (bind-addr) of an existing member, as host:port'),
+      ],
       timeout: '15s',
       schema: ({ z }) =>
         z.object({
@@ -40,7 +42,7 @@ export const command: GroupDeclaration = {
       action: joinPool,
     }),
     'force-leave': defineCommand({
-      sentence: 'Mark a failed member as left, which removes it from the cluster too.',
+      sentence: 'Mark a failed member as left and remove it from the cluster.',
       examples: ['mokv gossip force-leave n3', 'mokv gossip force-leave n3 --prune'],
       exitCodes: [0, 2, 3, 4, 5, 6, 7],
       arguments: [argument('<name>', 'name of the member')],
@@ -55,7 +57,7 @@ export const command: GroupDeclaration = {
       exitCodes: [0, 2, 3, 5, 6],
       arguments: [
         argument('<a>', 'name of a member'),
-        argument('[b]', 'name of another (by default the node that is asked)'),
+        argument('[b]', 'name of a second member (default: the node being queried)'),
       ],
       schema: ({ z }) => z.object({ rtt_ms: z.number() }),
       action: printRtt,
@@ -84,8 +86,8 @@ async function joinPool(run: Run, addrs: string[]): Promise<void> {
   const joined = results.filter(({ failure }) => !failure).map(({ addr }) => addr);
   const reasons = failures.map(({ addr, failure }) => `${addr}: ${failure}`);
   if (joined.length === 0) {
-    throw new MokvError('UNAVAILABLE', `joined nobody: ${reasons.join('; ')}`, {
-      hint: 'it must be the bind-addr of a member, and the nodes must have the same gossip key',
+    throw new MokvError('UNAVAILABLE', `failed to join any member: ${reasons.join('; ')}`, {
+      hint: "check that the address is a member's bind-addr and that the nodes use the same gossip key",
     });
   }
   const lines = [`joined ${joined.join(', ')}`, ...reasons.map((reason) => `failed ${reason}`)];

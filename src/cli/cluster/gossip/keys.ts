@@ -19,7 +19,7 @@ import { printResult, printWarning, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
 export const keysCommand: GroupDeclaration = {
-  sentence: 'Change the keys that gossip is encrypted with, on all members at once.',
+  sentence: 'Manage gossip encryption keys on all members.',
   examples: [
     'NEW=$(openssl rand -base64 32)',
     'echo $NEW | mokv gossip keys install -',
@@ -28,15 +28,18 @@ export const keysCommand: GroupDeclaration = {
   ],
   subcommands: {
     list: defineCommand({
-      sentence: 'List the keys and how many members have each of them.',
+      sentence: 'List the keys and the number of members that have each one.',
       examples: ['mokv gossip keys list', 'mokv gossip keys list -j'],
       exitCodes: [0, 2, 4, 5, 6, 7, 8],
       timeout: '20s',
       schema: keysSchema,
       action: listKeys,
     }),
-    install: changeCommand('install', 'Add a key that the members can decrypt with.'),
-    use: changeCommand('use', 'Encrypt with an installed key from now on.'),
+    install: changeCommand(
+      'install',
+      'Install a new key, which members can then use for decryption.',
+    ),
+    use: changeCommand('use', 'Make an installed key the primary encryption key.'),
     remove: changeCommand('remove', 'Remove a key that is not in use.'),
   },
 };
@@ -48,7 +51,7 @@ function changeCommand(operation: Operation, sentence: string): Declaration {
     sentence,
     examples: [`mokv gossip keys ${operation} -`, `mokv gossip keys ${operation} KEY`],
     exitCodes: [0, 2, 4, 5, 6, 7, 8],
-    arguments: [argument('<key>', 'in Base64, 16, 24 or 32 bytes; - reads it from stdin')],
+    arguments: [argument('<key>', 'Base64-encoded key of 16, 24 or 32 bytes, or - for stdin')],
     timeout: '20s',
     schema: keysSchema,
     action: async (run: Run, key: string) => changeKey(run, operation, await readKey(run, key)),
@@ -59,18 +62,18 @@ type Answers = readonly mokv.v1.IKeyAnswer[];
 
 interface Member {
   readonly name: string;
-  /** Its gossip status, or `absent` if it is not in the pool. */
+  /** The member's gossip status, or `absent` if it is not in the pool. */
   readonly status: string;
 }
 
 interface Outcome {
   readonly operation: Operation | 'list';
   readonly answers: Answers;
-  /** The node asks only members that are alive in its gossip pool. Null if unknown. */
+  /** Members that weren't queried because they are not alive in the gossip pool. Null if unknown. */
   readonly skipped: readonly Member[] | null;
 }
 
-/** Lists the keys with the number of members that have each, and that encrypt with it. */
+/** Lists each key with the number of members that have it installed and that use it as their primary key. */
 async function listKeys(run: Run): Promise<void> {
   const outcome = await callMembers(run, 'list', new Uint8Array());
   const { answers } = outcome;
@@ -95,16 +98,16 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
     if (operation === 'use' || operation === 'remove')
       refuseSplit(operation, key, await gossip.keys('list', new Uint8Array(), call));
     const answers = await gossip.keys(operation, key, call);
-    // The operation is done, so a failed lookup must not fail the command.
+    // The operation has already completed, so a failed membership lookup must not fail the command.
     const membership = await orFailure(readMembers(client, call));
     if (membership instanceof MokvError) {
       await printWarning(run, `cannot check for skipped members: ${membership.message}`);
       return { operation, answers, skipped: null };
     }
     const { members, outsiders } = membership;
-    // A removed node still has the old key, and could receive the new one with it.
+    // A removed node that is still in the pool has the old key, so it can decrypt the message with the new one.
     if (operation === 'install' && outsiders.length > 0) {
-      const warning = `${outsiders.join(', ')} gets the key, too: in the gossip pool, and no member of the cluster`;
+      const warning = `the key was also sent to ${outsiders.join(', ')} (in the gossip pool, but not in the cluster)`;
       await writeLines(run.stderr, [`warning: ${warning}`]);
     }
     const skipped = members.filter(({ name }) => !answers.some((one) => one.name === name));
@@ -113,8 +116,8 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
 }
 
 /**
- * Refuses a change that only some members could follow, because the others would not understand them any more. A member
- * whose key file is read-only has refused the step before.
+ * Rejects a change that only some members can apply, because it would split the gossip pool. This happens when a member
+ * missed the previous rotation step, e.g. because its key file is read-only.
  */
 function refuseSplit(operation: 'use' | 'remove', key: Uint8Array, answers: Answers): void {
   const text = Buffer.from(key).toString('base64');
@@ -127,11 +130,14 @@ function refuseSplit(operation: 'use' | 'remove', key: Uint8Array, answers: Answ
   const [state, first] =
     operation === 'use' ? ['not installed', 'install it'] : ['still in use', 'use another key'];
   throw new MokvError('UNHEALTHY', `the key is ${state} on ${names}; nothing was changed`, {
-    hint: `${first} there first: 'mokv gossip keys list' shows who has which`,
+    hint: `${first} there first; run 'mokv gossip keys list' to see the installed keys`,
   });
 }
 
-/** The members of the cluster, and the other live nodes in its pool. Without a Raft configuration, the pool decides. */
+/**
+ * Returns the cluster members and any other live nodes in the gossip pool. Without a Raft configuration, every node in
+ * the pool counts as a member.
+ */
 async function readMembers(
   { cluster, gossip }: KvClient,
   call: CallLimits,
@@ -155,7 +161,8 @@ const consequences = {
 
 async function warnOfSkipped(run: Run, { operation, answers, skipped }: Outcome): Promise<void> {
   if (skipped === null) return;
-  // A minority may itself have missed a rotation, and its file would bring a retired key back.
+  // Recommend a source node only if a majority responded. A minority may have missed a rotation, and copying its key
+  // file would restore a retired key.
   const trusted = answers.length > skipped.length ? answers.find(({ ok }) => ok) : undefined;
   for (const { name, status } of skipped) {
     const why = status === 'absent' ? 'not in the gossip pool' : `gossip status: ${status}`;
@@ -164,12 +171,13 @@ async function warnOfSkipped(run: Run, { operation, answers, skipped }: Outcome)
       `${name} was not reached (${why}): ${consequences[operation]}`,
       trusted
         ? `after the last key change, copy the gossip-key-file (gossip.key) from ${trusted.name} to ${name}, then start or restart ${name}`
-        : 'the members that answered may be the outdated ones: copy the gossip-key-file (gossip.key) with the newest key to each member that lacks it, then start or restart that member',
+        : 'the members that responded may have outdated keys: copy the gossip-key-file (gossip.key) with the ' +
+            'newest key to each member that lacks it, then start or restart that member',
     );
   }
 }
 
-/** Prints all answers, then throws UNHEALTHY when a member failed. A skipped member is only a warning. */
+/** Prints all responses, then throws UNHEALTHY if a member failed. Skipped members only produce a warning. */
 async function report(run: Run, outcome: Outcome, text: string): Promise<void> {
   const { answers, skipped } = outcome;
   const members = answers.map(({ name, ok, message, keys, primaryKey }) => ({
@@ -185,7 +193,7 @@ async function report(run: Run, outcome: Outcome, text: string): Promise<void> {
   if (failed.length === 0) return;
   const all = count(answers.length, 'member');
   throw new MokvError('UNHEALTHY', `${failed.length} of ${all} failed: ${failed.join(', ')}`, {
-    hint: 'fix what they report and repeat the command: on the others it changes nothing',
+    hint: 'fix the reported errors and rerun the command; members that succeeded are not affected',
   });
 }
 
@@ -198,14 +206,14 @@ function keyUses(answers: Answers) {
   }));
 }
 
-/** Other users of the machine can see a key on the command line; `-` reads it from stdin. */
+/** Parses a key argument. `-` reads the key from stdin, which keeps it out of `ps` output. */
 async function readKey(context: CommandContext, argument: string): Promise<Uint8Array> {
   const text = (argument === '-' ? await readDocument(context, '-') : argument).trim();
   const key = Buffer.from(text, 'base64');
   const isKey = key.toString('base64') === text;
   if (isKey && [16, 24, 32].includes(key.length)) return key;
-  throw new MokvError('USAGE', 'that is no gossip key: it must be 16, 24 or 32 bytes in Base64', {
-    hint: 'make one with: openssl rand -base64 32',
+  throw new MokvError('USAGE', 'invalid gossip key: expected 16, 24 or 32 bytes in Base64', {
+    hint: 'generate one with: openssl rand -base64 32',
   });
 }
 
@@ -214,8 +222,8 @@ function keysSchema({ z }: SchemaParts) {
     keys: z.array(
       z.object({
         key: z.string(),
-        members: z.int().describe('how many have it'),
-        primary: z.int().describe('how many encrypt with it'),
+        members: z.int().describe('number of members that have the key'),
+        primary: z.int().describe('number of members that use it as their primary key'),
       }),
     ),
     members: z.array(
@@ -230,6 +238,6 @@ function keysSchema({ z }: SchemaParts) {
     skipped: z
       .array(z.object({ name: z.string(), status: z.string() }))
       .nullable()
-      .describe('members not reached, with their gossip status or "absent"; null: unknown'),
+      .describe('unreachable members, with their gossip status or "absent"; null if unknown'),
   });
 }

@@ -10,19 +10,19 @@ import { printData, printResult } from '../../output/output.ts';
 import { poolCells, poolMemberSchema, poolRecord } from './pool-member.ts';
 
 const limits = {
-  /** The timer of the server may end the stream a moment before the deadline of this process. */
+  /** Tolerance for the server timing out the stream slightly before the client's deadline. */
   earlyMs: 50,
 } as const;
 
 const payloadArgument = argument(
   '[payload]',
-  'what it carries; - reads it from stdin, @FILE from a file',
+  'payload data; - reads from stdin, @FILE from a file',
 );
 
-const eventsFlags = [flag('-f, --follow', 'go on until interrupted')];
+const eventsFlags = [flag('-f, --follow', 'stream events until interrupted')];
 
 export const eventsCommand = defineCommand({
-  sentence: 'Print what happens in the pool from now on, until --timeout is over.',
+  sentence: 'Stream new gossip events until --timeout elapses.',
   examples: ['mokv gossip events -f', 'mokv gossip events --timeout 1m -j'],
   exitCodes: [0, 2, 5, 6],
   flags: eventsFlags,
@@ -32,16 +32,16 @@ export const eventsCommand = defineCommand({
       time_ms: unixMs,
       type: z.string(),
       member: poolMemberSchema(parts).optional(),
-      name: z.string().optional().describe('of a user event'),
-      payload: z.string().optional().describe('of a user event, when it is UTF-8'),
-      payload_b64: z.string().optional().describe('else the payload in Base64'),
+      name: z.string().optional().describe('user event name'),
+      payload: z.string().optional().describe('user event payload, if valid UTF-8'),
+      payload_b64: z.string().optional().describe('Base64-encoded payload, if not valid UTF-8'),
     });
   },
   action: followEvents,
 });
 
 export const eventCommand = defineCommand({
-  sentence: 'Send an event to all members, which `mokv gossip events` and Serf agents see.',
+  sentence: 'Broadcast a user event, visible to `mokv gossip events` and Serf agents.',
   examples: ['mokv gossip event deploy v2', 'mokv gossip event deploy - < notes.txt'],
   exitCodes: [0, 2, 4, 5, 6],
   arguments: [argument('<name>', 'name of the event'), payloadArgument],
@@ -50,24 +50,23 @@ export const eventCommand = defineCommand({
 });
 
 export const queryCommand = defineCommand({
-  sentence: 'Ask all members, and print who got it and what Serf agents answer.',
+  sentence: 'Query all members and print their acks and any Serf agent responses.',
   examples: ['mokv gossip query uptime', 'mokv gossip query load 5m -j'],
   exitCodes: [0, 2, 4, 5, 6],
   arguments: [argument('<name>', 'name of the query'), payloadArgument],
   schema: ({ z }) =>
     z.object({
       name: z.string(),
-      type: z.string().describe('ack when the query came through, response with a payload'),
-      payload: z.string().optional().describe('when it is UTF-8'),
-      payload_b64: z.string().optional().describe('else the payload in Base64'),
+      type: z
+        .string()
+        .describe('"ack" if the query was received, "response" for a reply with a payload'),
+      payload: z.string().optional().describe('the payload, if valid UTF-8'),
+      payload_b64: z.string().optional().describe('Base64-encoded payload, if not valid UTF-8'),
     }),
   action: queryPool,
 });
 
-/**
- * Prints each event as it arrives. Without --follow, the end of --timeout ends the command without
- * an error.
- */
+/** Prints each event as it arrives. Without --follow, exits successfully when --timeout elapses. */
 async function followEvents(run: Run<typeof eventsFlags>): Promise<void> {
   await withClient(run, async ({ gossip }, { deadline, signal }) => {
     const until = run.options.follow ? Number.POSITIVE_INFINITY : deadline;
@@ -88,7 +87,7 @@ async function sendEvent(run: Run, name: string, given?: string): Promise<void> 
   await printResult(run, { text: 'OK', record: { name, bytes: payload.length } });
 }
 
-/** Prints each answer as it arrives. */
+/** Prints each response as it arrives. */
 async function queryPool(run: Run, query: string, given?: string): Promise<void> {
   const payload = await readPayload(run, given);
   await withClient(run, async ({ gossip }, call) => {
@@ -102,13 +101,13 @@ async function queryPool(run: Run, query: string, given?: string): Promise<void>
   });
 }
 
-/** The payload may name a file or stdin, like the value of `mokv set`. */
+/** Reads the payload argument, which supports `@file` and `-` like the value in `mokv set`. */
 async function readPayload(run: Run, given?: string): Promise<Uint8Array> {
   if (given === undefined) return new Uint8Array();
   return await readValue(run, { argument: given, isLiteral: false, isBase64: false });
 }
 
-/** One line: the time, the type, and the member or the user event. */
+/** Formats an event as one line: time, type, and the member or user event details. */
 function eventText({ timeMs, type, member, name, payload }: mokv.v1.PoolEvent): string {
   const time = new Date(timeMs).toISOString();
   const what = type === 'user' ? [name, payloadText(payload)] : poolCells(member ?? {});

@@ -15,10 +15,10 @@ import { previewWith, previewWithout, printPreview } from './preview-change.ts';
 
 const limits = { pollMs: 500, statusMs: 2000 } as const;
 
-export const dryRunFlag = flag('--dry-run', 'say what would come of it, and change nothing');
+export const dryRunFlag = flag('--dry-run', 'show the effect without changing anything');
 export const addFlags = [
   dryRunFlag,
-  flag('--non-voter', 'leave it a non-voter: it receives everything and does not vote'),
+  flag('--non-voter', 'add as a non-voter, which replicates the log but does not vote'),
 ];
 export const removeFlags = [dryRunFlag, ...confirmFlags];
 
@@ -36,7 +36,7 @@ export async function addMember(
   await printResult(run, { text: 'OK', record });
 }
 
-/** Shows the progress of the new member while it catches up. */
+/** Adds a member and shows its progress while it catches up. */
 async function addWithProgress(
   run: Run,
   cluster: ClusterClient,
@@ -83,15 +83,12 @@ export async function removeMember(run: Run<typeof removeFlags>, id: string): Pr
     if (options.dryRun) return printPreview(run, preview, { id });
     await confirm(run, `${preview.text}. Remove 1 member?`);
   }
-  // This has a deadline of its own, because the user may have thought about the question for long.
+  // Start a new deadline, because the user may have spent a long time at the prompt.
   await withClient(run, (client, call) => client.cluster.removeMember(id, call));
   await printResult(run, { text: 'OK', record: { id } });
 }
 
-/**
- * Adds the new voter before it removes the old one, so that there are never fewer voters than
- * before.
- */
+/** Adds the new voter before removing the old one, so that the number of voters never drops. */
 export async function replaceMember(
   run: Run<typeof removeFlags>,
   old: string,
@@ -119,12 +116,12 @@ async function announcedAddress(run: Run, id: string): Promise<string> {
   const { members } = await withClient(run, ({ cluster }, call) => cluster.members(call));
   const announced = members.find((member) => member.id === id)?.addr;
   if (announced != null) return announced;
-  throw new MokvError('NOT_FOUND', `nobody in the gossip pool is called ${quoted(id)}`, {
-    hint: `give its address: mokv member replace OLD ${id} HOST:PORT`,
+  throw new MokvError('NOT_FOUND', `node ${quoted(id)} not found in the gossip pool`, {
+    hint: `specify its address: mokv member replace OLD ${id} HOST:PORT`,
   });
 }
 
-/** Shows on a terminal how much of the log a new member has, until the signal comes. */
+/** Shows a new member's replication progress on a terminal until `signal` aborts. */
 async function showCatchingUp(
   run: Run,
   cluster: ClusterClient,
@@ -135,10 +132,10 @@ async function showCatchingUp(
   while (!signal.aborted) {
     const deadline = Date.now() + limits.statusMs;
     const status = await orFailure(cluster.leaderStatus({ deadline, signal }));
-    // Nothing is shown while the leader does not answer, or if the user may not ask.
+    // Skip the update if the leader is unreachable or the user lacks permission to read its status.
     if (!(status instanceof MokvError)) {
       const peer = status.peers.find((one) => one.id === id);
-      const text = `${id} holds entry ${peer?.matchIndex ?? 0} of ${status.commitIndex}`;
+      const text = `${id} is at entry ${peer?.matchIndex ?? 0} of ${status.commitIndex}`;
       if (peer) await writeRaw(run.stderr, `${clearLine}${escapeLine(text)}`);
     }
     await delay(limits.pollMs, undefined, { signal }).catch(() => undefined);

@@ -18,7 +18,7 @@ export const memberColumns = [
 ] as const;
 
 /**
- * The cells of a row. The leader has a star; a node outside of the configuration has brackets.
+ * Returns a member's table row. The leader is marked with *, and nodes outside the configuration are in parentheses.
  */
 export function memberCells(member: ReportedMember, { now, status }: Assessment): string[] {
   const { raft, match_index, lag, rtt_ms, certificate_expiry_ms, problem } = member;
@@ -47,7 +47,7 @@ function contactText({ id, contact_ms }: ReportedMember, { peers }: Assessment['
   return peers.some((peer) => peer.id === id) ? 'never' : '-';
 }
 
-/** The line below the table. */
+/** Returns the summary line printed below the table. */
 export function membersFooter(assessment: Assessment): string {
   const { status, members } = assessment;
   const silent = members.flatMap(({ id, state }) =>
@@ -56,7 +56,7 @@ export function membersFooter(assessment: Assessment): string {
   return [
     toleranceText(assessment),
     ...(status.leaderId === '' ? ['there is no leader'] : []),
-    ...(silent.length === 0 ? [] : [`without contact: ${silent.join(', ')}`]),
+    ...(silent.length === 0 ? [] : [`unreachable: ${silent.join(', ')}`]),
     ...(members.some(({ problem }) => problem !== null) ? ['next: mokv doctor'] : []),
   ].join('; ');
 }

@@ -19,11 +19,11 @@ import {
 import { memberCells, memberColumns, membersFooter } from './member-table.ts';
 
 export const command: GroupDeclaration = {
-  sentence: 'Show and change who belongs to the cluster.',
+  sentence: 'Manage cluster membership.',
   examples: ['mokv member list', 'mokv member add n2 10.0.0.2:8400', 'mokv member remove n3'],
   subcommands: {
     list: defineCommand({
-      sentence: 'List the members and how far each one is.',
+      sentence: 'List the members and their replication progress.',
       examples: ['mokv member list', 'mokv member list -o table', 'mokv member list -o json'],
       exitCodes: [0, 2, 5, 6],
       formats: listFormats,
@@ -31,15 +31,15 @@ export const command: GroupDeclaration = {
       action: listMembers,
     }),
     add: defineCommand({
-      sentence: 'Add a node and wait until it has caught up and votes; repeat it to resume.',
+      sentence: 'Add a node and wait until it catches up and becomes a voter; rerun to resume.',
       examples: [
         'mokv member add n2 10.0.0.2:8400',
         'mokv member add n4 10.0.0.4:8400 --non-voter',
       ],
       exitCodes: [0, 2, 4, 5, 6, 7],
       arguments: [
-        argument('<name>', 'the node-name that it runs with'),
-        argument('<addr>', 'host:port of its rpc-port, as the other nodes reach it'),
+        argument('<name>', "the new node's node-name"),
+        argument('<addr>', "the node's RPC address (host:port), as reachable from the other nodes"),
       ],
       flags: addFlags,
       timeout: '70s',
@@ -50,7 +50,7 @@ export const command: GroupDeclaration = {
       action: addMember,
     }),
     remove: defineCommand({
-      sentence: 'Remove a member for good; refused when the cluster would stop without it.',
+      sentence: 'Permanently remove a member, unless the cluster would lose quorum.',
       examples: [
         'mokv member remove n3 --dry-run',
         'mokv member remove n3',
@@ -64,7 +64,7 @@ export const command: GroupDeclaration = {
       action: removeMember,
     }),
     promote: defineCommand({
-      sentence: 'Make a non-voter a voter as soon as it has caught up.',
+      sentence: 'Promote a non-voter to voter once it has caught up.',
       examples: ['mokv member promote n4'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [argument('<name>', 'name of the member')],
@@ -74,7 +74,7 @@ export const command: GroupDeclaration = {
       action: promoteMember,
     }),
     demote: defineCommand({
-      sentence: 'Make a voter a non-voter; refused when the cluster would stop without its vote.',
+      sentence: 'Demote a voter to non-voter, unless the cluster would lose quorum.',
       examples: ['mokv member demote n3 --dry-run', 'mokv member demote n3'],
       exitCodes: [0, 2, 3, 4, 5, 6, 7, 8],
       arguments: [argument('<name>', 'name of the member')],
@@ -84,7 +84,7 @@ export const command: GroupDeclaration = {
       action: demoteMember,
     }),
     replace: defineCommand({
-      sentence: 'Add a node, wait until it votes, and then remove another one for good.',
+      sentence: 'Add a new voter, then permanently remove the member it replaces.',
       examples: [
         'mokv member replace n3 n4 --dry-run',
         'mokv member replace n3 n4',
@@ -92,9 +92,12 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
       arguments: [
-        argument('<old>', 'name of the member that goes'),
-        argument('<new>', 'the node-name of the node that comes'),
-        argument('[addr]', 'host:port of its rpc-port (by default as it announces it)'),
+        argument('<old>', 'name of the member to remove'),
+        argument('<new>', "the new node's node-name"),
+        argument(
+          '[addr]',
+          "the new node's RPC address as host:port (default: its advertised address)",
+        ),
       ],
       flags: removeFlags,
       timeout: '90s',
@@ -131,12 +134,12 @@ async function listMembers(run: Run): Promise<void> {
 
 function previewShape({ z, quorumSchema }: SchemaParts) {
   return {
-    quorum: quorumSchema.optional().describe('under --dry-run: what would be left'),
-    ok: z.boolean().optional().describe('under --dry-run: the cluster would go on'),
+    quorum: quorumSchema.optional().describe('with --dry-run: the quorum after the change'),
+    ok: z.boolean().optional().describe('with --dry-run: whether the cluster would keep quorum'),
     healthy: z
       .number()
       .optional()
-      .describe('under --dry-run: voters that would be left and are up and caught up'),
+      .describe('with --dry-run: number of remaining voters that are up and caught up'),
   };
 }
 
@@ -153,28 +156,36 @@ function listSchema({ z, commitSchema, quorumSchema, stateSchema, unixMs }: Sche
     raft: z
       .enum(['leader', 'voter', 'non-voter'])
       .nullable()
-      .describe('null: not in the configuration'),
-    gossip: text.describe('null: not in the gossip pool, or the pool could not be asked'),
-    addr: text.describe('of its RPC port: in the configuration, else as it announces it'),
-    announced_addr: text.describe('of its RPC port, as it announces it'),
+      .describe('null if not in the Raft configuration'),
+    gossip: text.describe('null if not in the gossip pool, or if the pool could not be queried'),
+    addr: text.describe('RPC address from the Raft configuration, or else the advertised address'),
+    announced_addr: text.describe('advertised RPC address'),
     gossip_addr: text,
     match_index: number,
     applied_index: number,
-    lag: number.describe('committed entries that it does not hold'),
-    behind: z.boolean().nullable().describe('it has not applied what was committed seconds ago'),
+    lag: number.describe('number of committed entries not yet replicated to the member'),
+    behind: z
+      .boolean()
+      .nullable()
+      .describe('whether the member is more than a few seconds behind in applying entries'),
     contact_ms: number.describe(
-      'milliseconds since its last answer; null for the leader, and for one that never answered it',
+      'milliseconds since the member last responded to the leader; null if it never has, or is the leader',
     ),
-    rtt_ms: number.describe('from the node that was asked'),
+    rtt_ms: number.describe('round-trip time from the queried node'),
     version: text,
     commit: commitSchema,
     certificate_expiry_ms: unixMs.nullable(),
-    ready: z.boolean().nullable().describe('it knows a leader, and is neither behind nor drained'),
+    ready: z
+      .boolean()
+      .nullable()
+      .describe('whether the member has a leader and is neither behind nor drained'),
     drained: z.boolean().nullable(),
     operations_per_second: number,
     rss_bytes: number,
     state: stateSchema,
-    problem: text.describe('what is wrong with it, or where Raft and gossip disagree; else null'),
+    problem: text.describe(
+      'a problem with the member, or a mismatch between Raft and gossip; null if none',
+    ),
   });
   return {
     json: z.object({

@@ -11,7 +11,7 @@ import type { LocalRun, Run } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
 import { memberNamed } from '../call-nodes.ts';
 
-/** Prints the cluster as it would be with this server; changes nothing. */
+/** Prints the quorum that would result from adding or promoting this server. Changes nothing. */
 export async function previewWith(
   run: Run,
   record: { readonly id: string; readonly addr?: string; readonly voter: boolean },
@@ -19,18 +19,18 @@ export async function previewWith(
   const status = await withClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
   const { id, addr, voter } = record;
   const { servers } = status;
-  // Only a server that comes with its address may be new.
+  // Without an address (promote), the server must already be a member.
   const known =
     addr === undefined ? memberNamed(id, servers) : servers.find((one) => one.id === id);
   const voters = countVoters(servers) + (voter && !known?.voter ? 1 : 0);
-  const even = voters % 2 === 0 ? `; ${voters - 1} could lose as many` : '';
+  const even = voters % 2 === 0 ? `; ${voters - 1} would tolerate as many failures` : '';
   await printResult(run, {
     lines: [`with ${id} as ${voter ? 'voter' : 'non-voter'}: ${quorumText(voters)}${even}`],
     record: { ...record, quorum: quorumRecord(voters) },
   });
 }
 
-/** Previews the cluster without this server or without its vote. The leader reports how many others are healthy. */
+/** Previews removing or demoting a server, using the leader's count of the other healthy voters. */
 export function previewWithout(run: Run, id: string, verb: Leaving): Promise<ChangePreview> {
   return withClient(run, async ({ cluster }, call) => {
     const status = await cluster.leaderStatus(call);
@@ -45,13 +45,17 @@ export function previewWithout(run: Run, id: string, verb: Leaving): Promise<Cha
     const text = removalText(status, server, verb);
     if (quorum.voters === 0) return { text, ok: false, quorum, healthy };
     const ok = quorumOf(others).failureTolerance >= 0;
-    const wait = ok && healthy < quorum.needed ? ': writes wait until another has caught up' : '';
+    const wait =
+      ok && healthy < quorum.needed ? ': writes will block until another voter catches up' : '';
     const arithmetic = `${healthy} of them up and caught up, ${quorum.needed} needed${wait}`;
     return { text: `${text}; ${arithmetic}`, ok, quorum, healthy };
   });
 }
 
-/** Throws UNHEALTHY when the leader would refuse the change, because the remaining voters in contact are no quorum. */
+/**
+ * Prints the preview. Throws UNHEALTHY if the leader would reject the change because the remaining reachable voters
+ * don't form a quorum.
+ */
 export async function printPreview(
   run: LocalRun,
   preview: ChangePreview,
@@ -60,16 +64,16 @@ export async function printPreview(
   const { text, ok, quorum, healthy } = preview;
   await printResult(run, { text, record: { ...record, ok, quorum, healthy } });
   if (ok) return;
-  throw new MokvError('UNHEALTHY', 'the cluster would stop', {
-    hint: 'bring a voter back or add one first',
+  throw new MokvError('UNHEALTHY', 'the cluster would lose quorum', {
+    hint: 'bring a voter back online or add one first',
   });
 }
 
-/** The cluster as it would be after a change. */
+/** The projected result of a membership change. */
 interface ChangePreview {
-  /** One line. */
+  /** A one-line summary. */
   readonly text: string;
-  /** The remaining voters in contact are a quorum, so the leader makes the change. */
+  /** Whether the remaining reachable voters form a quorum, so the leader would accept the change. */
   readonly ok: boolean;
   readonly quorum: ReturnType<typeof quorumRecord>;
   /** Remaining voters that are up and caught up. */
@@ -78,7 +82,7 @@ interface ChangePreview {
 
 type Leaving = 'removing' | 'demoting';
 
-/** For example "removing n3 leaves 2 voters, which can lose 0". */
+/** Describes the effect of a removal or demotion, e.g. "removing n3 leaves 2 voters, which can lose 0". */
 export function removalText(
   status: mokv.v1.StatusResponse,
   server: mokv.v1.IRaftServer,
@@ -91,7 +95,7 @@ export function removalText(
     raft === 'voter' ? id : `${id}, ${raft === 'leader' ? 'the leader' : 'a non-voter'},`;
   const rest =
     left === 0
-      ? 'no voter, which is no cluster'
+      ? 'no voters'
       : `${count(left, 'voter')}, which can lose ${quorumRecord(left).can_lose}`;
   return escapeLine(`${verb} ${what} leaves ${rest}`);
 }
