@@ -7,7 +7,7 @@ import type { JournalEvent } from '../observability/journal.ts';
 import { writeDataFile } from '../storage/directory.ts';
 
 const limits = {
-  /** How many of the newest events are kept. The file holds up to twice as many. */
+  /** Number of recent events to retain. The file holds up to twice as many. */
   eventsMax: 1000,
 } as const;
 
@@ -21,9 +21,9 @@ const keptEvent = z.object({
   fields: z.record(z.string(), z.string()),
 });
 
-/** Keeps the events of administration in a file of the data directory, so that they survive a restart. */
+/** Persists admin events to a file in the data directory so that they survive a restart. */
 export class AdminEvents {
-  /** The events of earlier starts, oldest first. */
+  /** Events from previous runs, oldest first. */
   readonly past: readonly AdminEvent[];
   readonly #path: string;
   #lines: string[];
@@ -41,13 +41,13 @@ export class AdminEvents {
     this.past = events;
     this.#path = path;
     this.#lines = events.map((event) => JSON.stringify(event));
-    // Nothing may be appended to an incomplete line, so the next write replaces the file.
+    // Appending to a truncated line would corrupt the next event, so force the next write to replace the file.
     this.#inFile = isCutOff ? limits.eventsMax * 2 : lines.length;
   }
 
   static async open(dataDir: string): Promise<AdminEvents> {
     const path = join(dataDir, 'admin-events');
-    // The node starts without these events when the file cannot be read.
+    // If the file is unreadable, start with no past events.
     const text = await readSmallText(path).catch(() => '');
     return new AdminEvents(path, text);
   }
@@ -59,7 +59,7 @@ export class AdminEvents {
     this.#work ??= this.#write();
   }
 
-  /** Resolves when everything is in the file. */
+  /** Resolves once all pending events are written. */
   async close(): Promise<void> {
     await this.#work;
   }
@@ -75,7 +75,7 @@ export class AdminEvents {
       const written = isFull
         ? writeDataFile(this.#path, `${text}\n`)
         : appendFile(this.#path, `${text}\n`, { mode: 0o600 });
-      // The log of the node is on the same disk. When that disk fails, writing the log stops the node.
+      // Safe to ignore: the Raft log is on the same disk, and a failed log write stops the node.
       await written.catch(() => undefined);
     }
     this.#work = undefined;

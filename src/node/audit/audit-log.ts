@@ -12,14 +12,14 @@ export interface AuditLogOptions {
   readonly journal: Journal;
 }
 
-/** Records what users and the node itself did. Administrative actions are also recorded in the journal. */
+/** Records actions by users and by the node itself. Admin actions also go to the event journal. */
 export class AuditLog implements AuditRecorder {
   readonly writes: KeyScope | undefined;
   readonly reads: KeyScope | undefined;
-  /** Returns the id of the node's cluster as soon as it is known. */
+  /** Returns the cluster ID, or undefined until it is known. */
   clusterId: () => string | undefined = () => undefined;
   readonly #options: AuditLogOptions;
-  /** The actor of each connection, which is the same for all of its calls. */
+  /** Caches the actor per connection, since all calls on a connection share it. */
   readonly #actors = new WeakMap<AuditedCaller['auth'], Actor>();
   #timeMs = 0;
   #timeText = '';
@@ -30,7 +30,7 @@ export class AuditLog implements AuditRecorder {
     this.reads = KeyScope.of(options.keys.reads);
   }
 
-  /** Why records are not written; undefined while they are. */
+  /** Why audit writes are failing, or undefined if they succeed. */
   get failure(): string | undefined {
     return this.#options.writer.failure;
   }
@@ -39,22 +39,22 @@ export class AuditLog implements AuditRecorder {
     this.add(this.#recordOf(act, this.#actorOf(caller)));
   }
 
-  /** Records what the node did by itself to members, policy and certificates. */
+  /** Records a membership, policy or certificate change initiated by the node itself. */
   did(method: string, object: AuditObject, outcome = 'OK'): void {
     this.add({ ...this.#ownRecord('admin', method, object), outcome });
   }
 
-  /** Records that the node has started, or stops. */
+  /** Records node startup or shutdown. */
   ran(method: 'Start' | 'Stop', object: AuditObject): void {
     this.add(this.#ownRecord('node', method, object));
   }
 
-  /** Returns the line that replaces records which could not be written. */
+  /** Returns the placeholder line for records that could not be written. */
   lineOfLost(records: number): string {
     return lineOf(this.#ownRecord('node', 'LoseRecords', { records }));
   }
 
-  /** Adds a complete record, for example of something that was done while the node did not run. */
+  /** Adds a prebuilt record, such as one for an offline operation. */
   add(record: AuditRecord): void {
     const { writer, journal } = this.#options;
     writer.write(lineOf(record));
@@ -72,7 +72,7 @@ export class AuditLog implements AuditRecorder {
     return { ...act, time: this.#time(), node, cluster: this.clusterId(), actor };
   }
 
-  /** Formatting a time takes longer than the rest of a line, so records of the same millisecond share the text. */
+  /** Cached per millisecond, because formatting the timestamp costs more than the rest of the line. */
   #time(): string {
     const nowMs = Date.now();
     if (nowMs !== this.#timeMs) this.#timeText = new Date(nowMs).toISOString();
@@ -98,12 +98,12 @@ export class AuditLog implements AuditRecorder {
   }
 }
 
-/** These fields contain access rules, which name keys. */
+/** These fields contain access rules, which reveal key names. */
 const rulesOfPolicy = new Set(['added', 'removed']);
 
 /**
- * The event that `mokv events` shows for an administrative action. It names no keys, because everybody who may observe
- * can read it. Undefined for other records, and for denied calls, which have an event already.
+ * Builds the `mokv events` entry for an admin action. Omits key names, because anyone with the observe permission can
+ * read events. Returns undefined for other records and for denied calls, which already have an event.
  */
 function eventOf(record: AuditRecord): AdminAction | undefined {
   const { kind, method, object, outcome, actor } = record;
@@ -122,7 +122,7 @@ function eventOf(record: AuditRecord): AdminAction | undefined {
   };
 }
 
-/** Shortens a SHA-256 digest, and returns other values as they are. */
+/** Shortens a SHA-256 digest and returns other values unchanged. */
 function shown(value: string): string {
   return /^[0-9a-f]{64}$/.test(value) ? value.slice(0, 12) : value;
 }

@@ -4,7 +4,7 @@ import { readSmallText } from '../../shared/files/small-file.ts';
 import { jsonOrNothing } from '../../shared/formats/json.ts';
 import type { AuditedAct } from '../server/audit.ts';
 
-/** The actor is a user with a certificate, the node itself, or a system user while the node was stopped. */
+/** Who performed an action: a client, the node itself, or an OS user running an offline command. */
 export type Actor =
   | {
       readonly user?: string;
@@ -21,7 +21,7 @@ export interface AuditRecord extends Omit<AuditedAct, 'caller' | 'kind'> {
   readonly time: string;
   readonly node: string;
   readonly cluster?: string | undefined;
-  /** `node` is for events of the node itself, such as its start. */
+  /** `node` marks lifecycle events such as startup. */
   readonly kind: AuditedAct['kind'] | 'node';
   readonly actor: Actor;
 }
@@ -29,8 +29,8 @@ export interface AuditRecord extends Omit<AuditedAct, 'caller' | 'kind'> {
 const actorTexts = new WeakMap<Actor, string>();
 
 /**
- * Returns one line of JSON. JSON.stringify for the whole record would take three times as long, mostly for the actor,
- * which is the same for a whole connection. The other fields contain no characters that JSON would escape.
+ * Formats a record as one line of JSON. Built by hand because JSON.stringify on the whole record is three times slower,
+ * mostly due to the actor, which is cached per connection. The interpolated fields never need escaping.
  */
 export function lineOf(record: AuditRecord): string {
   const { time, node, cluster, kind, actor, method, operation, object, outcome, revision } = record;
@@ -48,7 +48,7 @@ export function lineOf(record: AuditRecord): string {
   );
 }
 
-/** Records of what was done to the data while no node used it. The next start copies them to the audit log. */
+/** Audit records for offline operations on the data directory. The next startup copies them to the audit log. */
 export class OfflineRecords {
   readonly #path: string;
 
@@ -56,7 +56,7 @@ export class OfflineRecords {
     this.#path = join(dataDir, 'audit-left');
   }
 
-  /** Resolves when the record is on the disk. */
+  /** Resolves once the record is flushed to disk. */
   async leave(record: AuditRecord): Promise<void> {
     await appendFile(this.#path, lineOf(record), { mode: 0o600, flush: true });
   }

@@ -26,9 +26,9 @@ export interface OpenAuditOptions {
 const streams: Readonly<Record<string, number>> = { stdout: 1, stderr: 2 };
 
 /**
- * Opens the audit log, the journal with the events of earlier starts, and the alarms, which write to the journal. This
- * node must already hold the data directory. Rejects with CONFIG or FILE_PERMISSION if the configured file cannot be
- * used. Later failures do not stop the node.
+ * Opens the audit log, the event journal (seeded with events from previous runs) and the alarms. The caller must hold
+ * the data directory lock. Rejects with CONFIG or FILE_PERMISSION if the audit file is unusable. Later write failures
+ * do not stop the node.
  */
 export async function openAudit(
   shutdown: Shutdown,
@@ -44,7 +44,7 @@ export async function openAudit(
   const alarms = new Alarms(log, journal);
   const writer = new LineWriter({
     file,
-    // In the data directory it hangs only with the node, and need not wait for files that hang elsewhere.
+    // A file in the data directory only hangs when the whole node does, so don't queue it behind I/O on other mounts.
     onThread: dirname(settings.file) === dataDir ? (work) => work() : onSpareThread,
     lostLine: (count) => audit.lineOfLost(count),
     onLost: () => metrics.auditRecordLost(),
@@ -68,7 +68,7 @@ export async function openAudit(
   for (const record of records) audit.add(record);
   audit.ran('Start', { version });
   if (records.length > 0) {
-    // If the file stays, the next start repeats its records.
+    // If the file cannot be removed, the next startup logs its records again.
     void writer
       .whenWritten()
       .then((isWritten) => (isWritten ? left.remove().catch(() => undefined) : undefined));
@@ -78,10 +78,10 @@ export async function openAudit(
 
 export function refuseWrongFile(file: string, cause: unknown): void {
   const { code, message } = fileErrorOf(cause, 'write', file);
-  // A full disk must not keep the node from starting. The writer reports it and tries again.
+  // A full disk must not block startup. The writer reports the failure and retries.
   if (code === 'DISK') return;
   throw new MokvError(code, `audit-file: ${message}`, {
-    hint: 'name a file in a directory that the node may write to, or stdout',
+    hint: 'use a file in a directory that the node can write to, or stdout',
     cause,
   });
 }

@@ -5,10 +5,10 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, isEveryAddress } from '../../shared/net/host-port.ts';
 import type { Place } from './value-rules.ts';
 
-/** Debian's /etc/hosts gives the name of the machine this address, which no other machine reaches. */
+/** Debian's /etc/hosts maps the hostname to this loopback address, which other machines cannot reach. */
 export const debianOwnAddress = '127.0.1.1';
 
-/** The addresses that the node sends to other nodes and to clients. */
+/** The addresses that the node advertises to peers and clients. */
 export interface AdvertisedValues {
   readonly 'advertise-addr': HostPort;
   readonly 'advertise-rpc-addr': HostPort;
@@ -21,8 +21,9 @@ type Written = { readonly [Name in keyof AdvertisedValues]: Place | undefined } 
 };
 
 /**
- * Returns the configured addresses. The others follow from them and from the address that the node listens on. If that
- * is 0.0.0.0 or ::, one of the machine's addresses is chosen. @throws CONFIG if the machine has none.
+ * Resolves the advertised addresses, deriving unset ones from the configured ones and the bind address. For a wildcard
+ * bind address (0.0.0.0 or ::), picks one of the machine's addresses.
+ * @throws CONFIG if the machine has no address.
  */
 export function advertisedValues(
   values: Written,
@@ -49,16 +50,16 @@ function reachable(
   if (!isEveryAddress(bound.host)) return bound;
   const host = chosen(bound.host);
   if (host !== undefined) return { host };
-  const message = `bind-addr ${formatHostPort(bound)} is every address, and this machine has none`;
+  const message = `bind-addr ${formatHostPort(bound)} is a wildcard, but this machine has no address to advertise`;
   throw new MokvError('CONFIG', message, {
-    hint: 'set advertise-addr to the host where the other nodes reach this one',
+    hint: 'set advertise-addr to a host at which other nodes can reach this node',
   });
 }
 
 type Interfaces = Readonly<Record<string, readonly Address[] | undefined>>;
 type Address = Pick<NetworkInterfaceInfo, 'address' | 'internal'>;
 
-/** The kernel's routing tables. A string is empty if the system has no such file. */
+/** The kernel's routing tables. A table is empty if its /proc file is missing. */
 interface Routes {
   /** The content of /proc/net/route. */
   readonly ipv4: string;
@@ -67,18 +68,15 @@ interface Routes {
 }
 
 /**
- * Chooses the address at which other machines most likely reach this one. `bound` is 0.0.0.0 or ::. Only reads local
- * tables, and sends nothing. Undefined if the machine has no address.
+ * Picks the local address that other machines are most likely to reach, or undefined if there is none. `bound` is
+ * 0.0.0.0 or ::. Reads only local tables and sends no packets.
  */
 export function ownAddress(bound: string): string | undefined {
   const routes = { ipv4: textOf('/proc/net/route'), ipv6: textOf('/proc/net/ipv6_route') };
   return chooseAddress(networkInterfaces(), routes, bound);
 }
 
-/**
- * Prefers addresses of the interface with the default route, then those of other interfaces, then loopback addresses,
- * which only this machine reaches. On each interface it prefers IPv4 to IPv6.
- */
+/** Prefers the default route's interface, then other interfaces, then loopback. Within each group, prefers IPv4. */
 export function chooseAddress(
   interfaces: Interfaces,
   routes: Routes,
@@ -137,7 +135,7 @@ function textOf(path: string): string {
   try {
     return readFileSync(path, 'latin1');
   } catch {
-    // Other systems have no such file, and some containers hide it.
+    // The file exists only on Linux, and some containers hide it.
     return '';
   }
 }

@@ -4,8 +4,8 @@ import { lineOf } from './config-source.ts';
 import type { LoadedConfig } from './load-config.ts';
 
 /**
- * Returns a function that throws a refusal again, with the line of the configuration file in front. Of several keys it
- * blames the one whose value the message names first. For a file in cert-dir that no key names, it blames cert-dir.
+ * Returns an error handler that rethrows with the config file location prepended. Given several settings, it blames the
+ * one whose value appears first in the message. A default file under cert-dir is blamed on cert-dir.
  */
 export function blame(
   { values, sources }: Pick<LoadedConfig, 'values' | 'sources'>,

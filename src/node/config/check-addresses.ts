@@ -13,7 +13,7 @@ const limits = {
   freePortMin: 1024,
 } as const;
 
-/** Refuses addresses that the node cannot listen at. A port that is in use passes. */
+/** Rejects addresses that the node cannot listen on. A port that is already in use passes the check. */
 export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise<void> {
   const { bindAddress, rpcAddress, metricsAddress } = loaded.config;
   const bound = await tryListening(bindAddress).catch(blame(loaded, ['bind-addr']));
@@ -22,13 +22,15 @@ export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise
     await tryListening(metricsAddress).catch(blame(loaded, ['metrics-addr', 'metrics-port']));
   }
   if (bound === debianOwnAddress && bindAddress.host !== bound) {
-    const warning = `bind-addr: /etc/hosts makes ${bindAddress.host} ${bound}, which no other machine reaches; 0.0.0.0:${bindAddress.port} is every address`;
+    const warning =
+      `bind-addr: /etc/hosts maps ${bindAddress.host} to ${bound}, which other machines cannot reach; ` +
+      `use 0.0.0.0:${bindAddress.port} to listen on all interfaces`;
     log.warn({ warning }, 'address');
   }
   if (isBeforeNetwork(loaded)) blame(loaded, ['bind-addr'])(noNetwork());
 }
 
-/** A node that starts before its machine has an address would tell the others 127.0.0.1 for as long as it runs. */
+/** Detects a startup before the network is up, which would leave the node advertising 127.0.0.1 until restarted. */
 function isBeforeNetwork({ config, sources }: LoadedConfig): boolean {
   const isChosen =
     isEveryAddress(config.bindAddress.host) && sources['advertise-addr'].type === 'default';
@@ -39,7 +41,7 @@ function isBeforeNetwork({ config, sources }: LoadedConfig): boolean {
 function noNetwork(): MokvError {
   return new MokvError(
     'UNAVAILABLE',
-    'this machine has no address yet that other nodes could reach',
+    'this machine does not have an address reachable by other nodes yet',
     {
       hint: 'start the node when the network is up, or set advertise-addr',
     },
@@ -47,8 +49,8 @@ function noNetwork(): MokvError {
 }
 
 /**
- * Listens for a moment, and resolves with the IP address. It takes a free port if it can, because a node that starts
- * just now may want the configured one.
+ * Listens briefly and resolves with the bound IP address. Uses an ephemeral port where possible, so as not to race with
+ * a starting node for the configured port.
  */
 function tryListening(address: HostPort): Promise<string | undefined> {
   const port = address.port < limits.freePortMin ? address.port : 0;

@@ -22,9 +22,9 @@ import { readTlsFiles, type TlsContent } from './read-tls-files.ts';
 import { plainTextWarnings } from './warnings.ts';
 
 /**
- * Finds problems before the node starts that would otherwise show in the first TLS handshake, or when a certificate
- * expires. Rejects with CONFIG or FILE_PERMISSION naming the file; resolves with warnings, one line each. A node
- * without TLS reads no file, and its warnings explain what that means.
+ * Checks at startup for problems that would otherwise surface at the first TLS handshake or on certificate expiry.
+ * Resolves with one-line warnings, or rejects with CONFIG or FILE_PERMISSION and the file's path. Without TLS, reads no
+ * files and returns the plaintext warnings.
  */
 export async function checkTlsFiles(config: NodeConfig, now: Date): Promise<readonly string[]> {
   const { security } = config;
@@ -38,7 +38,7 @@ export interface CheckedFiles extends TlsContent {
   readonly warnings: readonly string[];
 }
 
-/** Reads what the node shows to clients, for a start and for a reload. */
+/** Loads and validates the server TLS files at startup and on reload. */
 export async function checkServerFiles(
   config: NodeConfig,
   { serverTls, tlsProtocol }: NodeSecurity,
@@ -49,7 +49,7 @@ export async function checkServerFiles(
   return { ...content, warnings: [...warningsOf(content, now), ...warningsOfHost(pair, config)] };
 }
 
-/** Reads what the node shows to other nodes, for a start and for a reload. */
+/** Loads and validates the peer TLS files at startup and on reload. */
 export async function checkPeerFiles(
   { nodeName }: NodeConfig,
   { peerTls, tlsProtocol }: NodeSecurity,
@@ -63,17 +63,17 @@ export async function checkPeerFiles(
   };
 }
 
-/** Why those who have the same CA file refuse the certificate; undefined if they take it. */
+/** Returns why the certificate fails verification against its own CA file, or undefined if it passes. */
 export function trustDefectOf(content: TlsContent, now: Date): string | undefined {
   const { files, trustedChain, shown } = content;
   if (trustedChain.length === 0)
-    return `${files.certFile} comes from none of the CAs in ${files.caFile}`;
+    return `${files.certFile} was not issued by any CA in ${files.caFile}`;
   const invalid = [shown, ...trustedChain].find(
     (one) => one.ca && (now < notBeforeOf(one) || now > notAfterOf(one)),
   );
   if (invalid === undefined) return undefined;
   const span = `${notBeforeOf(invalid).toISOString()} to ${notAfterOf(invalid).toISOString()}`;
-  return `${files.certFile} comes from the CA ${quoted(invalid.subject)}, which is valid from ${span}, not now`;
+  return `${files.certFile} was issued by CA ${quoted(invalid.subject)}, which is only valid from ${span}`;
 }
 
 function warningsOf(content: TlsContent, now: Date): string[] {
@@ -91,12 +91,13 @@ function warningsOf(content: TlsContent, now: Date): string[] {
   ];
 }
 
-/** A configuration without TLS files means plain text to mökv, and the default files to mokv. */
+/** Adds a hint for missing TLS files: when none are configured, mökv runs in plaintext but mokv uses default paths. */
 function explainMissing(error: unknown): never {
   if (!isMissingFile(error)) throw error;
   throw withHint(
     error,
-    "'mokv cert init' makes the files of a first node; --insecure runs without TLS and access rules, as mökv does without certificates",
+    "run 'mokv cert init' to create the files for a first node, or pass --insecure to run without TLS " +
+      'and access control, as mökv does without certificates',
   );
 }
 
@@ -124,13 +125,13 @@ function refuseWrongTime(pair: Pair, now: Date): void {
   const today = now.toISOString();
   if (now < facts.notBefore) {
     const from = facts.notBefore.toISOString();
-    throw new MokvError('CONFIG', `${path} is not valid before ${from}, and now is ${today}`, {
-      hint: 'set the clock of this machine',
+    throw new MokvError('CONFIG', `${path} is not valid before ${from} (current time: ${today})`, {
+      hint: 'check the system clock',
     });
   }
   if (now > facts.notAfter) {
     const until = facts.notAfter.toISOString();
-    throw new MokvError('CONFIG', `${path} expired on ${until}, and now is ${today}`, {
+    throw new MokvError('CONFIG', `${path} expired on ${until} (current time: ${today})`, {
       hint: expiryHint(pair),
     });
   }
@@ -139,15 +140,15 @@ function refuseWrongTime(pair: Pair, now: Date): void {
 function refuseWrongPurpose({ path, facts }: Pair, purpose: 'serverAuth' | 'clientAuth'): void {
   if (mayServe(facts, purpose)) return;
   const found = facts.purposes.join(', ');
-  throw new MokvError('CONFIG', `${path} is for ${found}, and ${purpose} is needed`, {
-    hint: 'mokv cert inspect shows what a certificate is for',
+  throw new MokvError('CONFIG', `${path} is valid for ${found}, but ${purpose} is required`, {
+    hint: "mokv cert inspect shows a certificate's key usages",
   });
 }
 
 /**
- * Clients check that the certificate has the name of all servers or, with an older certificate, the host that they
- * called. If clients are sent another host than that of bind-addr, a mismatch is only a warning, because they may call
- * the node by a name that the certificate has.
+ * Clients verify the shared server name or, for older certificates, the host they dialed. If the advertised client host
+ * differs from bind-addr, a mismatch is only a warning, because clients may dial another name that the certificate
+ * covers.
  */
 function warningsOfHost(pair: Pair, { bindAddress, advertised }: NodeConfig): string[] {
   const { path, certificate, facts } = pair;
@@ -161,43 +162,52 @@ function warningsOfHost(pair: Pair, { bindAddress, advertised }: NodeConfig): st
   const names = facts.names.map(({ value }) => value).join(', ') || 'no host';
   const hint = renewalHint(pair, [...hostsOf(facts), host]);
   if (host !== bindAddress.host) {
-    return [`${path} is for ${names}, and clients are told to call ${host}: ${hint}`];
+    return [`${path} is valid for ${names}, but the advertised client host is ${host}: ${hint}`];
   }
-  throw new MokvError('CONFIG', `${path} is for ${names}, and bind-addr says ${host}`, { hint });
+  throw new MokvError('CONFIG', `${path} is valid for ${names}, but bind-addr uses ${host}`, {
+    hint,
+  });
 }
 
 function warningsOfNodeName({ path, certificate }: Pair, nodeName: string): string[] {
   const nodeId = nodeIdOfCertificate(certificate);
   if (nodeId === nodeName) return [];
   if (nodeId === undefined) {
-    return [`${path} names no node: the policy must allow its user the action peer on cluster`];
+    return [
+      `${path} contains no node name: the policy must grant its user the peer action on cluster`,
+    ];
   }
-  throw new MokvError('CONFIG', `${path} is for the node ${nodeId}, and node-name is ${nodeName}`, {
-    hint: hasAuthorityKey(path)
-      ? ownPairHint(path, nodeName)
-      : `set node-name to ${nodeId} if this is that node; else use the files that 'mokv cert node ${nodeName}' makes where the key of the CA is`,
-  });
+  throw new MokvError(
+    'CONFIG',
+    `${path} was issued for node ${nodeId}, but node-name is ${nodeName}`,
+    {
+      hint: hasAuthorityKey(path)
+        ? ownPairHint(path, nodeName)
+        : `set node-name to ${nodeId} if this is that node; otherwise run 'mokv cert node ${nodeName}' ` +
+          'on the machine with the CA key and use the new files',
+    },
+  );
 }
 
 function expiryHint(pair: Pair): string {
   const directory = dirname(pair.path);
   if (!isOurs(pair)) return renewalHint(pair, hostsOf(pair.facts));
   if (hasAuthorityKey(pair.path)) return `mokv cert renew --dir ${directory}`;
-  return `where the key of its CA is, 'mokv cert renew' makes a new one; put it and its key in ${directory}`;
+  return `run 'mokv cert renew' on the machine with the CA key, then copy the new certificate and key to ${directory}`;
 }
 
 /**
- * The command that replaces the certificate by one for these hosts. Without `--host` the new one would only be valid
- * for the hosts of the profile.
+ * Returns a hint for reissuing the certificate for `hosts`. Without `--host`, the new certificate would cover only the
+ * profile's default hosts.
  */
 function renewalHint(pair: Pair, hosts: readonly string[]): string {
   const { path } = pair;
   if (!isOurs(pair))
-    return `have its CA make a new one for ${hosts.join(', ')}, and put it in its place`;
+    return `replace the certificate with one issued by its CA for ${hosts.join(', ')}`;
   return `mokv cert server --dir ${dirname(path)} --name ${basename(path, '.pem')} --host ${hosts.join(',')} --force`;
 }
 
-/** Whether `mokv cert` may have made it, by its kind and the names of its files. */
+/** Guesses from the certificate's kind and file names whether `mokv cert` issued it. */
 function isOurs({ path, keyPath, facts }: Pair): boolean {
   const isOfNode = facts.kind === 'server' || facts.kind === 'peer';
   return isOfNode && path.endsWith('.pem') && keyPath === path.replace(/\.pem$/, '-key.pem');
@@ -207,11 +217,14 @@ function hasAuthorityKey(certFile: string): boolean {
   return existsSync(join(dirname(certFile), 'ca-key.pem'));
 }
 
-/** The new pair gets a file name of its own, because the other node may still need its pair. */
+/** Suggests new file names, because the other node may still need the existing certificate and key. */
 function ownPairHint(path: string, nodeName: string): string {
   const directory = dirname(path);
   const base = join(directory, `${nodeName}-peer`);
-  return `mokv cert peer ${nodeName} --dir ${directory} makes one; start with --peer-tls-cert-file ${base}.pem --peer-tls-key-file ${base}-key.pem`;
+  return (
+    `run mokv cert peer ${nodeName} --dir ${directory}, then start with ` +
+    `--peer-tls-cert-file ${base}.pem --peer-tls-key-file ${base}-key.pem`
+  );
 }
 
 function hostsOf({ names }: CertificateFacts): string[] {

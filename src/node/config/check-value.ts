@@ -7,7 +7,7 @@ import { locate, type WrittenValue, wrongValue } from './config-source.ts';
 import { expandPath, type PathContext } from './expand-path.ts';
 import type { ValueRule } from './value-rules.ts';
 
-/** Converts a string to the value of its key. @throws USAGE or CONFIG if the text is not valid. */
+/** Parses and validates a setting's raw value. @throws USAGE or CONFIG if it is invalid. */
 export function checkValue(written: WrittenValue, context: PathContext): unknown {
   const { key, raw, source } = written;
   const rule: ValueRule<unknown> = configKeys[key].rule;
@@ -23,7 +23,7 @@ export function checkValue(written: WrittenValue, context: PathContext): unknown
   return isPath ? checkPath(written, String(data), context) : data;
 }
 
-/** The invalid part of the value, if the rule names it. */
+/** Returns the invalid part of the value, if the rule reports one. */
 function wrongPartOf({ issues: [issue] }: ZodError): string | undefined {
   const found: unknown = issue?.code === 'custom' ? issue.params?.found : undefined;
   return typeof found === 'string' ? found : undefined;
@@ -40,7 +40,7 @@ function checkPath({ key, source }: WrittenValue, text: string, context: PathCon
   if (source.type !== 'default') {
     throw wrongValue(source, `${locate(source, key)}: ${quoted(text)}: ${expanded.reason}`);
   }
-  throw new MokvError('CONFIG', `${key}: its default is ${text}, and ${expanded.reason}`, {
-    hint: `set HOME, or give ${flagNameOf(key)}`,
+  throw new MokvError('CONFIG', `${key}: cannot use the default ${text}: ${expanded.reason}`, {
+    hint: `set HOME, or pass ${flagNameOf(key)}`,
   });
 }

@@ -6,7 +6,7 @@ import { parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
 const limits = {
-  /** Far more than a configuration needs. The YAML parser takes seconds for a megabyte of brackets. */
+  /** Far larger than any real config. The YAML parser takes seconds on a megabyte of brackets. */
   configFileBytesMax: 64 * 1024,
 } as const;
 
@@ -19,7 +19,7 @@ export async function readConfigFile(path: string): Promise<readonly ConfigEntry
   return parseConfigText(decodeText(bytes, path), path);
 }
 
-/** The unchecked text of a value, or of each item of a list. */
+/** An unvalidated scalar or list of scalars. */
 export type RawValue = string | readonly string[];
 
 export interface ConfigEntry {
@@ -29,9 +29,9 @@ export interface ConfigEntry {
 }
 
 /**
- * The entries of a YAML file of `key: value` lines, where a value is a scalar or a list of scalars. Scalars stay text,
- * so that YAML does not turn `0x50` or `1e3` into numbers. @throws CONFIG with file, line and column for anything
- * else.
+ * Parses a YAML file of `key: value` lines, where each value is a scalar or a list of scalars. Scalars stay strings so
+ * that YAML does not turn `0x50` or `1e3` into numbers.
+ * @throws CONFIG with file, line and column for anything else.
  */
 export function parseConfigText(text: string, path: string): readonly ConfigEntry[] {
   const { document, placeOf } = parseYamlDocument(

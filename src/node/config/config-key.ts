@@ -3,7 +3,7 @@ import type { MemoryBudget } from '../memory/budget.ts';
 import type { FleetLimits } from './fleet-limits.ts';
 import type { ValueRule } from './value-rules.ts';
 
-/** Facts that the default of a key may depend on. */
+/** Inputs for computing a setting's default. */
 export interface DefaultSituation {
   readonly hostname: string;
   /** True if there is no configuration file and none of start-join-addrs, founders and statefulset is set. */
@@ -15,7 +15,7 @@ export interface DefaultSituation {
   readonly fleet: FleetLimits;
 }
 
-/** The headings under which docs/reference/configuration.md lists the keys, in order. */
+/** Section headings in docs/reference/configuration.md, in order. */
 export const configTopics = {
   node: 'Node and addresses',
   cluster: 'Cluster',
@@ -30,13 +30,13 @@ export const configTopics = {
 export interface ConfigKey<T = unknown> {
   readonly topic: keyof typeof configTopics;
   readonly rule: ValueRule<T>;
-  /** The default as text, in the form in which a user would write it, or the name of a file in cert-dir. */
+  /** The default as a user would write it, or a file name in cert-dir. */
   readonly default:
     | string
     | ((situation: DefaultSituation) => string)
     | { readonly inCertDir: string };
-  /** Describes the default in help texts if its text alone does not explain it. */
+  /** How help describes the default when the raw value is not self-explanatory. */
   readonly defaultHelp?: string;
-  /** It must make sense without the keys around it, because it is also a row of the reference. */
+  /** Help text. Must stand alone, because it is also a row in the configuration reference. */
   readonly help: string;
 }

@@ -33,89 +33,94 @@ import {
 } from './value-rules.ts';
 
 /**
- * All keys of the configuration, in the order in which they are shown. The key `rpc-port` is also the flag
- * `--rpc-port` and the environment variable `MOKV_RPC_PORT`. mökv does not have these keys: the advertised addresses,
- * founders, statefulset, set-aside, non-voter, insecure, the gossip keys, the tls-* keys, leave-on-terminate, remove-dead-after,
- * election-timeout, verify-every, cert-dir, metrics-addr, log-format, the audit and backup keys, reflection and the limits.
+ * All settings, in display order. Each has a flag and an environment variable: `rpc-port` is also `--rpc-port` and
+ * `MOKV_RPC_PORT`.
+ *
+ * mökv lacks these settings: the advertised addresses, founders, statefulset, set-aside, non-voter, insecure, the
+ * gossip and tls-* settings, leave-on-terminate, remove-dead-after, election-timeout, verify-every, cert-dir,
+ * metrics-addr, log-format, the audit and backup settings, reflection and the limits.
  */
 export const configKeys = {
   'data-dir': {
     topic: 'node',
     rule: pathRule,
     default: '~/.mokv/data',
-    help: 'directory for the Raft log and the snapshots',
+    help: 'directory for the Raft log and snapshots',
   },
   'node-name': {
     topic: 'node',
     rule: nodeNameValueRule,
     default: ({ hostname }: DefaultSituation) => nodeNameOfHost(hostname),
     defaultHelp: "the machine's host name",
-    help: 'name of this node; it must be unique in the cluster and must never change',
+    help: 'node name; must be unique in the cluster and must never change',
   },
   'bind-addr': {
     topic: 'node',
     rule: hostPortRule,
     default: `127.0.0.1:${defaultGossipPort}`,
-    help: 'address that gossip listens on, with UDP and TCP; rpc-port listens on the same host',
+    help: 'gossip listen address (UDP and TCP); rpc-port listens on the same host',
   },
   'rpc-port': {
     topic: 'node',
     rule: portRule,
     default: `${defaultPort}`,
-    help: 'port for clients (gRPC) and Raft, on the host of bind-addr',
+    help: 'port for client (gRPC) and Raft traffic, on the bind-addr host',
   },
   'advertise-addr': {
     topic: 'node',
     rule: advertisedAddressRule,
     default: '',
-    defaultHelp: "bind-addr, or this machine's own address when that is 0.0.0.0 or [::]",
-    help: "address at which the other nodes reach this node's gossip, for example behind a port forward",
+    defaultHelp: "bind-addr, or this machine's address if bind-addr is 0.0.0.0 or [::]",
+    help: 'gossip address to advertise to other nodes, e.g. when behind port forwarding',
   },
   'advertise-rpc-addr': {
     topic: 'node',
     rule: advertisedAddressRule,
     default: '',
-    defaultHelp: 'the host of advertise-addr with rpc-port',
-    help: "address at which the other nodes reach this node's rpc-port",
+    defaultHelp: 'the advertise-addr host with rpc-port',
+    help: 'RPC address to advertise to other nodes',
   },
   'advertise-client-addr': {
     topic: 'node',
     rule: advertisedAddressRule,
     default: '',
     defaultHelp: 'advertise-rpc-addr',
-    help: "address that clients are given for this node's rpc-port",
+    help: 'RPC address to advertise to clients',
   },
   'start-join-addrs': {
     topic: 'cluster',
     rule: hostPortsRule,
     default: '',
-    help: 'gossip addresses of members of the cluster to join, separated by commas',
+    help: 'comma-separated gossip addresses of existing members to join',
   },
   bootstrap: {
     topic: 'cluster',
     rule: switchRule,
     default: ({ alone }: DefaultSituation) => String(alone),
-    defaultHelp:
-      'true if there is no configuration file and none of start-join-addrs, founders and statefulset is set',
+    defaultHelp: 'true unless a config file, start-join-addrs, founders or statefulset is set',
     help: 'start a new cluster with this node as its first voter',
   },
   founders: {
     topic: 'cluster',
     rule: nodeNamesRule,
     default: '',
-    help: 'names of the nodes that start a new cluster together; give each the same list, and start a majority of them',
+    help: 'names of the nodes that bootstrap a new cluster together; use the same list on each and start at least a majority',
   },
   statefulset: {
     topic: 'cluster',
     rule: optionalNameRule,
     default: '',
-    help: 'name of the Kubernetes StatefulSet of this pod; the members then follow its replicas, and the node stops only when the cluster can spare it',
+    help:
+      "name of this pod's Kubernetes StatefulSet; membership then tracks the replica count, " +
+      'and shutdown waits until the node is safe to stop',
   },
   'set-aside': {
     topic: 'cluster',
     rule: clusterIdRule,
     default: '',
-    help: 'id of the cluster that this node was in; the node moves those data to a subdirectory and joins another cluster as an empty node',
+    help:
+      "ID of this node's previous cluster; moves that cluster's data to a subdirectory " +
+      'so that the node can join another cluster',
   },
   'non-voter': {
     topic: 'cluster',
@@ -127,31 +132,31 @@ export const configKeys = {
     topic: 'security',
     rule: switchRule,
     default: 'false',
-    help: 'run without TLS, certificates and users; anyone who reaches rpc-port may do everything',
+    help: 'run without TLS or authentication; anyone who can reach rpc-port has full access',
   },
   'cert-dir': {
     topic: 'security',
     rule: pathRule,
     default: '~/.mokv',
-    help: 'directory in which the node looks for certificates, private keys and access rules by default',
+    help: 'default directory for certificates, private keys and access rules',
   },
   'acl-model-file': {
     topic: 'security',
     rule: pathRule,
     default: { inCertDir: 'model.conf' },
-    help: 'Casbin model that the access rules follow',
+    help: 'Casbin model file for access control',
   },
   'acl-policy-file': {
     topic: 'security',
     rule: pathRule,
     default: { inCertDir: 'policy.csv' },
-    help: 'access rules, as a Casbin policy',
+    help: 'Casbin policy file with the access rules',
   },
   'server-tls-cert-file': {
     topic: 'security',
     rule: pathRule,
     default: { inCertDir: 'server.pem' },
-    help: 'certificate that the node shows to clients',
+    help: 'certificate presented to clients',
   },
   'server-tls-key-file': {
     topic: 'security',
@@ -163,13 +168,13 @@ export const configKeys = {
     topic: 'security',
     rule: pathRule,
     default: { inCertDir: 'ca.pem' },
-    help: 'certificates of the CAs that the node trusts for clients',
+    help: 'CA certificates used to verify clients',
   },
   'peer-tls-cert-file': {
     topic: 'security',
     rule: pathRule,
     default: { inCertDir: 'peer.pem' },
-    help: 'certificate that the node shows to other nodes',
+    help: 'certificate presented to other nodes',
   },
   'peer-tls-key-file': {
     topic: 'security',
@@ -181,45 +186,45 @@ export const configKeys = {
     topic: 'security',
     rule: pathRule,
     default: { inCertDir: 'ca.pem' },
-    help: 'certificates of the CAs that the node trusts for other nodes',
+    help: 'CA certificates used to verify other nodes',
   },
   'tls-crl-file': {
     topic: 'security',
     rule: optionalPathRule,
     default: '',
-    help: 'revocation lists (CRLs) of the CAs; the node refuses clients and nodes with a revoked certificate',
+    help: 'certificate revocation lists (CRLs); clients and nodes with a revoked certificate are rejected',
   },
   'client-auth': {
     topic: 'security',
     rule: clientAuthRule,
     default: 'certificate',
-    help: 'how clients prove who they are; token lets in tokens and passwords without a client certificate',
+    help: 'client authentication mode; token also accepts tokens and passwords without a client certificate',
   },
   'tls-min-version': {
     topic: 'security',
     rule: tlsVersionRule,
     default: '1.2',
-    help: 'lowest TLS version for connections with clients and other nodes',
+    help: 'minimum TLS version for client and peer connections',
   },
   'tls-ciphers': {
     topic: 'security',
     rule: ciphersRule,
     default: '',
-    defaultHelp: 'the ciphers of Node.js',
-    help: 'TLS ciphers for connections with clients and other nodes; TLS 1.3 keeps its default ciphers unless the list names one of them',
+    defaultHelp: 'the Node.js defaults',
+    help: 'TLS ciphers for client and peer connections; TLS 1.3 keeps its defaults unless the list includes a TLS 1.3 cipher',
   },
   'gossip-key-file': {
     topic: 'gossip',
     rule: pathRule,
     default: { inCertDir: 'gossip.key' },
-    help: 'file with the key that encrypts gossip (16, 24 or 32 bytes in base64); all members need the same key',
+    help: 'gossip encryption key file (16, 24 or 32 bytes in base64); all members need the same key',
   },
   'insecure-gossip': {
     topic: 'gossip',
     rule: switchRule,
     default: ({ keyless }: DefaultSituation) => String(keyless),
     defaultHelp: 'true if insecure is set and gossip-key-file is not',
-    help: 'do not encrypt gossip; anyone who reaches the gossip port may join and evict members',
+    help: 'disable gossip encryption; anyone who can reach the gossip port can join and evict members',
   },
   'leave-on-terminate': {
     topic: 'cluster',
@@ -231,74 +236,78 @@ export const configKeys = {
     topic: 'cluster',
     rule: verifyIntervalRule,
     default: '10m',
-    help: 'time between two searches for damage, in which a node compares its contents with the others and reads its files again; set the same on all nodes',
+    help:
+      "interval between corruption checks, which compare the node's data with its peers and re-read its files; " +
+      'use the same value on all nodes',
   },
   'remove-dead-after': {
     topic: 'cluster',
     rule: deadServerTimeoutRule,
     default: 'never',
-    help: 'time after which the leader removes a node that it has not heard from, provided that at least three healthy voters remain',
+    help: 'how long a node may be unreachable before the leader removes it, provided at least three healthy voters remain',
   },
   'election-timeout': {
     topic: 'cluster',
     rule: electionTimeoutRule,
     default: '1s',
-    help: 'time without a leader before an election, which the other timeouts follow; ten times the longest round trip between nodes',
+    help:
+      'time without a leader before an election starts; other timeouts scale with it; ' +
+      'use ten times the longest round trip between nodes',
   },
   'metrics-addr': {
     topic: 'observability',
     rule: hostRule,
     default: '127.0.0.1',
-    help: 'host on which the node serves Prometheus metrics and health probes',
+    help: 'listen host for Prometheus metrics and health probes',
   },
   'metrics-port': {
     topic: 'observability',
     rule: optionalPortRule,
     default: '4000',
-    help: 'port for the metrics and health probes; 0 turns them off',
+    help: 'port for metrics and health probes; 0 disables them',
   },
   'log-level': {
     topic: 'observability',
     rule: logLevelRule,
     default: 'info',
-    help: 'lowest level of the messages that are logged',
+    help: 'minimum log level',
   },
   'log-format': {
     topic: 'observability',
     rule: choiceRule('auto', 'json', 'text'),
     default: 'auto',
-    help: 'format of the log; auto means text on a terminal and json elsewhere',
+    help: 'log format; auto uses text on a terminal and json otherwise',
   },
   'audit-file': {
     topic: 'audit',
     rule: fileOrStreamRule,
     default: '',
     defaultHelp: 'audit.log in data-dir',
-    help: 'where the node appends the audit log, which records who changed what: a file, stdout or stderr',
+    help: 'audit log destination: a file, stdout or stderr',
   },
   'audit-writes': {
     topic: 'audit',
     rule: keyPrefixesRule,
     default: '',
-    help: 'key prefixes whose writes the audit log also records; * means all keys',
+    help: 'key prefixes to audit writes for; * means all keys',
   },
   'audit-reads': {
     topic: 'audit',
     rule: keyPrefixesRule,
     default: '',
-    help: 'key prefixes whose reads the audit log also records; * means all keys',
+    help: 'key prefixes to audit reads for; * means all keys',
   },
   'backup-dir': {
     topic: 'backups',
     rule: optionalPathRule,
     default: '',
-    help: 'directory for scheduled backups; setting it turns them on',
+    help: 'enable scheduled backups and store them in this directory',
   },
   'backup-every': {
     topic: 'backups',
     rule: backupIntervalRule,
     default: '24h',
-    help: 'time between two scheduled backups',
+    help: 'interval between scheduled backups',
   },
   'backup-keep': {
     topic: 'backups',
@@ -310,13 +319,13 @@ export const configKeys = {
     topic: 'backups',
     rule: commandRule,
     default: '',
-    help: 'shell command that runs after each backup, for example to upload it',
+    help: 'shell command to run after each backup, e.g. to upload it',
   },
   reflection: {
     topic: 'node',
     rule: switchRule,
     default: 'false',
-    help: 'turn on gRPC reflection, so that clients can list the services and their messages',
+    help: 'enable gRPC reflection so that clients can list services and message types',
   },
   ...limitKeys,
 } as const satisfies Readonly<Record<string, ConfigKey>>;
@@ -328,7 +337,7 @@ export type ConfigValue<Name extends ConfigKeyName> =
 
 export const configKeyNames = Object.keys(configKeys) as readonly ConfigKeyName[];
 
-/** The files that a first start creates for a node with TLS. If one of them is configured, mokv creates none. */
+/** Settings for the files that a TLS node generates on first start. If any is set explicitly, none are generated. */
 export const securityKeys = [
   'acl-model-file',
   'acl-policy-file',
@@ -340,15 +349,15 @@ export const securityKeys = [
   'peer-tls-ca-file',
 ] as const satisfies readonly ConfigKeyName[];
 
-/** Whether the flag of the key can be given without a value, which means true. */
+/** Whether the setting is a boolean flag, which needs no value. */
 export function isSwitch(key: ConfigKeyName): boolean {
   return configKeys[key].rule === switchRule;
 }
 
-/** The flag and the environment variable that name the configuration file. The file itself has no such key. */
+/** Name of the flag and environment variable for the config file path. Not valid inside the file itself. */
 export const configFileKey = 'config-file';
 
-/** The default of a key as help texts show it; undefined if there is nothing to show. */
+/** Returns a setting's default as shown in help, or undefined if there is none to show. */
 export function defaultHelpOf(key: ConfigKeyName): string | undefined {
   const { default: value, defaultHelp }: ConfigKey = configKeys[key];
   if (typeof value === 'object') return `${value.inCertDir} in cert-dir`;

@@ -11,7 +11,7 @@ import {
 } from './config-keys.ts';
 import { expandPath } from './expand-path.ts';
 
-/** Where the value of a key comes from. */
+/** Where a setting's value came from. */
 export type ConfigSource =
   | { readonly type: 'flag' }
   | { readonly type: 'environment' }
@@ -37,7 +37,7 @@ export function describeSource(
   }
 }
 
-/** The start of a message about a wrong value. It names the text that the user has to correct. */
+/** Returns the error message prefix for an invalid value: the flag, variable or file line to correct. */
 export function locate(source: ConfigSource, key: ConfigKeyName | typeof configFileKey): string {
   switch (source.type) {
     case 'flag':
@@ -51,7 +51,7 @@ export function locate(source: ConfigSource, key: ConfigKeyName | typeof configF
   }
 }
 
-/** `file:line: ` of the last of these keys in the configuration file; empty if none of them is set there. */
+/** Returns `file:line: ` for whichever of `keys` appears last in the config file, or '' if none does. */
 export function lineOf(sources: ConfigSources, keys: readonly ConfigKeyName[]): string {
   const written = keys.map((key) => sources[key]).filter((source) => source.type === 'file');
   const last = written.toSorted((a, b) => a.line - b.line).at(-1);
@@ -59,25 +59,25 @@ export function lineOf(sources: ConfigSources, keys: readonly ConfigKeyName[]): 
 }
 
 export interface ConfigInput {
-  /** Values of flags by key name, e.g. `rpc-port`; a switch may be a boolean. */
+  /** Flag values by setting name, e.g. `rpc-port`. Switches may be booleans. */
   readonly flags: Readonly<Record<string, RawValue | boolean | undefined>>;
   /** An empty variable counts as unset, as in other tools. */
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Undefined when HOME is not set. */
   readonly home: string | undefined;
-  /** Undefined when the working directory is gone. */
+  /** Undefined if the working directory has been deleted. */
   readonly cwd: string | undefined;
   readonly hostname: string;
 }
 
-/** A value as text, before it is checked. */
+/** A setting's raw value, before validation. */
 export interface WrittenValue {
   readonly key: ConfigKeyName;
   readonly raw: RawValue;
   readonly source: ConfigSource;
 }
 
-/** The absolute path of the configuration file, or undefined when none is named. */
+/** Returns the config file's absolute path, or undefined if none was specified. */
 export function configFilePath({ flags, env, home, cwd }: ConfigInput): string | undefined {
   const flag = flags[configFileKey];
   const variable = env[environmentNameOf(configFileKey)];
@@ -107,7 +107,7 @@ export function writtenVariables({ env }: ConfigInput): WrittenValue[] {
   });
 }
 
-/** @throws CONFIG for an unknown key, with the most similar known one as a hint. */
+/** @throws CONFIG for an unknown key, suggesting the closest match. */
 export function writtenEntries(path: string, entries: readonly ConfigEntry[]): WrittenValue[] {
   return entries.map(({ key, value, line }): WrittenValue => {
     const known = configKeyNames.find((name) => name === key);
@@ -119,15 +119,17 @@ export function writtenEntries(path: string, entries: readonly ConfigEntry[]): W
 function unknownKey(key: string, place: string): MokvError {
   const nearest = nearestName(key, configKeyNames);
   return new MokvError('CONFIG', `${place}: unknown key ${quoted(key)}`, {
-    hint: nearest ? `did you mean ${nearest}?` : 'the keys are the flags of mokv serve --help',
+    hint: nearest
+      ? `did you mean ${nearest}?`
+      : 'valid keys are the flag names listed by mokv serve --help',
   });
 }
 
-/** A wrong flag is an error in the command (USAGE); any other wrong value is an error in the configuration (CONFIG). */
+/** Creates a USAGE error for an invalid flag, or a CONFIG error for a value from any other source. */
 export function wrongValue(
   source: ConfigSource,
   message: string,
-  hint = 'mokv serve --help explains every key',
+  hint = 'see mokv serve --help for all settings',
 ): MokvError {
   const code: ErrorCode = source.type === 'flag' ? 'USAGE' : 'CONFIG';
   return new MokvError(code, message, { hint });

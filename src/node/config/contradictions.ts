@@ -12,7 +12,7 @@ const tlsKeys = [
   'tls-ciphers',
 ] as const;
 
-/** Refuses keys that are valid one by one, but not together. @throws USAGE or CONFIG. */
+/** Rejects settings that are valid individually but conflict with each other. @throws USAGE or CONFIG. */
 export function refuseContradictions(
   config: NodeConfig,
   values: ConfigValues,
@@ -42,34 +42,35 @@ function contradictionOf(config: NodeConfig): Contradiction | undefined {
   if (ofPod !== undefined) {
     return {
       keys: ['statefulset', ofPod],
-      message: `statefulset and ${ofPod} contradict each other`,
-      hint: `leave out ${ofPod}: the first pod founds the cluster, and the members follow the replicas`,
+      message: `statefulset and ${ofPod} are mutually exclusive`,
+      hint: `remove ${ofPod}: the first pod bootstraps the cluster, and membership tracks the replica count`,
     };
   }
   if (config.bootstrap && config.startJoinAddresses.length > 0) {
     return {
       keys: ['bootstrap', 'start-join-addrs'],
       message:
-        'bootstrap founds a new cluster and start-join-addrs joins one: a node does one of them',
+        'bootstrap and start-join-addrs are mutually exclusive: a node either creates a cluster or joins one',
       hint: 'set bootstrap on the first node of a cluster only',
     };
   }
   if (config.bootstrap && config.founders.length > 0) {
     return {
       keys: ['bootstrap', 'founders'],
-      message: 'bootstrap founds a cluster of this node alone, and founders name several',
-      hint: 'leave out bootstrap: the founders found the cluster when a majority of them is there',
+      message:
+        'bootstrap and founders are mutually exclusive: bootstrap creates a single-node cluster',
+      hint: 'remove bootstrap: the founding members create the cluster once a majority of them are running',
     };
   }
   if (config.bootstrap && config.nonVoter) {
     return {
       keys: ['bootstrap', 'non-voter'],
-      message: 'bootstrap founds a cluster, and a non-voter cannot be its only node',
-      hint: 'give start-join-addrs to a non-voter',
+      message: 'bootstrap and non-voter are mutually exclusive: the first node must be a voter',
+      hint: 'use start-join-addrs to add a non-voter to an existing cluster',
     };
   }
   const conflict = listenerConflict(config);
-  return conflict && { ...conflict, hint: 'give each listener a port of its own' };
+  return conflict && { ...conflict, hint: 'use a different port for each listener' };
 }
 
 function keyUnfitForPod(config: NodeConfig): ConfigKeyName | undefined {
@@ -79,7 +80,7 @@ function keyUnfitForPod(config: NodeConfig): ConfigKeyName | undefined {
 }
 
 /**
- * Refuses TLS and ACL keys beside `insecure`. One of the two is a mistake, and a wrong guess could open a cluster that
+ * Rejects TLS and ACL settings combined with `insecure`. Guessing which one the user meant could expose a cluster that
  * should be protected.
  */
 function refuseSecurityKeys(sources: ConfigSources): void {
@@ -91,9 +92,9 @@ function refuseSecurityKeys(sources: ConfigSources): void {
   ];
   throw new MokvError(
     'CONFIG',
-    `insecure and ${given} contradict each other (${places.join(', ')})`,
+    `insecure and ${given} are mutually exclusive (${places.join(', ')})`,
     {
-      hint: 'leave out insecure to run with TLS and access control, or leave out every certificate and ACL file',
+      hint: 'remove insecure to run with TLS and access control, or remove all certificate and ACL settings',
     },
   );
 }
@@ -103,19 +104,19 @@ function refuseIdleCiphers(values: ConfigValues, sources: ConfigSources): void {
   if (values['tls-min-version'] !== '1.3' || ciphers.length === 0 || ciphers.some(isOfTls13))
     return;
   const place = describeSource(sources['tls-ciphers'], 'tls-ciphers');
-  throw new MokvError('CONFIG', `tls-ciphers names none of TLS 1.3 (${place})`, {
-    hint: 'tls-min-version allows no other version: leave out tls-ciphers, or name TLS_AES_256_GCM_SHA384',
+  throw new MokvError('CONFIG', `tls-ciphers contains no TLS 1.3 cipher (${place})`, {
+    hint: 'tls-min-version requires TLS 1.3: remove tls-ciphers, or add TLS_AES_256_GCM_SHA384',
   });
 }
 
-/** Refuses the other backup keys without backup-dir, because whoever sets them expects backups. */
+/** Rejects backup settings without backup-dir, since the user expects backups that would never run. */
 function refuseBackupKeys(sources: ConfigSources): void {
   const keys = ['backup-every', 'backup-keep', 'backup-command'] as const;
   const given = keys.find((key) => sources[key].type !== 'default');
   if (given === undefined) return;
   const source = sources[given];
-  const message = `${locate(source, given)}: without backup-dir there are no backups`;
-  throw wrongValue(source, message, `set backup-dir, or leave out ${given}`);
+  const message = `${locate(source, given)}: requires backup-dir`;
+  throw wrongValue(source, message, `set backup-dir, or remove ${given}`);
 }
 
 function refuseHalfPair(
@@ -126,24 +127,24 @@ function refuseHalfPair(
   const certificateGiven = sources[certificate].type !== 'default';
   if (certificateGiven === (sources[key].type !== 'default')) return;
   const [given, missing] = certificateGiven ? [certificate, key] : [key, certificate];
-  throw new MokvError('CONFIG', `${lineOf(sources, [given])}${given} is given without ${missing}`, {
-    hint: 'give the certificate and the private key that was made with it',
+  throw new MokvError('CONFIG', `${lineOf(sources, [given])}${given} is set without ${missing}`, {
+    hint: 'set both the certificate and its private key',
   });
 }
 
-/** Returns two listeners that cannot be open at the same time, or undefined. */
+/** Finds two listeners that would bind the same address and port. */
 function listenerConflict(config: NodeConfig): Omit<Contradiction, 'hint'> | undefined {
   const { bindAddress, rpcAddress, metricsAddress } = config;
   if (collide(bindAddress, rpcAddress)) {
     return {
       keys: ['bind-addr', 'rpc-port'],
-      message: `bind-addr and rpc-port both take port ${rpcAddress.port}, and gossip uses TCP too`,
+      message: `bind-addr and rpc-port both use port ${rpcAddress.port} (gossip also listens on TCP)`,
     };
   }
   if (metricsAddress === undefined) return undefined;
   const other = collide(metricsAddress, rpcAddress) ? 'rpc-port' : 'bind-addr';
   if (other === 'bind-addr' && !collide(metricsAddress, bindAddress)) return undefined;
-  const message = `${other} and metrics-port both take port ${metricsAddress.port}`;
+  const message = `${other} and metrics-port both use port ${metricsAddress.port}`;
   return { keys: [other, 'metrics-port'], message };
 }
 

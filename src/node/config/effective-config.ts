@@ -6,7 +6,7 @@ import type { ConfigValues } from './node-config.ts';
 
 export type EffectiveValue = string | number | boolean | readonly string[];
 
-/** The value and the source of every key, for output that programs read. */
+/** Returns each setting's value and source for machine-readable output. */
 export function effectiveConfig({
   values,
   sources,
@@ -19,13 +19,13 @@ export function effectiveConfig({
   );
 }
 
-/** The value of every key as one line of text, for operators who query a running node. */
+/** Returns each setting's value as a one-line string, for operators querying a running node. */
 export function configurationTexts(loaded: LoadedConfig): Readonly<Record<string, string>> {
   const entries = Object.entries(effectiveConfig(loaded));
   return Object.fromEntries(entries.map(([key, { value }]) => [key, textOf(value)]));
 }
 
-/** One line for each key with its value and source, for `mokv serve --check-config`. */
+/** Renders one line per setting with its value and source, for `mokv serve --check-config`. */
 export function renderEffective(loaded: LoadedConfig): string {
   const rows = Object.entries(effectiveConfig(loaded)).map(([key, { value, source }]) => {
     const text = textOf(value);

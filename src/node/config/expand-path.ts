@@ -3,7 +3,7 @@ import { isAbsolute, resolve } from 'node:path';
 export interface PathContext {
   /** Undefined when HOME is not set. */
   readonly home: string | undefined;
-  /** The directory that relative paths start from. Undefined when the working directory is gone. */
+  /** Base directory for relative paths. Undefined if the working directory has been deleted. */
   readonly base: string | undefined;
 }
 
@@ -12,8 +12,8 @@ export type ExpandedPath =
   | { readonly type: 'refused'; readonly reason: string };
 
 /**
- * Makes a path absolute. A leading `~`, `$HOME` and `${HOME}` stand for the home directory. Other variables and
- * `~user` are refused, because without this check a directory of that literal name would be created.
+ * Resolves a path, expanding a leading `~`, `$HOME` and `${HOME}`. Rejects other variables and `~user`, which would
+ * otherwise create a directory with that literal name.
  */
 export function expandPath(text: string, { home, base }: PathContext): ExpandedPath {
   const foreign = foreignVariable(text);
@@ -22,7 +22,8 @@ export function expandPath(text: string, { home, base }: PathContext): ExpandedP
   if (needsHome && home === undefined) return refused('HOME is not set');
   const expanded = text.replace(/^~(?=\/|$)|\$HOME\b|\$\{HOME\}/g, () => home ?? '');
   if (isAbsolute(expanded)) return { type: 'path', path: resolve(expanded) };
-  if (base === undefined) return refused('it is relative and the working directory is gone');
+  if (base === undefined)
+    return refused('the path is relative, but the working directory no longer exists');
   return { type: 'path', path: resolve(base, expanded) };
 }
 

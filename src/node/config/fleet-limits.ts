@@ -1,24 +1,25 @@
 import { clientCosts, type MemoryBudget } from '../memory/budget.ts';
 
 const costs = {
-  /** A connection, and room for a few lasting calls. */
+  /** One connection plus a few long-lived streams. */
   clientBytes: 1.5 * clientCosts.connectionBytes,
-  /** A watch with a stream of its own. */
+  /** One watch on a dedicated stream. */
   watchBytes: clientCosts.watchBytes + clientCosts.streamBytes,
-  /** What a list may pin of the store, about. */
+  /** Approximate amount of store data that one list call can pin. */
   listBytes: 4 * 1024 * 1024,
 } as const;
 
-/** What 0.2.0 allows on any node. */
+/** Lower bounds for the defaults: the fixed limits of 0.2.0. */
 const least = { connections: 2048, watches: 20_000 } as const;
 
-/** One address leaves some connections to the others, such as that of an operator. */
+/** Share of all connections that one address may use. The rest is left for other clients, such as an operator. */
 const addressShare = 15 / 16;
 
 export type FleetLimits = ReturnType<typeof fleetLimitsOf>;
 
 /**
- * The defaults of the limits that grow with the number of clients. All of those may be one user at one address.
+ * Computes defaults for the limits that scale with the number of clients. All clients may share one user and one
+ * address.
  * @param connectionsSet connections-max, if it is set
  */
 export function fleetLimitsOf(
@@ -27,23 +28,23 @@ export function fleetLimitsOf(
   connectionsSet: number | undefined,
 ) {
   const fitting = Math.min(memory.clientBytes / costs.clientBytes, connectionFiles);
-  // With too few files for the least, the listener warns and lowers the limit itself.
+  // If the open file limit is too low for the minimum, the listener warns and lowers the limit itself.
   const connections = connectionsSet ?? Math.floor(Math.max(fitting, least.connections));
   const watches = between(least.watches, memory.clientBytes / costs.watchBytes, 100_000);
   return {
     connections,
-    // Programs for etcd open many: `etcdctl check perf` up to 1,000.
+    // etcd tools open many connections: `etcdctl check perf` uses up to 1,000.
     connectionsPerAddress: between(1024, addressShare * connections, connections),
     watches,
     watchesPerUser: Math.floor(watches / 2),
-    // Each list has a slice in every turn of the event loop, so more would only slow other calls down.
+    // Each list gets a time slice per event loop tick, so a higher limit would only slow down other calls.
     listsPerUser: between(4, memory.floors.pinned / costs.listBytes, 32),
-    // Each client may renew a lease beside a write.
+    // Each client may have a lease renewal and a write in flight at the same time.
     writesPerUser: between(4096, 2 * connections, 32_768),
   };
 }
 
-/** What clients can always have, and what it takes to honor limits that are set above their defaults. */
+/** Memory reserved for clients: the baseline, plus extra for limits configured above their defaults. */
 export function clientBytesOf(
   memory: MemoryBudget,
   limits: { readonly connectionsMax: number; readonly watchesMax: number },
@@ -56,7 +57,7 @@ export function clientBytesOf(
   );
 }
 
-/** `max` wins over `min`. */
+/** Clamps and rounds down. If the bounds conflict, `max` wins. */
 function between(min: number, wanted: number, max: number): number {
   return Math.floor(Math.min(Math.max(wanted, min), max));
 }

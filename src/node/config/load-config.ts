@@ -29,21 +29,21 @@ import {
 
 export interface LoadedConfig {
   readonly config: NodeConfig;
-  /** The values by their keys, and below where each value comes from. */
+  /** Values by setting name. `sources` records where each came from. */
   readonly values: ConfigValues;
   readonly sources: ConfigSources;
   /**
-   * cert-dir, in which certificates, ACL files and a gossip key are created if they are missing. Undefined if
-   * there is a configuration file, if the node joins or founds a cluster with others (which need one common CA), if
-   * any certificate or ACL file is configured, or if the node runs without TLS.
+   * The cert-dir in which to generate missing certificates, ACL files and the gossip key. Undefined if there is a
+   * config file, the node is part of a multi-node cluster (which needs a shared CA), any certificate or ACL file is
+   * configured, or TLS is disabled.
    */
   readonly provisionDirectory: string | undefined;
 }
 
 /**
- * Flags override environment variables, which override the file, which overrides the defaults. Relative paths in the
- * file start from its directory, others from the working directory. Overridden values are checked, too. Rejects with
- * USAGE for a wrong flag, and with CONFIG or FILE_PERMISSION for anything else.
+ * Loads the configuration. Precedence is flags, environment variables, config file, defaults. Relative paths in the
+ * file resolve against its directory, others against the working directory. Overridden values are validated too.
+ * Rejects with USAGE for an invalid flag, and with CONFIG or FILE_PERMISSION otherwise.
  */
 export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   const file = configFilePath(input);
@@ -66,7 +66,7 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
     checked.get('connections-max')?.value as number | undefined,
   );
   const situation = { hostname: input.hostname, alone, keyless, memory, stateLimits, fleet };
-  // Without HOME, cert-dir has no default. That only matters if a file in it is used.
+  // Without HOME, cert-dir has no default, which is only an error if a file in it is needed.
   if (input.home === undefined && !checked.has('cert-dir') && !usesCertDir(checked)) {
     checked.set('cert-dir', { value: '', source: byDefault });
   }
@@ -91,15 +91,15 @@ const byDefault: ConfigSource = { type: 'default' };
 
 type CheckedValues = ReadonlyMap<ConfigKeyName, CheckedValue>;
 
-/** The keys that make a node one of several. */
+/** Settings that imply a multi-node cluster. */
 const clusterKeys = ['start-join-addrs', 'founders', 'statefulset'] as const;
 
-/** Whether a string or list is given and not empty. */
+/** Whether the setting has a non-empty value. */
 function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boolean {
   return String(checked.get(key)?.value ?? '') !== '';
 }
 
-/** The defaults of the limits follow from these. */
+/** Resolves the memory budget and state limits, from which the other default limits are derived. */
 function memoryOf(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLimits'> {
   const sizeOf = (key: ConfigKeyName) => checked.get(key)?.value as number | undefined;
   const found = findMemory(sizeOf('memory-max'));
@@ -113,7 +113,7 @@ function memoryOf(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLim
   };
 }
 
-/** Whether the node reads a file whose path is left to the default. */
+/** Whether the node reads any file from its default path in cert-dir. */
 function usesCertDir(checked: CheckedValues): boolean {
   const isInsecure = checked.get('insecure')?.value === true;
   const isGossipPlain = checked.get('insecure-gossip')?.value ?? isInsecure;
@@ -121,7 +121,7 @@ function usesCertDir(checked: CheckedValues): boolean {
   return !isInsecure && securityKeys.some((key) => !checked.has(key));
 }
 
-/** Only a node that is alone may create its own certificates. */
+/** Builds the final config. Only a standalone node may generate its own certificates. */
 function assemble(
   checked: CheckedValues,
   isAlone: boolean,
@@ -129,7 +129,7 @@ function assemble(
 ): LoadedConfig {
   const pick = (name: keyof CheckedValue): unknown =>
     Object.fromEntries([...checked].map(([key, one]) => [key, one[name]]));
-  // The types are right because each value passed the schema of its key.
+  // The cast is safe because each value was validated against its setting's schema.
   const written = pick('value') as WrittenValues;
   const auditFile = written['audit-file'] || auditFileIn(written['data-dir']);
   const values = { ...written, ...advertisedValues(written), 'audit-file': auditFile };

@@ -16,39 +16,39 @@ export interface TlsFiles {
   readonly caFile: string;
 }
 
-/** The certificates of the node, the CAs that it trusts, and the rules of access control. */
+/** The node's certificates, trusted CAs and access rules. */
 export interface NodeSecurity {
   readonly acl: { readonly modelFile: string; readonly policyFile: string };
   readonly serverTls: TlsFiles;
   readonly peerTls: TlsFiles;
-  /** Whether a client may show a token or a password in place of a certificate. */
+  /** Whether clients may authenticate with a token or password instead of a certificate. */
   readonly takesTokens: boolean;
   readonly tlsProtocol: TlsProtocol;
   /** Undefined if no revocation list is configured. */
   readonly crlFile: string | undefined;
 }
 
-/** The backups that the cluster makes by itself. */
+/** Scheduled backup settings. */
 export interface BackupSettings {
   readonly directory: string;
   readonly everyMs: number;
   readonly keep: number;
-  /** A command for the shell; undefined if there is none. */
+  /** Optional shell command to run after each backup. */
   readonly command: string | undefined;
 }
 
-/** The checked configuration of a node, with absolute paths. */
+/** A node's validated configuration, with absolute paths. */
 export interface NodeConfig {
   readonly dataDir: string;
   readonly nodeName: string;
-  /** The address on which gossip listens. */
+  /** Gossip listen address. */
   readonly bindAddress: HostPort;
-  /** The address on which clients and Raft are served: the host of bind-addr with rpc-port. */
+  /** Listen address for client and Raft traffic: the bind-addr host with rpc-port. */
   readonly rpcAddress: HostPort;
-  /** The addresses of these listeners that the node sends to others. */
+  /** Addresses advertised to peers and clients. */
   readonly advertised: {
     readonly gossip: HostPort;
-    /** The address for the other nodes. */
+    /** RPC address for peers. */
     readonly rpc: HostPort;
     readonly clients: HostPort;
   };
@@ -57,26 +57,26 @@ export interface NodeConfig {
   readonly bootstrap: boolean;
   /** Names of the nodes that bootstrap the cluster together; empty if none are configured. */
   readonly founders: readonly string[];
-  /** The name of the Kubernetes StatefulSet of this pod; undefined if there is none. */
+  /** Name of this pod's Kubernetes StatefulSet, if any. */
   readonly statefulSet: string | undefined;
-  /** The id of the cluster whose data is moved to a subdirectory, so that the node can join another one. */
+  /** ID of the previous cluster, whose data is moved to a subdirectory so that the node can join another. */
   readonly setAside: string | undefined;
   /** Whether the node stays a non-voter after it has joined a cluster. */
   readonly nonVoter: boolean;
-  /** Undefined if the node runs with `insecure`: without TLS and without users. */
+  /** Undefined in `insecure` mode (no TLS or authentication). */
   readonly security: NodeSecurity | undefined;
   /** Undefined when metrics-port is 0. */
   readonly metricsAddress: HostPort | undefined;
   readonly logLevel: ConfigValue<'log-level'>;
   readonly logFormat: ConfigValue<'log-format'>;
-  /** Settings of the audit log. `writes` and `reads` are prefixes of keys, or `*` for all keys. */
+  /** Audit log settings. `writes` and `reads` are key prefixes, or `*` for all keys. */
   readonly audit: {
-    /** The path of the file, or stdout or stderr. */
+    /** A file path, `stdout` or `stderr`. */
     readonly file: string;
     readonly writes: readonly string[];
     readonly reads: readonly string[];
   };
-  /** Undefined if the node does not search for damage. */
+  /** Undefined if corruption checks are disabled. */
   readonly verifyEveryMs: number | undefined;
   /** Undefined without backup-dir. */
   readonly backup: BackupSettings | undefined;
@@ -85,12 +85,12 @@ export interface NodeConfig {
   readonly gossipKeyFile: string | undefined;
   readonly leaveOnTerminate: boolean;
   readonly memory: MemoryBudget & FoundMemory;
-  /** What this node wants; the cluster follows its lowest. */
+  /** The limits that this node requests. The lowest in the cluster apply. */
   readonly stateLimits: StateLimits;
   readonly isSessionsLimitSet: boolean;
-  /** 0 means no limit. Undefined if the memory of the members decides. */
+  /** 0 means no limit. If undefined, the limit is derived from the members' memory. */
   readonly storeBytesMax: number | undefined;
-  /** Limits on the calls of users. */
+  /** Limits on client calls and connections. */
   readonly limits: {
     readonly writesPerUserMax: number;
     readonly listsPerUserMax: number;
@@ -106,7 +106,7 @@ export interface NodeConfig {
 
 export type WrittenValues = { readonly [Name in ConfigKeyName]: ConfigValue<Name> };
 
-/** The values of all keys, with all advertised addresses filled in. */
+/** All setting values, with the advertised addresses resolved. */
 export type ConfigValues = Omit<WrittenValues, keyof AdvertisedValues> & AdvertisedValues;
 
 export function nodeConfigOf(
@@ -199,7 +199,7 @@ function securityOf(values: ConfigValues): NodeSecurity {
 
 function tlsProtocolOf(values: ConfigValues): TlsProtocol {
   const named = values['tls-ciphers'];
-  // If a list has no cipher of TLS 1.3, Node.js does not speak TLS 1.3 at all.
+  // Node.js disables TLS 1.3 if the list has no TLS 1.3 cipher, so add the defaults.
   const others = named.some(isOfTls13) ? [] : DEFAULT_CIPHERS.split(':').filter(isOfTls13);
   return {
     minVersion: `TLSv${values['tls-min-version']}`,
@@ -211,7 +211,7 @@ export function isOfTls13(cipher: string): boolean {
   return cipher.startsWith('TLS_');
 }
 
-/** The default of audit-file. */
+/** Default path for audit-file. */
 export function auditFileIn(dataDir: string): string {
   return join(dataDir, 'audit.log');
 }

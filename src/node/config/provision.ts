@@ -6,14 +6,14 @@ import { isEveryAddress } from '../../shared/net/host-port.ts';
 import type { LoadedConfig } from './load-config.ts';
 
 /**
- * Creates the files of a first start, if the configuration leaves that to mokv: certificates under a new CA, ACL files
- * and a gossip key. Never changes an existing file. Resolves with the paths of the new files; rejects with CONFIG if a
- * certificate or its key is missing beside the other.
+ * Generates a CA, certificates, ACL files and a gossip key on first start, unless the config rules that out. Never
+ * modifies existing files. Resolves with the new paths, or rejects with CONFIG if a certificate exists without its key
+ * or vice versa.
  */
 export async function provision(loaded: LoadedConfig, now: Date): Promise<readonly string[]> {
   const { config, provisionDirectory: directory } = loaded;
   if (directory === undefined) return [];
-  // Only nodes that may create certificates load the library for it.
+  // Imported lazily so that other nodes don't load the X.509 library.
   const { makeIdentitySet } = await import('../../pki/identity-set.ts');
   const { rpc, clients } = config.advertised;
   const hosts = [config.bindAddress, rpc, clients].map(({ host }) => host);
@@ -27,7 +27,7 @@ export async function provision(loaded: LoadedConfig, now: Date): Promise<readon
   return made;
 }
 
-/** The paths that `provision` would create now. Rejects like it, and changes nothing. */
+/** Dry run of `provision`: returns the paths it would create and rejects with the same errors. */
 export async function filesToProvision(loaded: LoadedConfig): Promise<readonly string[]> {
   const { provisionDirectory: directory } = loaded;
   if (directory === undefined) return [];

@@ -18,24 +18,27 @@ import type { TlsFiles } from './node-config.ts';
 
 const limits = { keyBytesMax: 1024 * 1024 } as const;
 
-/** What the three files of mutual TLS held when they were read. */
+/** The loaded contents of the certificate, key and CA files. */
 export interface TlsContent {
   readonly files: TlsFiles;
   readonly credentials: TlsProtocol & Readonly<Record<'cert' | 'key' | 'ca', Buffer>>;
   readonly certificate: X509Certificate;
-  /** All certificates of the CA file. */
+  /** All certificates in the CA file. */
   readonly authorities: readonly X509Certificate[];
-  /** The same certificates, with their PEM and their lines in the file. */
+  /** The CA file's certificates with their PEM text and line numbers. */
   readonly trusted: readonly PemCertificate[];
-  /** Those of them that stand above the certificate, the nearest first; none if it comes from another CA. */
+  /** The trusted CAs in the certificate's chain, nearest first. Empty if its issuer is not trusted. */
   readonly trustedChain: readonly X509Certificate[];
-  /** Of the certificate and the intermediate CAs in its file, the one that ends first. */
+  /** Whichever of the certificate and its bundled intermediates expires first. */
   readonly shown: X509Certificate;
-  /** The CA whose end matters: the first to end of `trustedChain` or, without one, the last of the file. */
+  /**
+   * The CA whose expiry to monitor: the first in `trustedChain` to expire or, if that is empty, the last in the CA file
+   * to expire.
+   */
   readonly authority: X509Certificate;
 }
 
-/** Reads a certificate, its key and the CAs. Rejects with CONFIG or FILE_PERMISSION naming the file. */
+/** Reads a certificate, its key and the CAs. Rejects with CONFIG or FILE_PERMISSION and the file's path. */
 export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Promise<TlsContent> {
   const { certFile, keyFile, caFile } = files;
   const certificates = await readPemFile(certFile);
@@ -47,7 +50,7 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   const [{ certificate }, ...others] = pair.chain;
   const intermediates = others.map((one) => one.certificate);
   const authorities = trusted.map((one) => one.certificate);
-  // TLS prefers a CA of the CA file to its copy after the certificate.
+  // If a CA is both trusted and bundled as an intermediate, TLS uses the trusted copy.
   const unknown = intermediates.filter(
     (one) => !authorities.some((ca) => isSameAuthority(ca, one)),
   );
@@ -66,7 +69,7 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   };
 }
 
-/** Reads the CA certificates of a file. @throws CONFIG if it contains another certificate, or a key. */
+/** Reads a CA file. @throws CONFIG if it contains a non-CA certificate or a private key. */
 export async function readAuthorities(path: string): Promise<readonly X509Certificate[]> {
   return (await readTrusted(path)).map(({ certificate }) => certificate);
 }
@@ -76,13 +79,13 @@ async function readTrusted(path: string): Promise<readonly PemCertificate[]> {
   const trusted = certificatesIn(source);
   const leaf = trusted.find(({ certificate }) => !certificate.ca);
   if (leaf !== undefined) {
-    throw new MokvError('CONFIG', `${path}:${leaf.line}: the certificate is not one of a CA`, {
-      hint: 'list only CA certificates: whoever is signed by one of them may connect',
+    throw new MokvError('CONFIG', `${path}:${leaf.line}: not a CA certificate`, {
+      hint: 'list only CA certificates; anyone with a certificate issued by one of them can connect',
     });
   }
   const key = parsePem(source).find(isPrivateKey);
   if (key === undefined) return trusted;
-  throw new MokvError('CONFIG', `${path}:${key.line}: a private key stands among the CAs`, {
-    hint: 'move it to a file of its own: this one is given to every node and client',
+  throw new MokvError('CONFIG', `${path}:${key.line}: the CA file contains a private key`, {
+    hint: 'move the key to a separate file: the CA file is distributed to every node and client',
   });
 }

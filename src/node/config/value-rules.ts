@@ -13,28 +13,25 @@ import {
 import { bytesOfSize, millisecondsOf } from '../../shared/text/quantity.ts';
 
 const limits = {
-  /** Gossip needs less time to declare a member as failed, and a node to restart. */
+  /** Long enough for gossip to detect a failure and for a node to restart. */
   patienceMsMin: 10_000,
-  /** Gossip forgets a failed member after a day (serf-wire §6), so a longer time would never remove anybody. */
+  /** Gossip reaps failed members after a day (serf-wire §6), so a longer timeout would never fire. */
   patienceMsMax: 23 * 3_600_000,
   backupIntervalMsMin: 1000,
-  /** A timer of Node waits for at most 24.8 days. */
+  /** Node.js timers are limited to 24.8 days. */
   backupIntervalMsMax: 24 * 86_400_000,
 } as const;
 
-/**
- * Checks the text of a key and converts it to its value. The same rule applies to flags, environment variables and the
- * file.
- */
+/** Validates and parses a setting. The same rule applies to flags, environment variables and the config file. */
 export interface ValueRule<T> {
-  /** A path is expanded, and a list is split at its commas. */
+  /** Paths are expanded, and lists are split on commas. */
   readonly form?: 'path' | 'list';
   readonly schema: z.ZodType<T>;
-  /** Completes "expected ..." in the message about a wrong value. */
+  /** Completes "expected ..." in the validation error. */
   readonly expected: string;
-  /** The placeholder for the value in help texts; undefined for a switch, which needs none. */
+  /** Value placeholder in help. Undefined for boolean flags. */
   readonly placeholder: string | undefined;
-  /** Texts that are accepted instead of a path, such as `stdout`, and are not expanded. */
+  /** Special values, such as `stdout`, that are not expanded as paths. */
   readonly words?: readonly string[];
 }
 
@@ -64,7 +61,7 @@ export const fileOrStreamRule: ValueRule<string> = {
 export const keyPrefixesRule: ValueRule<readonly string[]> = {
   form: 'list',
   schema: z.array(z.string().regex(/^\P{Cc}+$/u)),
-  expected: 'a list of prefixes of keys, or * for all keys',
+  expected: 'a list of key prefixes, or * for all keys',
   placeholder: 'PREFIX,...',
 };
 
@@ -74,7 +71,7 @@ export const nodeNameValueRule: ValueRule<string> = {
   placeholder: 'NAME',
 };
 
-/** A name of the form of a node's, or an empty string for none. */
+/** A name with node name syntax, or an empty string for none. */
 export const optionalNameRule: ValueRule<string> = {
   ...nodeNameValueRule,
   schema: z.string().refine((text) => text === '' || isNodeName(text)),
@@ -85,14 +82,14 @@ export const nodeNamesRule: ValueRule<readonly string[]> = {
   schema: z
     .array(z.string().refine(isNodeName))
     .refine((names) => new Set(names).size === names.length),
-  expected: `a list of different node names (${nodeNameRule})`,
+  expected: `a list of unique node names (${nodeNameRule})`,
   placeholder: 'NAME,...',
 };
 
-/** The id of a cluster, or an empty string for none. */
+/** A cluster ID, or an empty string for none. */
 export const clusterIdRule: ValueRule<string> = {
   schema: z.string().refine((text) => text === '' || isClusterId(text)),
-  expected: 'the id of a cluster, 16 hexadecimal digits',
+  expected: 'a cluster ID (16 hexadecimal digits)',
   placeholder: 'CLUSTER',
 };
 
@@ -117,17 +114,16 @@ export const hostPortsRule: ValueRule<readonly HostPort[]> = {
   placeholder: 'HOST:PORT,...',
 };
 
-/** An advertised address. A missing port is derived from other keys. */
+/** An advertised address. A missing port is derived from other settings. */
 export interface Place {
   readonly host: string;
   readonly port: number | undefined;
 }
 
-/** Undefined for an empty string. */
+/** An empty string parses to undefined. */
 export const advertisedAddressRule: ValueRule<Place | undefined> = {
   schema: parsedBy(parsePlace).transform(({ place }) => place),
-  expected:
-    'host or host:port as others reach it, IPv6 with a port as [::1]:8400, neither 0.0.0.0 nor :: nor port 0',
+  expected: 'a reachable host, host:port or [IPv6]:port (not 0.0.0.0, :: or port 0)',
   placeholder: 'HOST[:PORT]',
 };
 
@@ -143,42 +139,42 @@ export const optionalPortRule: ValueRule<number> = {
   placeholder: 'PORT',
 };
 
-/** The time in milliseconds; undefined for `never`. */
+/** Parses to milliseconds, or to undefined for `never`. */
 export const deadServerTimeoutRule: ValueRule<number | undefined> = {
   schema: z
     .literal('never')
     .or(timeBetween(limits.patienceMsMin, limits.patienceMsMax))
     .transform((text) => durationMsOf(text) || undefined),
-  expected: 'never, or a time such as 10m, from 10s to 23h',
+  expected: 'never, or a duration such as 10m, from 10s to 23h',
   placeholder: 'TIME',
 };
 
-/** The time stays a string, so that it is shown as it was written. `durationMsOf` converts it. */
+/** The duration stays a string so that it is displayed as written. Convert it with `durationMsOf`. */
 export const backupIntervalRule: ValueRule<string> = {
   schema: timeBetween(limits.backupIntervalMsMin, limits.backupIntervalMsMax),
-  expected: 'a time such as 30m, 6h or 1d, from 1s to 24d',
+  expected: 'a duration such as 30m, 6h or 1d, from 1s to 24d',
   placeholder: 'TIME',
 };
 
 export const verifyIntervalRule: ValueRule<string> = {
   ...backupIntervalRule,
   schema: z.literal('never').or(backupIntervalRule.schema),
-  expected: 'never, or a time such as 10m, from 1s to 24d',
+  expected: 'never, or a duration such as 10m, from 1s to 24d',
 };
 
 export const electionTimeoutRule: ValueRule<string> = {
   schema: timeBetween(electionTimeouts.defaultMs, electionTimeouts.msMax),
-  expected: 'a time such as 3s or 1500ms, from 1s to 10s',
+  expected: 'a duration such as 3s or 1500ms, from 1s to 10s',
   placeholder: 'TIME',
 };
 
-/** A command for the shell, or an empty string for none. It may have several lines. */
+/** A shell command, possibly multiline, or an empty string for none. */
 export const commandRule: ValueRule<string> = {
   schema: z
     .string()
     .trim()
     .refine((text) => !text.includes('\0')),
-  expected: 'a command for the shell, as one string',
+  expected: 'a shell command as a single string',
   placeholder: 'COMMAND',
 };
 
@@ -218,7 +214,7 @@ export function choiceRule<const T extends string>(...choices: readonly [T, ...T
 
 const logLevels = choiceRule('debug', 'info', 'warn', 'error');
 
-/** mökv writes its levels in capitals. */
+/** Case-insensitive, because mökv uses uppercase level names. */
 export const logLevelRule: typeof logLevels = {
   ...logLevels,
   schema: z.preprocess(
@@ -227,7 +223,7 @@ export const logLevelRule: typeof logLevels = {
   ),
 };
 
-/** Certificates cannot be turned off: they are the way in without a quorum. */
+/** Certificate auth cannot be disabled, because it is the only method that works without a quorum. */
 export const clientAuthRule: ValueRule<readonly ('certificate' | 'token')[]> = {
   form: 'list',
   schema: z
@@ -237,7 +233,7 @@ export const clientAuthRule: ValueRule<readonly ('certificate' | 'token')[]> = {
   placeholder: 'KIND,...',
 };
 
-/** A version of TLS. Names such as `TLSv1.2` are accepted, too. */
+/** A TLS version. Also accepts forms such as `TLSv1.2`. */
 export const tlsVersionRule: ValueRule<'1.2' | '1.3'> = {
   schema: z
     .string()
@@ -247,7 +243,7 @@ export const tlsVersionRule: ValueRule<'1.2' | '1.3'> = {
   placeholder: '1.2|1.3',
 };
 
-/** Ciphers by OpenSSL's names, separated by commas or, as in OpenSSL's own lists, by colons. */
+/** OpenSSL cipher names, separated by commas or colons. */
 export const ciphersRule: ValueRule<readonly string[]> = {
   form: 'list',
   schema: z.array(z.string()).transform((items, context) => {
@@ -257,7 +253,7 @@ export const ciphersRule: ValueRule<readonly string[]> = {
     if (unknown !== undefined) context.addIssue({ code: 'custom', params: { found: unknown } });
     return names;
   }),
-  expected: "OpenSSL's names of ciphers, such as ECDHE-ECDSA-AES256-GCM-SHA384",
+  expected: 'OpenSSL cipher names such as ECDHE-ECDSA-AES256-GCM-SHA384',
   placeholder: 'NAME:...',
 };
 
@@ -287,7 +283,7 @@ function parsePlace(text: string): { readonly place: Place | undefined } | undef
   return place === undefined || isEveryAddress(place.host) ? undefined : { place };
 }
 
-/** The milliseconds of a time such as `10m`; 0 for any other text. */
+/** Parses a duration such as `10m` to milliseconds. Returns 0 if it is invalid. */
 export function durationMsOf(text: string): number {
   return Math.round(millisecondsOf(text)) || 0;
 }

@@ -5,16 +5,16 @@ import { longLivedBytesOf, storeBudgetOf, storeBytesMin } from '../memory/budget
 import { wayToMoreMemory } from '../memory/check-fit.ts';
 import type { NodeConfig } from './node-config.ts';
 
-/** The warnings of a node without TLS at its start, one line each. */
+/** One-line startup warnings for a node without TLS. */
 export function plainTextWarnings({ bindAddress, rpcAddress }: NodeConfig): readonly string[] {
   const meaning =
-    'insecure: no TLS, no certificates, no access control; whoever reaches the port reads and changes everything';
+    'insecure: TLS and access control are disabled; anyone who can reach the port can read and modify all data';
   if (isLoopback(bindAddress.host)) return [meaning];
   const [rpc, gossip] = [formatHostPort(rpcAddress), formatHostPort(bindAddress)];
-  return [meaning, `insecure: ${rpc} (and gossip on ${gossip}) is open to other machines`];
+  return [meaning, `insecure: ${rpc} (and gossip on ${gossip}) is exposed to other machines`];
 }
 
-/** The settings that allow more than the memory holds, one line each. */
+/** One-line warnings for limits that don't fit in the available memory. */
 export function memoryWarnings({
   memory,
   stateLimits,
@@ -29,13 +29,13 @@ export function memoryWarnings({
     const least = { historyBytes: stateBytesMin, sessionsBytes: stateBytesMin };
     warnings.push(
       longLivedBytesOf(memory, least) < neededBytes
-        ? `${has} are too little for a node under full load: ${wayToMoreMemory(memory)}`
-        : `history and sessions may take ${formatBytes(keptBytes)}, too much for ${has}: lower history-bytes-max and sessions-bytes-max`,
+        ? `${has} is not enough for a node under full load: ${wayToMoreMemory(memory)}`
+        : `history and sessions may use ${formatBytes(keptBytes)}, too much for ${has}: lower history-bytes-max and sessions-bytes-max`,
     );
   }
   if (storeBytesMax > budget.bytes) {
     warnings.push(
-      `store-bytes-max is ${formatBytes(storeBytesMax)}, and ${has} are enough for ${formatBytes(budget.bytes)}: leave it out, or ${wayToMoreMemory(memory)}`,
+      `store-bytes-max is ${formatBytes(storeBytesMax)}, but ${has} only supports ${formatBytes(budget.bytes)}: unset it, or ${wayToMoreMemory(memory)}`,
     );
   }
   if (memory.suitableHeapBytes !== undefined) {

@@ -14,17 +14,17 @@ import type { Replica } from '../replica/replica.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { foundersTagOf, gossipTags, knowsCluster } from './reconcile-steps.ts';
 
-/** All but `pollMs` grow with the election timeout. */
+/** All values except `pollMs` scale with the election timeout. */
 const limits = {
   /**
-   * A leader that has this node as a member contacts it at least once a second. So a node that lost its disk is
-   * contacted by its cluster within this time, and does not bootstrap a second one.
+   * Wait before bootstrapping. A leader contacts each member at least once per second, so a node that lost its disk is
+   * found by its existing cluster before it can create a second one.
    */
   hearingMs: 1200,
-  /** A majority waits this long for the other founders: one of them may have a cluster, and be about to answer. */
+  /** How long a majority waits for the remaining founding members, in case one already belongs to a cluster. */
   missingFounderMs: 2000,
   pollMs: 100,
-  /** A cluster that works adds a node well within this time. */
+  /** A healthy cluster adds a joining node well within this time. */
   addedMs: 5000,
 } as const;
 
@@ -39,7 +39,7 @@ export interface BootstrapOptions {
     | 'statefulSet'
     | 'electionTimeoutMs'
   >;
-  /** No cluster can have this node as a member, because its certificates were made by this start. */
+  /** True if the node's certificates were just generated, so it cannot be a member of any existing cluster. */
   readonly isUnknown: boolean;
   readonly replica: Pick<Replica, 'bootstrap' | 'status'>;
   members(): readonly Member[];
@@ -47,8 +47,9 @@ export interface BootstrapOptions {
 }
 
 /**
- * Bootstraps a cluster on an empty node if the configuration says so and no node in the pool knows an older cluster.
- * The ports of the node must be open. @returns a function that stops waiting.
+ * Bootstraps a cluster on an empty node if configured to, unless a gossip member already belongs to one. The node must
+ * already be listening.
+ * @returns a function that cancels the wait.
  */
 export function startBootstrap(options: BootstrapOptions): () => void {
   const { config, isUnknown, replica } = options;
@@ -79,7 +80,7 @@ export function startBootstrap(options: BootstrapOptions): () => void {
   return () => clearInterval(timer);
 }
 
-/** Warns of why no cluster adds this node, once for each reason. A pod of a StatefulSet says that itself. */
+/** Logs why this node has not been added to a cluster, once per reason. StatefulSet pods do their own logging. */
 function awaitCluster(options: BootstrapOptions): () => void {
   const { config, replica, log } = options;
   if (config.statefulSet !== undefined) return () => undefined;
@@ -100,14 +101,16 @@ function whyNotAdded(options: BootstrapOptions): Record<'reason' | 'hint', strin
   const { nodeName, advertised, startJoinAddresses: seeds } = options.config;
   if (isClusterKnown(options)) {
     return {
-      reason: 'the gossip pool has a cluster, but no leader has called',
-      hint: `the cluster needs a quorum, and a way to ${formatHostPort(advertised.rpc)}; 'mokv doctor' and the log of its leader tell more`,
+      reason: 'found a cluster through gossip, but no leader has contacted this node',
+      hint:
+        `the cluster needs a quorum and must be able to reach ${formatHostPort(advertised.rpc)}; ` +
+        "check 'mokv doctor' and the leader's log",
     };
   }
   if (options.members().some(({ name, status }) => name !== nodeName && status === 'alive')) {
     return {
-      reason: 'no node of the gossip pool has a cluster',
-      hint: 'a new cluster needs the same founders on each of its first nodes, and a majority of them running',
+      reason: 'no node in the gossip pool belongs to a cluster',
+      hint: 'to create a cluster, set the same founders on each initial node and start a majority of them',
     };
   }
   const { gossip } = advertised;
@@ -116,15 +119,15 @@ function whyNotAdded(options: BootstrapOptions): Record<'reason' | 'hint', strin
   );
   const reason =
     others.length > 0
-      ? `it has found no other node at ${others.map(formatHostPort).join(', ')}`
-      : `start-join-addrs names ${seeds.length > 0 ? 'only this node itself' : 'no node'}`;
+      ? `no other node found at ${others.map(formatHostPort).join(', ')}`
+      : `start-join-addrs ${seeds.length > 0 ? 'lists only this node' : 'is empty'}`;
   return {
     reason,
-    hint: 'start-join-addrs takes the bind-addr of a member; a first node starts without it, or with founders',
+    hint: "set start-join-addrs to an existing member's bind-addr; for a new cluster, omit it or set founders",
   };
 }
 
-/** Identifies a list of founders, whatever its order. Only nodes with the same list bootstrap a cluster together. */
+/** Order-independent hash of the `founders` list. Only nodes with the same list bootstrap together. */
 export function foundersTag(founders: readonly string[]): string {
   return sha256Of(founders.toSorted().join('\n')).slice(0, 12);
 }
@@ -145,7 +148,7 @@ function warnOfOtherFounders(
   }
 }
 
-/** Whether a majority of the founders is in the pool and no node there has ever known a cluster. */
+/** Whether a majority of the founding members are in the gossip pool and no member has ever belonged to a cluster. */
 function isTime(options: BootstrapOptions): boolean {
   const { founders } = options.config;
   const present = founders.length - missingFounders(options).length;
@@ -163,7 +166,7 @@ function missingFounders({ config: { nodeName, founders }, members }: BootstrapO
   return founders.filter((founder) => founder !== nodeName && !isPresent(founder));
 }
 
-/** Logs for whom the node waits, unless that is still `logged`. Returns their names. */
+/** Logs the missing founding members if they differ from `logged`, and returns their names. */
 function logMissing(options: BootstrapOptions, logged: string): string {
   const { founders } = options.config;
   const missing = missingFounders(options);
@@ -188,8 +191,8 @@ export function bootstrapWith(founders: readonly string[], options: BootstrapOpt
 }
 
 /**
- * A founder that is not in the pool yet gets its name as its address. The leader corrects the address when the node has
- * arrived, and demotes it until it has caught up.
+ * Builds the initial configuration. A founding member that is not in the gossip pool yet uses its name as a placeholder
+ * host. Once it appears, the leader corrects the address and demotes it until it catches up.
  */
 function configurationOf(
   founders: readonly string[],

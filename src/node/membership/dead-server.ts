@@ -12,24 +12,24 @@ const limits = {
   votersMin: 3,
 } as const;
 
-/** For how long a leader has not heard from other servers, in milliseconds. */
+/** Inputs for measuring how long a server has been unreachable, in milliseconds. */
 export interface Silence {
-  /** For how long gossip has reported this member as failed, as far as this node knows. */
+  /** How long this node has seen the member as failed in gossip. */
   failedMs(id: ServerId): number;
-  /** For how long this node has been the leader. */
+  /** How long this node has been the leader. */
   readonly leadingMs: number;
 }
 
 export interface DeadServer {
   readonly id: ServerId;
-  /** The calculation in one line. */
+  /** One-line quorum calculation that justifies the removal. */
   readonly reason: string;
 }
 
 /**
- * Finds the first server that can be removed as dead, by the rules of Consul's autopilot: neither gossip nor Raft has
- * heard from it for `afterMs`, no other change is under way, a quorum of the voters is up and caught up without it,
- * and at least three voters remain.
+ * Finds the first dead server that is safe to remove, following Consul's autopilot: it has been unreachable over both
+ * gossip and Raft for `afterMs`, no other change is in progress, a quorum of voters is healthy and caught up without
+ * it, and at least three voters remain.
  */
 export function findDeadServer(
   members: readonly Member[],
@@ -48,7 +48,7 @@ export function findDeadServer(
     const voters = voterStates(status, id).length;
     const { ok, reason } = okToStop(voterStates(status), [id]);
     if (!ok || (isVoter(configuration, id) && voters < limits.votersMin)) continue;
-    return { id, reason: `${reason}; ${voters} voters stay` };
+    return { id, reason: `${reason}; ${voters} voters remain` };
   }
   return undefined;
 }

@@ -17,10 +17,10 @@ export interface DuplicateOptions {
 }
 
 /**
- * A node that the configuration has at another address does not vote (raft/membership/relocation.ts). This function
- * finds out why: the address leads to this node under another name, a second node with the same data runs there, or this
- * node has moved. Of two nodes with the same data, the one that is not at the configured address stops. @returns a
- * function that ends the check.
+ * Probes this node's address in the Raft configuration when it differs from the actual address, a state in which the
+ * node does not vote (raft/membership/relocation.ts). The configured address is either an alias of this node, a
+ * duplicate running with the same data, or vacant because this node moved. If there is a duplicate, this node stops.
+ * @returns a function that cancels the check.
  */
 export function watchForDuplicate(options: DuplicateOptions): () => void {
   const { replica, transport, log } = options;
@@ -56,8 +56,8 @@ export function watchForDuplicate(options: DuplicateOptions): () => void {
 }
 
 function copied({ id, address }: DuplicateOptions, place: string): MokvError {
-  const message = `${id} runs at ${place}, where the cluster knows it: this one at ${address} has a copy of its data`;
+  const message = `${id} is already running at its registered address ${place}; the node at ${address} has a copy of its data`;
   return new MokvError('CONFIG', message, {
-    hint: `to have this one take its place, stop the other; a further node needs a name, a certificate and an empty data-dir of its own`,
+    hint: 'to replace the other node, stop it first; to add a node, give it its own name, certificate and empty data-dir',
   });
 }

@@ -16,7 +16,7 @@ import type {
 import { gossipTags } from './reconcile-steps.ts';
 
 const limits = {
-  /** How long a join waits for the member. The exchange itself ends after 10 s (serf-wire §3.2). */
+  /** Join timeout. The state exchange itself times out after 10 s (serf-wire §3.2). */
   joinMs: 11_000,
 } as const;
 
@@ -26,7 +26,7 @@ interface Opened {
   readonly leave: () => Promise<void>;
 }
 
-/** The pool for the gRPC services. They listen before gossip starts, so that it is opened later. */
+/** Exposes the gossip pool to the gRPC services. They start before gossip, so `open` attaches the pool later. */
 export class GossipAccess implements GossipOperations {
   readonly id: string;
   readonly #onLeft: () => void;
@@ -35,7 +35,7 @@ export class GossipAccess implements GossipOperations {
   #opened: Opened | undefined;
   #leaving: Promise<void> | undefined;
 
-  /** `onLeft` ends the process. */
+  /** `onLeft` shuts down the process. */
   constructor(id: string, onLeft: () => void) {
     this.id = id;
     this.#onLeft = onLeft;
@@ -51,7 +51,7 @@ export class GossipAccess implements GossipOperations {
     this.#listeners.clear();
   }
 
-  /** To be called with every event of the pool. */
+  /** Must be called for every gossip event. */
   onEvent(event: GossipEvent): void {
     for (const listener of this.#eventListeners) listener(event);
     if (this.#listeners.size === 0) return;
@@ -68,12 +68,12 @@ export class GossipAccess implements GossipOperations {
     return this.#pool.members().map((member) => this.#memberOf(member));
   }
 
-  /** The latest address of this member, or undefined when the pool does not know it. */
+  /** Returns the member's latest RPC address, or undefined if it is not in the pool. */
   rpcAddressOf(id: string): string | undefined {
     return this.#tagOf(id, gossipTags.rpcAddress);
   }
 
-  /** Where clients reach this member, if that is another address than the one for nodes. */
+  /** Returns the member's client address if it differs from its RPC address. */
   clientAddressOf(id: string): string | undefined {
     return this.#tagOf(id, gossipTags.clientAddress);
   }
@@ -83,8 +83,8 @@ export class GossipAccess implements GossipOperations {
     this.#member(to);
     const rttMs = this.#pool.estimatedRttMs(from, to);
     if (rttMs !== undefined) return rttMs;
-    throw new MokvError('UNAVAILABLE', `no estimate between ${from} and ${to} yet`, {
-      hint: 'coordinates come with the probes: try again in some seconds',
+    throw new MokvError('UNAVAILABLE', `no RTT estimate between ${from} and ${to} yet`, {
+      hint: 'network coordinates are still being measured; retry in a few seconds',
     });
   }
 
@@ -99,7 +99,7 @@ export class GossipAccess implements GossipOperations {
     const { status } = this.#member(name);
     if (status === 'alive') {
       throw new MokvError('CONDITION_FAILED', `${name} is alive`, {
-        hint: `it would refute that; to have it go: mokv -e ADDR_OF_${name} leave`,
+        hint: `a live member cannot be forced out; to make it leave, run: mokv -e ADDR_OF_${name} leave`,
       });
     }
     this.#pool.forceLeave(name, prune);
@@ -111,7 +111,7 @@ export class GossipAccess implements GossipOperations {
     return this.#leaving;
   }
 
-  /** Leaves the pool before the node fails, so that the leader does not go on counting it as a voter. */
+  /** Leaves the pool before a fatal exit so that the leader stops counting this node as a voter. */
   withdraw(): Promise<void> {
     this.#leaving ??= this.#opened?.pool.leave() ?? Promise.resolve();
     return this.#leaving;
@@ -120,22 +120,27 @@ export class GossipAccess implements GossipOperations {
   async keys(operation: PoolKeyOperation, key: Uint8Array): Promise<mokv.v1.IKeyAnswer[]> {
     const pool = this.#pool;
     if (pool.keyFingerprints.length === 0) {
-      throw new MokvError('CONDITION_FAILED', 'gossip is not encrypted: there are no keys', {
-        hint: 'start every node with the same gossip-key-file',
-      });
+      throw new MokvError(
+        'CONDITION_FAILED',
+        'gossip encryption is disabled, so there are no keys',
+        {
+          hint: 'start every node with the same gossip-key-file',
+        },
+      );
     }
     const expected = pool.members().filter(({ status }) => status === 'alive');
     const answers = await pool.queryKeys(operation, key);
     const names = new Set([...expected.map(({ name }) => name), ...answers.keys()]);
     return [...names].sort().map((name) => {
       const answer = answers.get(name);
-      if (answer === undefined) return { name, ok: false, message: 'no answer in time' };
+      if (answer === undefined)
+        return { name, ok: false, message: 'timed out waiting for a response' };
       const { result: ok, message, keys, primaryKey } = answer;
       return { name, ok, message, keys: [...keys], primaryKey };
     });
   }
 
-  /** Does nothing once the node leaves, because new tags would announce that it is alive. */
+  /** No-op while leaving, because a tag update would announce the node as alive. */
   setTag(name: string, value: string): void {
     if (this.#leaving === undefined) this.#pool.setTag(name, value);
   }
@@ -149,7 +154,7 @@ export class GossipAccess implements GossipOperations {
     payload: Uint8Array,
     listener: PoolListener<mokv.v1.IQueryAnswer>,
   ): () => void {
-    // The first events come before the id of the query is known, because this node receives it, too.
+    // Buffer events until the query ID is known: this node handles its own query before `query` returns.
     const early: GossipEvent[] = [];
     let handle = (event: GossipEvent): void => void early.push(event);
     const onEvent = (event: GossipEvent): void => handle(event);
@@ -192,9 +197,13 @@ export class GossipAccess implements GossipOperations {
 
   #ready(): Opened {
     if (this.#opened !== undefined) return this.#opened;
-    throw new MokvError('UNAVAILABLE', `${this.id} does not gossip now: it starts or stops`, {
-      hint: 'try again in a second',
-    });
+    throw new MokvError(
+      'UNAVAILABLE',
+      `gossip is unavailable on ${this.id}: the node is starting or stopping`,
+      {
+        hint: 'try again in a second',
+      },
+    );
   }
 
   #member(name: string): Member {
@@ -202,12 +211,16 @@ export class GossipAccess implements GossipOperations {
     const member = members.find((one) => one.name === name);
     if (member !== undefined) return member;
     const names = members.map((one) => one.name).join(', ');
-    throw new MokvError('NOT_FOUND', `${quoted(name)} is not in the pool; there are ${names}`, {
-      hint: "'mokv gossip members' shows them",
-    });
+    throw new MokvError(
+      'NOT_FOUND',
+      `${quoted(name)} is not in the gossip pool (members: ${names})`,
+      {
+        hint: "run 'mokv gossip members' to list the members",
+      },
+    );
   }
 
-  /** Returns why the join failed, or '' on success. One of the addresses of a host name is enough. */
+  /** Returns why the join failed, or '' on success. Succeeds if any of the host's addresses responds. */
   async #join(target: HostPort): Promise<string> {
     const own = endpointText(this.#member(this.id));
     const events: GossipEvent[] = [];
@@ -215,9 +228,9 @@ export class GossipAccess implements GossipOperations {
     this.#eventListeners.add(onEvent);
     try {
       const endpoints = (await this.#pool.join(target)).map(endpointText);
-      if (endpoints.includes(own)) return 'it is the address of this node';
+      if (endpoints.includes(own)) return "this is the node's own address";
       const outcome = await poll(limits.joinMs, () => outcomeOf(events, endpoints));
-      return outcome ?? 'no answer in time';
+      return outcome ?? 'timed out waiting for a response';
     } catch (error) {
       return messageOf(error);
     } finally {
@@ -251,8 +264,8 @@ const changeTypes = {
 function parsed(address: string): HostPort {
   const target = parseHostPort(address);
   if (target !== undefined) return target;
-  throw new MokvError('INVALID_ARGUMENT', `${quoted(address)} is no address`, {
-    hint: 'host:port of the gossip port (bind-addr) of a member, for example 10.0.0.2:8401',
+  throw new MokvError('INVALID_ARGUMENT', `invalid address ${quoted(address)}`, {
+    hint: "use a member's gossip address (bind-addr) as host:port, e.g. 10.0.0.2:8401",
   });
 }
 

@@ -28,22 +28,22 @@ import { poll } from '../runtime/poll.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
 
-/** The limits on round trips between nodes grow with the election timeout. */
+/** Timeouts that involve round trips between nodes scale with the election timeout. */
 const limits = {
   probeMs: 200,
-  /** The time limit for an earlier change, or for the first commit of this leader. */
+  /** How long to wait for a pending change or for this leader's first commit. */
   turnMs: 10_000,
-  /** The time limit for a new member to receive the snapshot and the log. */
+  /** Timeout for a new member to receive the snapshot and the log. */
   catchUpMs: 60_000,
-  /** The time limit for the target of a transfer to win its election, which slow disks can make long. */
+  /** Timeout for a leadership transfer target to win its election, which can take long on slow disks. */
   transferMs: 60_000,
-  /** Within this time a new leader has the answers to its first heartbeats. */
+  /** How long a new leader waits for its first heartbeat responses. */
   firstAnswersMs: 1000,
 } as const;
 
 type Address = Pick<NewMember, 'id' | 'address'>;
 
-/** A server that has answered at this address with a certificate of its name, and what it reported about itself. */
+/** A server that responded at this address with a certificate for its name, along with its probe response. */
 export type ProvedMember = Address & ProbedPeer;
 
 type Probe = (peer: Address, term: number) => Promise<ProbedPeer>;
@@ -60,8 +60,8 @@ export class MemberChanges implements ClusterMembership {
   }
 
   /**
-   * Adds the server as a non-voter, and promotes it when it has caught up. A voter that is not running or lags could
-   * stop the cluster (Raft thesis §4.2.1, raft-wire §8.12).
+   * Adds the server as a non-voter and promotes it once it has caught up, because a down or lagging voter could cost
+   * the cluster its quorum (Raft thesis §4.2.1, raft-wire §8.12).
    */
   async add(member: NewMember, waitMs?: number): Promise<void> {
     const { id, address, nonVoter } = member;
@@ -70,7 +70,7 @@ export class MemberChanges implements ClusterMembership {
     else if (!nonVoter) await this.promote(id);
   }
 
-  /** Rejects unless a server with a peer certificate of this name answers at the address and can be a member. */
+  /** Verifies that the server at `address` has a peer certificate for `id` and is compatible with this cluster. */
   async prove({ id, address }: Address, waitMs?: number): Promise<ProvedMember> {
     checkMember(id, address);
     this.#leading();
@@ -82,13 +82,13 @@ export class MemberChanges implements ClusterMembership {
   async addProved(member: ProvedMember, { nonVoter }: Pick<NewMember, 'nonVoter'>): Promise<void> {
     const { id, address } = member;
     if (!this.#isAt(id, address)) {
-      // While this change waits for others, the cluster may have changed to a version that the server cannot follow.
+      // Check again: the cluster version may have been raised while this change was queued.
       await this.#change({ type: 'addNonvoter', id, address }, () => this.#refuseUnfit(member));
     }
     if (!nonVoter) await this.promote(id);
   }
 
-  /** Records new addresses of servers. Each of them is this node or has proved its identity. */
+  /** Updates server addresses. The caller must have verified the identity of each server other than this node. */
   async move(addresses: ReadonlyMap<ServerId, string>): Promise<void> {
     await this.#change({ type: 'moveServers', addresses });
   }
@@ -97,7 +97,7 @@ export class MemberChanges implements ClusterMembership {
     const { address, suffrage } = this.#server(id);
     if (suffrage === 'voter') return;
     await this.#caughtUp(id);
-    // A server that was removed meanwhile may have stopped, and must not come back as a voter.
+    // A server removed in the meantime may have stopped, and must not be re-added as a voter.
     const requireMember = (): void => void this.#server(id);
     await this.#change({ type: 'addVoter', id, address }, requireMember).catch((error: unknown) => {
       // An operator and the reconciler may promote the same server at the same time.
@@ -111,8 +111,8 @@ export class MemberChanges implements ClusterMembership {
   }
 
   /**
-   * A leader hands leadership over before it is removed, so that the cluster is not without one. The caller is then
-   * sent to the new leader, which makes the change.
+   * To remove the leader, transfers leadership first to avoid a leaderless period, then redirects the caller to the new
+   * leader, which makes the change.
    */
   async remove(id: ServerId, isExpulsion = false): Promise<void> {
     await this.#refuseQuorumLoss(this.#server(id));
@@ -133,8 +133,8 @@ export class MemberChanges implements ClusterMembership {
       return status.isTransferring || status.leader === undefined ? undefined : status;
     });
     if (ending?.role === 'follower' && ending.leader !== undefined) return ending.leader.id;
-    throw new MokvError('UNAVAILABLE', `${answer.target} did not take over in time`, {
-      hint: "'mokv raft info' shows whether it keeps up; try again",
+    throw new MokvError('UNAVAILABLE', `leadership transfer to ${answer.target} timed out`, {
+      hint: "check that the target is up to date with 'mokv raft info', then retry",
     });
   }
 
@@ -148,7 +148,7 @@ export class MemberChanges implements ClusterMembership {
     return okToStop(voterStates(this.#leading()), ids);
   }
 
-  /** Waits until the server answers at its address with the certificate of its name. */
+  /** Probes the server until it responds with a certificate for its name. */
   async #prove(peer: Address, waitMs = Number.POSITIVE_INFINITY): Promise<ProbedPeer> {
     const deadline = performance.now() + Math.min(waitMs, this.#scaled(limits.turnMs));
     for (;;) {
@@ -162,7 +162,7 @@ export class MemberChanges implements ClusterMembership {
     }
   }
 
-  /** Refuses a server that cannot read the log. It would count for the quorum, but never store anything. */
+  /** Rejects a server that cannot read the log, since it would count toward the quorum but never store anything. */
   #refuseUnfit({ id, speaksMokv, clusterId, clusterVersion }: ProvedMember): void {
     const { cluster } = this.#leading();
     const needed = cluster?.version ?? clusterVersions.first;
@@ -174,7 +174,7 @@ export class MemberChanges implements ClusterMembership {
     if (cannotFollow) throw tooOld(id, clusterVersion, needed);
   }
 
-  /** Waits until no other change is under way, proposes this one, and resolves when it is applied. */
+  /** Waits for any pending change, proposes `change`, and resolves once it is applied. */
   async #change(change: ConfigurationChange, check = (): void => {}): Promise<void> {
     const answer = await poll(this.#scaled(limits.turnMs), () => {
       check();
@@ -185,7 +185,7 @@ export class MemberChanges implements ClusterMembership {
     await promisify(this.#replica.awaitApplied).call(this.#replica, answer);
   }
 
-  /** Resolves when the server has all entries that are committed now and, if it was blank, may vote. */
+  /** Resolves once the server has all currently committed entries and, if it started with an empty disk, can vote. */
   async #caughtUp(id: ServerId): Promise<void> {
     const { commitIndex } = this.#leading();
     const peer = (): PeerStatus | undefined => this.#leading().peers.find((one) => one.id === id);
@@ -195,7 +195,7 @@ export class MemberChanges implements ClusterMembership {
       return (matchIndex() >= commitIndex && peer()?.acceptsHeartbeats === true) || undefined;
     });
     if (done) return;
-    const held = `it holds entry ${matchIndex()} of ${commitIndex}`;
+    const held = `replicated ${matchIndex()} of ${commitIndex} entries`;
     throw new MokvError(
       'DEADLINE_EXCEEDED',
       `${id} is a non-voter and still catching up: ${held}`,
@@ -224,59 +224,74 @@ export class MemberChanges implements ClusterMembership {
     const server = serverOf(configuration, id);
     if (server !== undefined) return server;
     const names = configuration.servers.map((one) => one.id).join(', ');
-    throw new MokvError('NOT_FOUND', `${quoted(id)} is no member; there are ${names}`, {
-      hint: "'mokv member list' shows them",
+    throw new MokvError('NOT_FOUND', `member ${quoted(id)} not found (members: ${names})`, {
+      hint: "run 'mokv member list' to list the members",
     });
   }
 
-  /** Refuses a change if the other voters would be no quorum. One that started empty or has moved does not count. */
+  /**
+   * Rejects a change if the remaining voters would lack a quorum. Voters that started with an empty disk or relocated
+   * do not count.
+   */
   async #refuseQuorumLoss({ id, suffrage }: Server): Promise<void> {
     if (suffrage !== 'voter') return;
     const remaining = (): Quorum => quorumOf(voterStates(this.#leading(), id));
     const hasQuorum = (): true | undefined => remaining().failureTolerance >= 0 || undefined;
     if (await poll(this.#scaled(limits.firstAnswersMs), hasQuorum)) return;
     const { voters, voting, needed } = remaining();
-    const arithmetic = `of the ${voters} voters left, ${voting} can vote and a quorum needs ${needed}`;
-    throw new MokvError('CONDITION_FAILED', `without ${id} the cluster would stop: ${arithmetic}`, {
-      hint: 'bring a voter back or add one first',
-    });
+    const arithmetic = `${voting} of ${voters} remaining voters can vote, but a quorum needs ${needed}`;
+    throw new MokvError(
+      'CONDITION_FAILED',
+      `the cluster would lose quorum without ${id}: ${arithmetic}`,
+      {
+        hint: 'bring a voter back or add one first',
+      },
+    );
   }
 }
 
 function unproven({ id, address }: Address, cause: unknown): MokvError {
   const reason = messageOf(cause);
-  return new MokvError('UNAVAILABLE', `${id} is not at ${address}: ${reason}`, {
-    hint: `give the host and rpc-port at which ${id} runs, with a peer certificate of that name`,
+  return new MokvError('UNAVAILABLE', `cannot find ${id} at ${address}: ${reason}`, {
+    hint: `check the host and rpc-port, and that ${id} is running with a peer certificate for that name`,
     metadata: { reason: absentMember },
     cause,
   });
 }
 
 function cannotReadLog(id: ServerId): MokvError {
-  return new MokvError('CONDITION_FAILED', `${id} is a node of mökv and cannot read this log`, {
-    hint: `if ${id} runs mokv, that address is not its rpc-port; else let mokv nodes join a cluster that mökv nodes founded, not the other way round`,
-  });
+  return new MokvError(
+    'CONDITION_FAILED',
+    `${id} is a mökv node and cannot read this cluster's log`,
+    {
+      hint:
+        `if ${id} runs mokv, check that the address is its rpc-port; ` +
+        'mokv nodes can join a cluster created by mökv, but not the reverse',
+    },
+  );
 }
 
 function ofOtherCluster(id: ServerId, clusterId: string, own: string | undefined): MokvError {
   const message = `${id} belongs to cluster ${clusterId}, not to ${own ?? 'this one'}`;
   return new MokvError('CONDITION_FAILED', message, {
-    hint: `if your keys are here and not there, start it with --set-aside ${clusterId}: it comes as an empty node, and its data is kept`,
+    hint:
+      `if this is the cluster to keep, restart the node with --set-aside ${clusterId}: ` +
+      'it joins empty, and its old data is preserved',
   });
 }
 
 function tooOld(id: ServerId, clusterVersion: number, needed: number): MokvError {
-  const message = `${id} runs an older program: it follows cluster version ${clusterVersion}, and this cluster has ${needed}`;
+  const message = `${id} runs an older version: it supports cluster version ${clusterVersion}, but this cluster requires ${needed}`;
   return new MokvError('CONDITION_FAILED', message, {
-    hint: `start ${id} with the release that the members run`,
+    hint: `upgrade ${id} to the version that the other members run`,
   });
 }
 
 function checkMember(id: string, address: string): void {
   checkNodeName(id);
   if (parseHostPort(address) === undefined) {
-    throw new MokvError('INVALID_ARGUMENT', `${quoted(address)} is no address`, {
-      hint: "give host:port of the node's RPC port, e.g. 10.0.0.2:8400",
+    throw new MokvError('INVALID_ARGUMENT', `invalid address ${quoted(address)}`, {
+      hint: "use the node's RPC address as host:port, e.g. 10.0.0.2:8400",
     });
   }
 }

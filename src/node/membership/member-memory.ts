@@ -24,19 +24,22 @@ import type { GossipPool } from './reconciler.ts';
 
 const limits = {
   pollMs: 250,
-  /** To forget this much takes every node some tens of milliseconds, in one step. */
+  /** Maximum reduction per step. Evicting this much blocks each node for tens of milliseconds. */
   shrinkBytesMax: 16 * 1024 * 1024,
-  /** Deletes multiply the footprint of the smallest keys by less than the inverse of this, even with the longest note. */
+  /**
+   * Stores below this share of the ceiling don't need one: deletes grow the footprint by less than 16x, even with the
+   * smallest keys and the longest note.
+   */
   ceilingShareMin: 1 / 16,
 } as const;
 
-/** What a member has room for: the budget of its store, and its limits for history and sessions. */
+/** A member's capacity: its store budget and its history and session limits. */
 interface MemberMemory extends StateLimits {
   readonly budget: MemberBudget;
   readonly isSessionsLimitSet: boolean;
 }
 
-/** Version 0.3.0 sends the first five fields, and ignores the others. */
+/** Encodes the `memory` gossip tag. Version 0.3.0 sends the first five fields and ignores the rest. */
 export function memoryTagOf(
   { stateLimits, isSessionsLimitSet }: NodeConfig,
   { present, max, heapBytes }: MemberBudget,
@@ -53,7 +56,7 @@ export function memoryTagOf(
   ].join(',');
 }
 
-/** Undefined for a member without a budget, as those of 0.2.0 and earlier. */
+/** Parses the `memory` gossip tag. Returns undefined if it has no budget, as with 0.2.0 and earlier. */
 function memoryOfTag(member: string, tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
   const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0, isSet] = numbers;
@@ -84,13 +87,14 @@ export interface MemberMemoryOptions {
 }
 
 /**
- * Keeps the cluster within the memory of its smallest member: each node advertises its budget and learns those of the
- * others, and the leader logs the lowest limits. @returns a function that stops this.
+ * Keeps the cluster within its smallest member's memory. Nodes exchange budgets over gossip, and the leader commits the
+ * lowest limits to the Raft log.
+ * @returns a function that stops polling.
  */
 export function followMemberMemory(options: MemberMemoryOptions): () => void {
   const { config, pool, gossip, replica, quota, log } = options;
   const id = config.nodeName;
-  /** A member that is down still counts, because it must hold the store when it is back. */
+  /** Members that are down still count, because they must fit the store when they return. */
   const known = new Map<string, MemberMemory>();
   let isProposing = false;
   const advertise = (): void => {
@@ -105,7 +109,7 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
     for (const member of peers) {
       const memory = memoryOfTag(member.name, member.tags.get(gossipTags.memory));
       if (member.status === 'left') known.delete(member.name);
-      // A node that is too small to join must not stop the writes of the cluster while it tries.
+      // Ignore joining nodes, so that one with too little memory cannot block the cluster's writes.
       else if (memory && joinTokenOf(member) === undefined) known.set(member.name, memory);
     }
     for (const name of known.keys()) if (!members.includes(name)) known.delete(name);
@@ -134,7 +138,10 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
   return () => timer.close();
 }
 
-/** Sessions seldom fill. So a small member that was told nothing leaves them their default until they outgrow its room. */
+/**
+ * Returns the limits that a member needs. Sessions rarely fill up, so a small member without an explicit limit accepts
+ * the default until sessions outgrow its capacity.
+ */
 function wantedBy(
   member: MemberMemory | undefined,
   { limits: inForce, sessionsBytes }: StoreSummary,
@@ -145,7 +152,10 @@ function wantedBy(
   return mayStay ? { ...member, sessionsBytes: inForce.sessionsBytes } : member;
 }
 
-/** A store gets its ceiling before a rule and deletes could take it there. A small one without rules needs no entry. */
+/**
+ * Sets the store ceiling before retention rules and deletes could reach it. Small stores without rules skip it to avoid
+ * a log entry.
+ */
 function nextCeiling(
   store: StoreSummary,
   { ceiling, hasRules }: StoreQuota,

@@ -2,37 +2,28 @@ import type { Member } from '../gossip/core/output.ts';
 import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
 import type { NewMember } from '../server/administration/cluster-service.ts';
 
-/** The gossip tags of a node. mökv nodes have only the first of them. */
+/** Gossip tag names. mökv nodes set only `rpc_addr`. */
 export const gossipTags = {
   rpcAddress: 'rpc_addr',
-  /** The address of the same port for clients, if it is another one. */
+  /** The client address, if it differs from the RPC address. */
   clientAddress: 'client_addr',
   version: 'mokv',
   commit: 'commit',
-  /** Set by a node without data that wants to be a voter. The value is a token that no other start has. */
+  /** Set by an empty node that requests to join as a voter. The value is a token unique to each startup. */
   join: 'join',
-  /**
-   * Set instead of `join` by a node that is to stay a non-voter. A leader that does not know this tag ignores the
-   * node.
-   */
+  /** Replaces `join` for a permanent non-voter. Leaders that predate this tag ignore the node. */
   joinNonVoter: 'join_nonvoter',
-  /**
-   * Set by a founder that knows no cluster, or has bootstrapped one that has no leader yet. The value identifies its
-   * list of founders.
-   */
+  /** Set by a founding member until its cluster exists and has a leader. The value is a hash of the `founders` list. */
   founding: 'founding',
-  /** The id of the node's cluster. A leader ignores members of other clusters. */
+  /** The node's cluster ID. A leader ignores members of other clusters. */
   cluster: 'cluster',
-  /**
-   * The tokens of nodes that this node has added as the leader, separated by commas. Those nodes then remove their
-   * `join` tag.
-   */
+  /** Comma-separated join tokens of the nodes that this node added as leader. Signals them to drop their `join` tag. */
   joined: 'joined',
-  /** Set by a node with backup-dir: when it last saved and failed, and whether it saves now (backup/schedule.ts). */
+  /** Set by nodes with backup-dir: last success, last failure, and whether a backup is running (backup/schedule.ts). */
   backup: 'backup',
   /** The hashes of the node's store at one index (verification/contents-report.ts). */
   contents: 'contents',
-  /** What the node has room for (member-memory.ts). */
+  /** The node's memory budget (member-memory.ts). */
   memory: 'memory',
 } as const;
 
@@ -47,7 +38,7 @@ export type Step =
   | { readonly type: 'move'; readonly id: string; readonly address: string }
   | { readonly type: 'remove'; readonly id: string };
 
-/** Returns the first step that is due. For this node itself, only a move is possible. */
+/** Returns the first step that is due. The only possible step for the local node is a move. */
 export function nextStep(
   members: readonly Member[],
   self: string,
@@ -84,8 +75,8 @@ function stepFor(
 }
 
 /**
- * Returns a move if the server has another address than in the configuration. Before the change, the reconciler checks
- * the certificate of every server except this one.
+ * Returns a move step if the server's gossip address differs from the Raft configuration. The reconciler verifies a
+ * remote server's certificate before applying it.
  */
 function moveOf({ name: id, tags }: Member, server: Server | undefined): Step | undefined {
   const address = tags.get(gossipTags.rpcAddress);
@@ -94,8 +85,8 @@ function moveOf({ name: id, tags }: Member, server: Server | undefined): Step | 
 }
 
 /**
- * Selects the moves that one change can contain. No two servers may have the same address, so a server has to wait
- * while its new address belongs to one that is not known to have moved.
+ * Selects the moves that can share one configuration change. Addresses must be unique, so a move waits while its target
+ * address belongs to a server that is not also moving.
  */
 export function movesTogether(
   moves: ReadonlyMap<string, string>,
@@ -106,7 +97,7 @@ export function movesTogether(
   return possible.size === moves.size ? possible : movesTogether(possible, { servers });
 }
 
-/** How a node without data asks to join; undefined for other nodes. */
+/** Returns the node's join request, or undefined if it is not requesting to join. */
 function joinWish(
   tags: Member['tags'],
 ): { readonly token: string; readonly nonVoter: boolean } | undefined {
@@ -116,15 +107,12 @@ function joinWish(
   return nonVoter === undefined ? undefined : { token: nonVoter, nonVoter: true };
 }
 
-/** The list of founders with which a member wants to bootstrap a cluster; undefined if it does not want to. */
+/** Returns the member's `founders` hash, or undefined if it is not bootstrapping. */
 export function foundersTagOf({ status, tags }: Member): string | undefined {
   return status === 'alive' ? tags.get(gossipTags.founding) : undefined;
 }
 
-/**
- * Whether the member has data of a cluster, or had some when it was last seen. mökv nodes do not report this, and are
- * assumed to have data.
- */
+/** Whether the member had cluster data when last seen. mökv nodes don't report this and are assumed to have data. */
 export function knowsCluster({ status, tags }: Member): boolean {
   if (status === 'left') return false;
   return (
@@ -140,13 +128,13 @@ export function isOfOtherCluster(
   return other !== undefined && clusterId !== undefined && other !== clusterId;
 }
 
-/** The join tokens that a member reports in its `joined` tag. */
+/** Returns the join tokens acknowledged in any member's `joined` tag. */
 export function joinedTokens(members: readonly Member[]): ReadonlySet<string> {
   const texts = members.map(({ tags }) => tags.get(gossipTags.joined) ?? '');
   return new Set(texts.flatMap((text) => text.split(',')).filter((token) => token !== ''));
 }
 
-/** The tokens of members that still ask to join. */
+/** Returns the tokens of pending join requests. */
 export function joinTokens(members: readonly Member[]): ReadonlySet<string> {
   return new Set(members.flatMap((member) => joinTokenOf(member) ?? []));
 }

@@ -26,15 +26,15 @@ import {
 const limits = {
   pollMs: 250,
   retry: { initialMs: 1000, maxMs: 30_000 },
-  /** Within this time a new leader has learned from gossip which nodes its predecessor has made voters. */
+  /** Time for a new leader to learn over gossip which nodes its predecessor promoted. */
   emptyVoterMs: 3000,
-  /** A tag with this many tokens fits into the 512 bytes that a member has for all of its tags. */
+  /** Keeps the `joined` tag within the 512-byte limit on a member's combined tags. */
   joinedTokensMax: 8,
-  /** This many members can be checked or changed, or wait for that, at the same time. */
+  /** Maximum number of steps in progress or queued. */
   stepsMax: 16,
 } as const;
 
-/** The names of the steps in the audit log. */
+/** Audit log method for each step type. */
 const auditMethods = { add: 'AddMember', readd: 'ReplaceMember', remove: 'RemoveMember' } as const;
 
 export interface GossipPool {
@@ -42,16 +42,16 @@ export interface GossipPool {
   setTags(tags: ReadonlyMap<string, string>): void;
 }
 
-/** What this node reports about itself in the gossip pool. */
+/** The values that this node advertises over gossip. */
 export interface NodeTags {
   readonly rpcAddress: string;
-  /** The address of the same port for clients, if it is another one. */
+  /** The client address, if it differs from the RPC address. */
   readonly clientAddress?: string | undefined;
-  /** Set for a blank node that wants to join. The token is new at each start. */
+  /** Set while an empty node is requesting to join. Unique to each startup. */
   readonly joinToken: string | undefined;
-  /** Whether the node is to stay a non-voter after it has joined. */
+  /** Whether the node stays a non-voter after joining. */
   readonly nonVoter?: boolean;
-  /** The value of the tag `founding`, while the node bootstraps a cluster that has no leader yet. */
+  /** The `founding` tag, set while bootstrapping a cluster that has no leader yet. */
   readonly founding?: string | undefined;
   readonly clusterId?: string | undefined;
   readonly memory?: string;
@@ -66,7 +66,7 @@ export interface ReconcilerOptions {
   /** A failed server is removed after this time; undefined for never. */
   readonly removeDeadAfterMs: number | undefined;
   readonly log: Logger;
-  /** Records changes of members that no user has asked for. */
+  /** Records automatic membership changes. */
   readonly audit: Pick<AuditLog, 'did'>;
 }
 
@@ -79,11 +79,11 @@ export class MembershipReconciler {
   readonly #options: ReconcilerOptions;
   readonly #retries = new Map<string, { readonly at: number; readonly count: number }>();
   readonly #timer: Interval;
-  /** When a voter began to ask to join, which only a voter that lost its disk does. */
+  /** When each voter was first seen requesting to join, which means that it lost its disk. */
   readonly #emptySince = new Map<string, number>();
   readonly #failedSince = new Map<string, number>();
   readonly #underWay = new Set<string>();
-  /** The new addresses of servers that have proved that they moved. */
+  /** Verified new addresses of relocated servers. */
   readonly #moves = new Map<string, string>();
   #leadingSince: number | undefined;
   #tags: NodeTags;
@@ -91,7 +91,7 @@ export class MembershipReconciler {
   readonly #warnedOf = new Set<string>();
   #joined: readonly string[] = [];
 
-  /** Runs one change after the other. */
+  /** Serializes configuration changes. */
   readonly #inTurn = serialQueue();
 
   constructor(options: ReconcilerOptions) {
@@ -120,7 +120,7 @@ export class MembershipReconciler {
     if (this.#underWay.size === 0) this.#removeDead(members, status, now - this.#leadingSince);
   }
 
-  /** Leaves out members of other clusters, which may have the same names. */
+  /** Excludes members of other clusters, whose names may collide with ours. */
   #members(): readonly Member[] {
     const { pool, raft } = this.#options;
     const { cluster } = raft();
@@ -149,7 +149,7 @@ export class MembershipReconciler {
     });
   }
 
-  /** Logs the request of a removed node only once, because the node repeats it as long as it runs. */
+  /** Logs a removed node's join request only once, since the node repeats it for as long as it runs. */
   #warnOfExpelled({ id: member, address }: Extract<Step, { type: 'add' }>): void {
     if (this.#warnedOf.has(member)) return;
     this.#warnedOf.add(member);
@@ -165,14 +165,14 @@ export class MembershipReconciler {
   }
 
   /**
-   * A node that was added first removes its own `join` tag. Then the leader removes the token from its `joined` tag.
+   * Completes the join handshake: an added node drops its `join` tag, then the leader drops the token from `joined`.
    */
   #updateTags(members: readonly Member[], status: RaftStatus): void {
     const { configuration, isBlank, cluster } = status;
     const asking = joinTokens(members);
     const joined = this.#joined.filter((token) => asking.has(token));
     const suffrage = isBlank ? undefined : serverOf(configuration, this.#options.id)?.suffrage;
-    // A non-voter whose request nobody can have heard was added by an operator, who decides about its vote.
+    // A non-voter that is alone in the gossip pool must have been added by an operator, so leave promotion to them.
     const isIn = suffrage === 'voter' || (suffrage !== undefined && members.length === 1);
     const { joinToken, founding, clusterId } = this.#tags;
     const isDone = joinToken !== undefined && (isIn || joinedTokens(members).has(joinToken));
@@ -220,10 +220,7 @@ export class MembershipReconciler {
     });
   }
 
-  /**
-   * The identities of several members are checked at the same time, so that one that does not answer does not delay
-   * the others.
-   */
+  /** Runs a step. Identity checks run concurrently so that an unresponsive member does not delay the others. */
   async #take(step: Step, members: readonly Member[]): Promise<void> {
     const { log, membership, audit } = this.#options;
     if (step.type === 'move') return this.#move(step);
@@ -260,7 +257,7 @@ export class MembershipReconciler {
     });
   }
 
-  /** Whether the step is still necessary. While it waited, other changes may have made it obsolete. */
+  /** Whether a queued step is still needed. Other changes may have made it obsolete. */
   #isStillDue({ id, type }: Step): boolean {
     return this.#dueStep(id)?.type === type;
   }
@@ -291,11 +288,11 @@ export class MembershipReconciler {
 }
 
 function placeTaken({ id, address }: Step & { readonly type: 'move' }): MokvError {
-  const message = `${id} is at ${address} now, where the configuration still has another server`;
+  const message = `${id} moved to ${address}, which the configuration still assigns to another server`;
   return new MokvError('CONDITION_FAILED', message);
 }
 
-/** The tags that this node shows to the pool. */
+/** Builds this node's gossip tags. */
 export function tagsOf(
   { rpcAddress, clientAddress, joinToken, nonVoter, founding, clusterId, memory }: NodeTags,
   joined: readonly string[],

@@ -11,9 +11,9 @@ import type { Peer } from '../transport/dial-peer.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 
 const limits = {
-  /** Longer than the poll of the reconciler, so that the tags of this node are up to date when others learn them. */
+  /** Longer than the reconciler's poll interval, so that this node's tags are up to date before others see them. */
   pollMs: 500,
-  /** A server behind a firewall stays absent. */
+  /** Back off, because a firewall may block a server's gossip port indefinitely. */
   retry: { initialMs: 2000, maxMs: 30_000 },
 } as const;
 
@@ -29,14 +29,15 @@ export interface ReconnectOptions {
 }
 
 interface Contact extends Peer {
-  /** The time since Raft last heard from it. */
+  /** Time since the last Raft contact. */
   readonly silentMs: number | undefined;
 }
 
 /**
- * Reconnects to servers that Raft hears and that are not alive in the gossip pool. Gossip alone looks for a failed
- * member only every 30 s, and never for an unknown one. But a node that lost its disk has forgotten the pool, and does
- * not vote until the pool has carried its request to the leader. @returns a function that ends this.
+ * Reconnects gossip to servers that are reachable over Raft but not alive in the pool. Gossip itself retries failed
+ * members only every 30 s, and unknown ones never. A node that lost its disk has no pool state, and cannot vote until
+ * gossip delivers its join request to the leader.
+ * @returns a function that stops polling.
  */
 export function reconnectPool(options: ReconnectOptions): () => void {
   const absent = new Map<string, { readonly tryAt: number; readonly retries: number }>();
@@ -48,7 +49,7 @@ export function reconnectPool(options: ReconnectOptions): () => void {
     }
     for (const { id, address, silentMs = Number.POSITIVE_INFINITY } of contacts) {
       const { tryAt, retries } = absent.get(id) ?? { tryAt: now, retries: 0 };
-      // A server that has just stopped was also heard a moment ago, but not since it is absent.
+      // Require Raft contact after the server went missing, since one that just stopped also has recent contact.
       if (now - silentMs <= tryAt) {
         absent.set(id, { tryAt, retries });
         continue;
@@ -63,11 +64,11 @@ export function reconnectPool(options: ReconnectOptions): () => void {
 }
 
 /**
- * The followers of a leader that have failed in its pool, or are unknown to it. For a follower, the leader if that
- * has failed or if any server is unknown. A member that has left meant it.
+ * On a leader, returns the followers that are failed or unknown in gossip. On a follower, returns the leader if it is
+ * failed or if any server is unknown. Members that left deliberately are skipped.
  *
- * A blank node asks in its tags to become a voter. If an operator has added it as a non-voter, it must not enter the
- * pool before it has taken that back (reconciler.ts). Only the node itself knows when that is.
+ * An empty node's tags request promotion to voter. If an operator added it as a non-voter, it must withdraw that
+ * request (reconciler.ts) before entering the pool, so only the node itself can initiate the connection.
  */
 function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contact[] {
   const { role, leader, leaderContactMs, peers, configuration, isBlank } = raft();
@@ -83,14 +84,14 @@ function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contac
   const suffrage = serverOf(configuration, self)?.suffrage;
   const mayEnter = suffrage === 'voter' || (suffrage !== undefined && !isBlank);
   if (leader === undefined) return [];
-  // Gossip brings news alone, so a node can have learned of its leader and not of the others.
+  // Gossip only broadcasts changes, so a node may have discovered the leader but not the other servers.
   const lacksServer = mayEnter && configuration.servers.some(({ id }) => !statuses.has(id));
   return lacksServer || statuses.get(leader.id) === 'failed'
     ? [{ ...leader, silentMs: leaderContactMs }]
     : [];
 }
 
-/** Releases up to 0.2.0 do not tell where they gossip, and are tried where the pool last saw them. */
+/** Versions up to 0.2.0 don't report their gossip address, so fall back to the last known one. */
 async function reconnect(peer: Peer, options: ReconnectOptions): Promise<void> {
   const { raft, transport, pool } = options;
   const { gossipAddress = '' } = await transport.probe(peer, raft().term);

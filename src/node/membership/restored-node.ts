@@ -17,15 +17,16 @@ export interface RestoredNodeOptions {
   onFailure(error: MokvError): void;
 }
 
-/** Notes that the directory holds a restored backup, as a cluster that no other node has joined yet. */
+/** Marks the directory as a restored backup that no other node has joined yet. */
 export function markRestored(dataDir: string, clusterId: string): Promise<void> {
   return writeDataFile(markIn(dataDir), clusterId);
 }
 
 /**
- * Until another node has joined a restored one, stops it when one of its founders is in another cluster: the founders
- * began an empty one before they met this node, or the backup was restored on several of them. Otherwise clients would
- * reach two clusters under one configuration. @returns a function that ends the check.
+ * Stops a restored node if one of its `founders` belongs to another cluster, so that clients don't reach two clusters
+ * through one configuration. This happens if the others bootstrapped before finding this node, or if the backup was
+ * restored on several nodes. The check runs until a second node joins.
+ * @returns a function that cancels the check.
  */
 export async function watchRestoredNode(options: RestoredNodeOptions): Promise<() => void> {
   const { config, raft, members, onFailure } = options;
@@ -36,7 +37,7 @@ export async function watchRestoredNode(options: RestoredNodeOptions): Promise<(
     const { cluster, configuration } = raft();
     if (cluster?.id !== clusterId || configuration.servers.length > 1) {
       clearInterval(timer);
-      // A mark that stays is removed at the next start.
+      // If this fails, the next startup removes the marker.
       void rm(mark).catch(() => undefined);
       return;
     }
@@ -59,8 +60,10 @@ function markIn(dataDir: string): string {
 
 function twoClusters(nodeName: string, { name, tags }: Pick<Member, 'name' | 'tags'>): MokvError {
   const other = tags.get(gossipTags.cluster);
-  const message = `${nodeName} holds a restored backup, but the founder ${name} is in another cluster, ${other}`;
+  const message = `${nodeName} was restored from a backup, but founding member ${name} belongs to another cluster, ${other}`;
   return new MokvError('CONFIG', message, {
-    hint: `nothing is lost, and only one node is to be restored: stop the other founders, start ${nodeName}, then start them with an empty data-dir or with --set-aside ${other}`,
+    hint:
+      `no data was lost; restore only one node: stop the other founding members, start ${nodeName}, ` +
+      `then start them with an empty data-dir or with --set-aside ${other}`,
   });
 }

@@ -11,13 +11,16 @@ import type { Logger } from '../runtime/logger.ts';
 import { poll } from '../runtime/poll.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 
-/** A handover has two phases: the target catches up, and then it is elected and commits its first entry. */
+/** A leadership transfer has two phases: the target catches up, then wins the election and commits its first entry. */
 const limits = {
-  /** The time limit for each phase with fast disks. */
+  /** Timeout per phase, assuming fast disks. */
   phaseMs: 1000,
-  /** The limit while writes await their outcome and a quorum is reachable. It has room for an ordinary election. */
+  /** Timeout per phase while writes are in flight and a quorum is reachable. Long enough for a regular election. */
   phaseWithWritesMs: 5000,
-  /** Slow disks add so many writes: the candidate's vote, the other votes and the entry have up to three syncs each. */
+  /**
+   * Extra allowance in disk writes: the candidate's vote, the other votes and the first entry need up to three fsyncs
+   * each.
+   */
   phaseWrites: 9,
 } as const;
 
@@ -29,22 +32,22 @@ export interface RetireOptions {
   readonly readiness: Readiness;
   readonly replica: Replica;
   readonly transport: Pick<RaftTransport, 'close'>;
-  /** Whether the shutdown deadline leaves no more time for the handover. */
+  /** Whether the shutdown deadline leaves no more time for the leadership transfer. */
   isSpent(): boolean;
 }
 
 /**
- * The first step of a stop. It reports the stop in the journal and in the health of the node, hands leadership over
- * and waits until the writes in flight are answered. Clients that write meanwhile are sent to the next leader.
+ * First step of a graceful shutdown: reports it in the journal and health status, transfers leadership and drains
+ * in-flight writes. New writes are redirected to the next leader.
  *
- * If nobody takes over, the other nodes see the same as after a crash: the connections close, so that they elect a
- * leader at once, and clients are told to call another node.
+ * If the transfer fails, closes the peer connections as a crash would, which triggers an immediate election, and
+ * directs clients to another node.
  */
 export async function retire(options: RetireOptions): Promise<void> {
   const { id, log, journal, readiness, replica, transport, isSpent } = options;
   journal.record({ code: 'stopping', node: id });
   readiness.retire();
-  // Those who follow the journal or the health are told in this turn, before their streams end.
+  // Yield so that journal and health subscribers are notified before their streams close.
   await setImmediate();
   const { term } = replica.status();
   if (!replica.retire()) return;
@@ -59,7 +62,7 @@ export async function retire(options: RetireOptions): Promise<void> {
   await transport.close();
 }
 
-/** Waits for as long as the handover can still succeed. */
+/** Waits until the leadership transfer completes or can no longer succeed. */
 async function awaitSuccessor(
   replica: Replica,
   oldTerm: number,
@@ -70,7 +73,7 @@ async function awaitSuccessor(
   let electionBegunMs: number | undefined;
   let writeMs = 0;
   let hadQuorum = false;
-  // Only a leader knows its peers, so the last answer stands until another leader is known.
+  // Only a leader tracks its peers, so reuse the last result until a new leader is known.
   const hasQuorum = (status: RaftStatus): boolean => {
     if (status.role === 'leader') hadQuorum = quorumOf(voterStates(status)).failureTolerance >= 0;
     return hadQuorum || (status.role !== 'leader' && status.leader !== undefined);
@@ -89,7 +92,9 @@ async function awaitSuccessor(
   await poll(Number.POSITIVE_INFINITY, () => isOver() || undefined);
 }
 
-/** A successor leads a later term. If this node has stepped down in its old term, the transfer has failed. */
+/**
+ * Whether the transfer is over: a successor leads a later term, or this node stepped down in its old term (failure).
+ */
 function isDecided({ role, leader, term }: RaftStatus, oldTerm: number): boolean {
   return role !== 'leader' && (term === oldTerm || leader !== undefined);
 }

@@ -15,20 +15,20 @@ import { StopPermits } from './stop-permits.ts';
 
 const limits = {
   pollMs: 250,
-  /** The leader reads the StatefulSet this often while there is nothing to do. */
+  /** How often the leader reads the StatefulSet when idle. */
   readMs: 2000,
-  /** The pause after a step that failed. */
+  /** Delay after a failed step. */
   retryMs: 2000,
-  /** The pause between two questions of a stopping node, and its wait for each answer. */
+  /** Interval between a node's requests to stop, and the timeout for each response. */
   askMs: 500,
   answerMs: 2000,
-  /** After this time without a leader the cluster has no quorum that a stopping node could keep. */
+  /** After this long without a leader, assume that quorum is already lost and stop without permission. */
   leaderlessMs: 10_000,
-  /** Fewer voters can never spare one. */
+  /** With fewer voters, stopping any of them loses quorum, so waiting is pointless. */
   votersMin: 3,
 } as const;
 
-/** The gossip query with which a node asks the leader. The response is `granted`, or the reason why not. */
+/** Gossip query that asks the leader for permission to stop. The response is `granted` or the reason for denial. */
 const stopQuery = { name: 'mokv-may-stop', granted: 'yes' } as const;
 
 export interface PodOptions {
@@ -38,7 +38,7 @@ export interface PodOptions {
   readonly raft: () => RaftStatus;
   readonly pool: Pick<GossipNode, 'members' | 'forceLeave' | 'query' | 'respond'>;
   readonly membership: Pick<MemberChanges, 'add' | 'remove' | 'transferLeadership'>;
-  /** Bootstraps a cluster of this node. */
+  /** Bootstraps a single-node cluster. */
   found(): void;
   /** Leaves the gossip pool. */
   leave(): Promise<void>;
@@ -47,15 +47,15 @@ export interface PodOptions {
 }
 
 /**
- * What a node does as a pod of a StatefulSet, in the place of an operator: the first pod founds the cluster, the
- * leader keeps the members equal to the replicas, and a pod stops only when the cluster can spare it.
+ * Manages a StatefulSet pod without a Kubernetes operator: the first pod bootstraps the cluster, the leader keeps
+ * membership in sync with the replica count, and a pod stops only when that is safe for the quorum.
  */
 export class Pod {
   readonly #options: PodOptions;
   readonly #permits = new StopPermits();
-  /** The members for which a step is under way, or has just failed. */
+  /** Members with a step in progress or in its retry delay. */
   readonly #busy = new Set<string>();
-  /** The last question to the leader, and its answer. */
+  /** The latest stop query and the leader's response. */
   #queryId: number | undefined;
   #answer: string | undefined;
   #scale: Scale | undefined;
@@ -83,7 +83,7 @@ export class Pod {
     this.#isClosed = true;
   }
 
-  /** To be called with every event of the gossip pool. */
+  /** Must be called for every gossip event. */
   onEvent(event: GossipEvent): void {
     const { raft, pool } = this.#options;
     if (event.type === 'queryResponse' && event.id === this.#queryId) {
@@ -95,8 +95,8 @@ export class Pod {
   }
 
   /**
-   * Resolves when this node may stop, or has failed. Until then it serves as before. There is no time limit here,
-   * because the kubelet has one: the grace period of the pod.
+   * Resolves once this node is safe to stop or has failed. It keeps serving until then. Has no timeout, because the
+   * kubelet enforces the pod's grace period.
    */
   async awaitTurnToStop(hasFailed: () => boolean): Promise<void> {
     const { id, readScale, raft, leave } = this.#options;
@@ -130,7 +130,7 @@ export class Pod {
     return false;
   }
 
-  /** An earlier answer does not count, because a permit expires. */
+  /** Discards any earlier response, because permits expire. */
   #askLeader(): Promise<string | undefined> {
     this.#answer = undefined;
     this.#queryId = this.#options.pool.query({ name: stopQuery.name, payload: new Uint8Array() });
@@ -168,7 +168,7 @@ export class Pod {
     if (step !== undefined) void this.#take(step);
   }
 
-  /** Decides by the last scale that was read. A decision to act is made again with the scale of this moment. */
+  /** Decides from the cached scale, but re-reads the StatefulSet and decides again before acting. */
   async #decide<Decision>(
     decide: (scale: Scale) => Decision,
     isAction: (decision: Decision) => boolean,
@@ -223,8 +223,8 @@ export class Pod {
 }
 
 /**
- * Whether a quorum may need this node, now or after a promotion that is under way. A node that was down at its removal
- * hears of it when it campaigns, which only a voter with data does.
+ * Whether a quorum may need this node, now or after a pending promotion. A node removed while down only finds out by
+ * campaigning, which only voters with data do.
  */
 function isCountedOn(id: string, status: RaftStatus): boolean {
   const { configuration, configurationIndex, commitIndex, leader, isBlank, isRemoved } = status;

@@ -6,26 +6,26 @@ import { voterStates } from '../../raft/voter-health.ts';
 import { gossipTags, joinTokenOf, knowsCluster } from '../reconcile-steps.ts';
 import { isSurplus, isWanted, type Scale } from './stateful-set.ts';
 
-/** What this node knows of the cluster. */
+/** This node's view of the cluster. */
 export interface View {
   readonly self: ServerId;
   readonly status: RaftStatus;
   readonly members: readonly Member[];
-  /** The voters that the leader has allowed to stop. They may still answer, but nothing must count on them. */
+  /** Voters with permission to stop. They may still respond, but must not count toward the quorum. */
   readonly stopping: readonly ServerId[];
 }
 
 /** A difference between the StatefulSet and the cluster that the leader corrects. */
 export type ScalingStep =
   | { readonly type: 'remove'; readonly id: ServerId }
-  /** The leader was scaled away itself. Its successor removes it. */
+  /** The leader's own pod was scaled down. It transfers leadership, and its successor removes it. */
   | { readonly type: 'handOver'; readonly id: ServerId }
-  /** A pod that was scaled away while it was down would stay in the gossip pool as failed. */
+  /** Prunes a pod that was scaled down while offline, which would otherwise stay in the gossip pool as failed. */
   | { readonly type: 'forget'; readonly id: ServerId }
-  /** A pod has come back with its old volume. An empty one asks to join, and the reconciler adds it. */
+  /** Re-adds a pod that returned with its old volume. Empty pods join through the reconciler instead. */
   | { readonly type: 'add'; readonly id: ServerId; readonly address: string };
 
-/** The steps that are possible now. Each of them can make the others unsafe, so only one is taken. */
+/** Returns the steps that are currently safe. Run only one, since each can make the others unsafe. */
 export function scalingSteps(view: View, scale: Scale): readonly ScalingStep[] {
   const { role, configurationIndex, commitIndex } = view.status;
   if (role !== 'leader' || configurationIndex > commitIndex) return [];
@@ -35,7 +35,7 @@ export function scalingSteps(view: View, scale: Scale): readonly ScalingStep[] {
   ];
 }
 
-/** The leader goes last, so that its successor is one that stays. */
+/** Removes the leader last, so that its successor is not also being scaled down. */
 function removals(view: View, scale: Scale): ScalingStep[] {
   const { self, status } = view;
   const surplus = status.configuration.servers.filter(({ id }) => isSurplus(id, scale));
@@ -63,8 +63,8 @@ function stepFor(member: Member, status: RaftStatus, scale: Scale): ScalingStep 
 }
 
 /**
- * The pods for which the first pod waits before it founds a cluster; undefined if it must found none. A majority of
- * empty pods would not do: after scaling from 1 to 3 there is one, and the only pod with the data may be down.
+ * Returns the pods that the first pod must wait for before bootstrapping, or undefined if it must not bootstrap. A
+ * majority is not enough: after scaling from 1 to 3, two pods are empty and the only one with data may be down.
  */
 export function missingFounders(
   { self, members }: Pick<View, 'self' | 'members'>,

@@ -3,20 +3,22 @@ import type { KubernetesApi } from '../../../shared/net/kubernetes-api.ts';
 import type { Logger } from '../../runtime/logger.ts';
 
 const limits = {
-  /** A stopping pod reads twice a second. Fewer refusals in a row may come from a role that is being replaced. */
+  /**
+   * A stopping pod polls twice per second. A shorter run of denials may just mean that the RBAC role is being replaced.
+   */
   refusalsUntilGone: 30,
 } as const;
 
 /** The size of a StatefulSet. Its pods are named after it, with an ordinal: kv-0, kv-1 and so on. */
 export interface Scale {
   readonly name: string;
-  /** How many pods it is to have. 0 also if it is being deleted. */
+  /** Desired pod count, or 0 if the StatefulSet is being deleted. */
   readonly replicas: number;
-  /** How many it has, with those that are still stopping. */
+  /** Current pod count, including terminating pods. */
   readonly pods: number;
 }
 
-/** Resolves with undefined if Kubernetes does not answer. */
+/** Resolves with undefined if the Kubernetes API is unavailable. */
 export type ReadScale = () => Promise<Scale | undefined>;
 
 interface StatefulSetObject {
@@ -26,8 +28,8 @@ interface StatefulSetObject {
 }
 
 /**
- * Refusals that last count as a StatefulSet that is gone, because the pods lose their service account and its role when
- * a release is uninstalled. Logs a failure once, however long it lasts.
+ * Treats persistent permission errors as a deleted StatefulSet, because uninstalling a release also deletes the pods'
+ * service account and role. Logs each ongoing failure only once.
  */
 export function scaleReader(api: Pick<KubernetesApi, 'get'>, name: string, log: Logger): ReadScale {
   const gone = { name, replicas: 0, pods: 0 };
@@ -39,7 +41,7 @@ export function scaleReader(api: Pick<KubernetesApi, 'get'>, name: string, log: 
       kind: 'StatefulSet',
       name,
     });
-    if (set === undefined) throw new MokvError('NOT_FOUND', `there is no StatefulSet ${name}`);
+    if (set === undefined) throw new MokvError('NOT_FOUND', `StatefulSet ${name} not found`);
     loggedReason = undefined;
     refusals = 0;
     if (set.metadata.deletionTimestamp !== undefined) return gone;
@@ -56,18 +58,18 @@ export function scaleReader(api: Pick<KubernetesApi, 'get'>, name: string, log: 
   return () => read().catch(failed);
 }
 
-/** Undefined for a node that is no pod of this StatefulSet. */
+/** Returns the pod ordinal, or undefined if the node does not belong to this StatefulSet. */
 export function ordinalOf(id: string, name: string): number | undefined {
   const suffix = id.startsWith(`${name}-`) ? id.slice(name.length + 1) : '';
   return /^(0|[1-9]\d*)$/.test(suffix) ? Number(suffix) : undefined;
 }
 
-/** Whether the StatefulSet is to have a pod of this name. */
+/** Whether the pod is within the desired replica count. */
 export function isWanted(id: string, { name, replicas }: Scale): boolean {
   return (ordinalOf(id, name) ?? replicas) < replicas;
 }
 
-/** Whether this pod was scaled away. Scaling to 0 only pauses the cluster, and changes no member. */
+/** Whether the pod was scaled down. Scaling to 0 only pauses the cluster and leaves membership unchanged. */
 export function isSurplus(id: string, { name, replicas }: Scale): boolean {
   return replicas > 0 && (ordinalOf(id, name) ?? 0) >= replicas;
 }

@@ -5,29 +5,29 @@ import { voterStates } from '../../raft/voter-health.ts';
 
 const limits = {
   /**
-   * A node that may stop counts as unhealthy after this time at the latest, and the election timeout in which it hands
-   * leadership over: it ends its calls (3 s), and is missed (2 s).
+   * A permit lasts until the stopping node shows as unhealthy: 3 s to drain calls and 2 s for detection. One election
+   * timeout is added for the leadership transfer.
    */
   permitMs: 6000,
 } as const;
 
 /**
- * The leader's record of the nodes that it has allowed to stop. Without it two nodes that ask at the same time would
- * each count on the other.
+ * Tracks the nodes that the leader has allowed to stop, so that two concurrent requests don't each assume that the
+ * other node stays up.
  */
 export class StopPermits {
   readonly #grantedAt = new Map<ServerId, number>();
   #leadership: { readonly term: number; readonly since: number } | undefined;
 
-  /** To be called regularly, so that the age of a leadership is known when somebody asks. */
+  /** Call regularly to track how long this node has been the leader. */
   observe({ role, term }: RaftStatus, now: number): void {
     if (role !== 'leader') this.#leadership = undefined;
     else if (this.#leadership?.term !== term) this.#leadership = { term, since: now };
   }
 
   /**
-   * The nodes that may be stopping now. Undefined on a follower, and on a new leader, which does not know whom its
-   * predecessor has allowed to stop.
+   * Returns the nodes with an active permit. Undefined on a follower, and on a new leader until any permits from its
+   * predecessor have expired.
    */
   stopping(status: RaftStatus, now: number): readonly ServerId[] | undefined {
     this.observe(status, now);
@@ -38,9 +38,9 @@ export class StopPermits {
 
   request(id: ServerId, status: RaftStatus, now: number): Pick<StopVerdict, 'ok' | 'reason'> {
     const stopping = this.stopping(status, now);
-    if (stopping === undefined) return { ok: false, reason: 'the leader is new' };
+    if (stopping === undefined) return { ok: false, reason: 'the leader was elected too recently' };
     if (status.configurationIndex > status.commitIndex) {
-      return { ok: false, reason: 'the members are changing' };
+      return { ok: false, reason: 'a membership change is in progress' };
     }
     const { ok, reason } = okToStop(voterStates(status), [...new Set([id, ...stopping])]);
     if (ok) this.#grantedAt.set(id, now);
