@@ -11,9 +11,9 @@ import {
 } from '../../shared/processes/process-tree.ts';
 
 const limits = {
-  /** This much of the end of its output is reported with a failure. */
+  /** Number of trailing output characters included in a failure message. */
   outputCharacters: 400,
-  /** How long its last output is waited for. A program that it has left running may keep the pipes open. */
+  /** How long to wait for remaining output after exit. A background child process may keep the pipes open. */
   outputMs: 200,
 } as const;
 
@@ -21,8 +21,8 @@ const shell = '/bin/sh';
 const fileVariable = 'MOKV_BACKUP_FILE';
 
 /**
- * Runs backup-command for a file. `signal` kills it together with what it has started. Rejects with an error that
- * says how it ended and what it printed last.
+ * Runs backup-command on a file. Aborting `signal` kills the whole process tree. On failure, the error includes the
+ * exit status and the tail of the output.
  */
 export async function runBackupCommand(
   command: string,
@@ -47,7 +47,7 @@ export async function runBackupCommand(
   throw new Error(`backup-command ${ending}${printed && `: ${printed}`}`);
 }
 
-/** How the command failed; undefined if it has succeeded. */
+/** Resolves to a description of the failure, or undefined on success. */
 async function endOf(
   child: ChildProcess,
   mark: TreeMark,
@@ -74,7 +74,7 @@ async function endOf(
   }
 }
 
-/** Where there is no shell, the command is a program with arguments, and the variable is all that is expanded. */
+/** Splits the command into a program and arguments on systems with no shell. Only $MOKV_BACKUP_FILE is expanded. */
 export function wordsWithoutShell(command: string, file: string): string[] {
   const variable = new RegExp(`("?)\\$(?:${fileVariable}\\b|\\{${fileVariable}\\})\\1`, 'g');
   const [syntax] = /[|&;<>$`'"\\]/.exec(command.replaceAll(variable, '')) ?? [];

@@ -10,7 +10,7 @@ import { failedTo } from '../../shared/files/file-error.ts';
 import { onSpareThread } from '../runtime/spare-threads.ts';
 import type { Reserve } from '../storage/reserve.ts';
 
-/** mokv-SERIES-TIME-INDEX-NODE.snap, and .part after it until the file is verified. */
+/** mokv-SERIES-TIME-INDEX-NODE.snap, with a .part suffix until the file is verified. */
 const namePattern = /^mokv-([0-9a-z]+)-\d{8}T\d{6}Z-(\d+)-(.+)\.snap(\.part)?$/;
 
 export interface BackupOrigin {
@@ -29,8 +29,8 @@ interface Found {
 }
 
 /**
- * The backups of one series in a directory, which other nodes and other clusters may share. The series is the id of
- * the cluster, so that no cluster touches the files of its predecessor.
+ * One series of backups in a directory that other nodes and clusters may share. The series is named after the cluster
+ * ID, so a cluster never touches its predecessor's files.
  */
 export class BackupDirectory {
   readonly #path: string;
@@ -47,7 +47,7 @@ export class BackupDirectory {
     await onSpareThread(() => mkdir(this.#path, { recursive: true, mode: 0o700 }));
   }
 
-  /** The file gets its name when it is on disk and has been read back. After a failure nothing is left. */
+  /** The file is renamed into place only after it has been synced and verified. A failed save leaves no file behind. */
   async save(
     { node, timeMs, index }: BackupOrigin,
     parts: SnapshotParts,
@@ -61,7 +61,7 @@ export class BackupDirectory {
     return { file, bytes: await onSpareThread(() => writeSnapshotFile(file, pieces, verify)) };
   }
 
-  /** Keeps `file` and the newest others. The log index tells their order, because a clock may have been wrong. */
+  /** Keeps the `keep` newest backups, always including `file`. Sorts by log index because timestamps may be wrong. */
   async rotate(file: string, keep: number): Promise<void> {
     const others = (await this.#list())
       .filter(({ name, isPartial }) => !isPartial && join(this.#path, name) !== file)
@@ -69,7 +69,7 @@ export class BackupDirectory {
     await this.#remove(others.slice(keep - 1));
   }
 
-  /** Removes what crashes have left of these nodes' unfinished backups. */
+  /** Removes partial backups that the matching nodes left behind in a crash. */
   async removePartial(isOf: (node: string) => boolean): Promise<void> {
     const found = await this.#list();
     await this.#remove(found.filter(({ isPartial, node }) => isPartial && isOf(node)));
@@ -96,7 +96,7 @@ export class BackupDirectory {
   async #remove(files: readonly Found[]): Promise<void> {
     for (const { name } of files) {
       const path = join(this.#path, name);
-      // In a shared directory another node may have been faster.
+      // In a shared directory, another node may already have removed the file.
       await onSpareThread(() => rm(path, { force: true })).catch(failedTo('remove', path));
     }
   }

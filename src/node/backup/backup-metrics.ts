@@ -5,27 +5,27 @@ export function backupMetrics(everyMs: number, backups: Backups): MetricFamily[]
   return [
     {
       name: 'mokv_backup_interval_seconds',
-      help: 'The configured backup-every.',
+      help: 'Configured backup interval (backup-every).',
       read: () => everyMs / 1000,
     },
     {
       name: 'mokv_backup_last_success_timestamp_seconds',
-      help: 'When the newest backup of any node began, as far as this node knows; 0: there is none.',
+      help: 'Start time of the latest cluster backup known to this node, or 0 if none.',
       read: () => (backups.record.newest?.timeMs ?? 0) / 1000,
     },
     {
       name: 'mokv_backup_last_attempt_failed',
-      help: '1 if the last backup of this node or its command failed, until it succeeds or a later period has its backup.',
+      help: '1 if the last backup or backup-command on this node failed. Resets on success or when a later period is backed up.',
       read: () => Number(backups.record.failure !== undefined),
     },
     {
       name: 'mokv_backup_size_bytes',
-      help: 'Size of the newest backup that this node has saved; 0: there is none.',
+      help: 'Size of the latest backup saved by this node, or 0 if none.',
       read: () => backups.record.saved?.bytes ?? 0,
     },
     {
       name: 'mokv_backup_duration_seconds',
-      help: 'Time that this node took to save and verify its newest backup; 0: there is none.',
+      help: 'Time this node took to save and verify its latest backup, or 0 if none.',
       read: () => (backups.record.saved?.durationMs ?? 0) / 1000,
     },
   ];

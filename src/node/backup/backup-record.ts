@@ -5,28 +5,28 @@ import { readSmallText } from '../../shared/files/small-file.ts';
 import { writeDataFile } from '../storage/directory.ts';
 
 const recordSchema = z.object({
-  /** The cluster that all of this is about. */
+  /** ID of the cluster this record belongs to. */
   cluster: z.string().optional(),
-  /** Names the files of this node while the cluster has no id. A node that was emptied gets another one. */
+  /** Used in this node's backup file names until the cluster has an ID. Regenerated if the node is wiped. */
   series: z.string().regex(/^[0-9a-z]+$/),
-  /** The newest backup of any node. */
+  /** The latest backup saved by any node. */
   newest: z.object({ node: z.string(), timeMs: z.number() }).optional(),
-  /** The newest backup of this node. */
+  /** The latest backup saved by this node. */
   saved: z
     .object({ timeMs: z.number(), file: z.string(), bytes: z.number(), durationMs: z.number() })
     .optional(),
-  /** Why the last attempt of this node failed. `ofCommand`: the file is good, and only the command has to run again. */
+  /** This node's last failure. If `ofCommand` is set, the file was saved and only backup-command must be retried. */
   failure: z.object({ timeMs: z.number(), reason: z.string(), ofCommand: z.boolean() }).optional(),
 });
 
-/** What a node knows about backups. It is kept in the data directory, so that a restart forgets nothing. */
+/** A node's backup state, persisted in the data directory so that it survives restarts. */
 export type BackupRecord = Readonly<z.infer<typeof recordSchema>>;
 
 export function emptyRecord(cluster: string | undefined): BackupRecord {
   return { cluster, series: `unnamed${randomBytes(4).toString('hex')}` };
 }
 
-/** Undefined if the file is missing or damaged, which costs one backup more. */
+/** Returns undefined if the file is missing or corrupt. At worst, this causes one extra backup. */
 export function readRecord(dataDir: string): Promise<BackupRecord | undefined> {
   return readSmallText(pathIn(dataDir))
     .then((text) => recordSchema.parse(JSON.parse(text)))

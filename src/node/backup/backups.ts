@@ -32,7 +32,7 @@ import {
 
 const limits = {
   pollMs: 200,
-  /** Saving and the command may each take a third of the period, within these bounds. */
+  /** The save and backup-command each time out after a third of the period, clamped to these bounds. */
   stepMsMin: 60_000,
   stepMsMax: 3_600_000,
 } as const;
@@ -41,7 +41,7 @@ export interface BackupsOptions {
   readonly settings: BackupSettings;
   readonly dataDir: string;
   readonly reserve: Pick<Reserve, 'check'>;
-  /** What the last run of the node has left. */
+  /** The state persisted by the node's previous run. */
   readonly record: BackupRecord | undefined;
   readonly node: Pick<
     LocalNode,
@@ -59,11 +59,11 @@ export interface BackupPool {
 
 type Saved = NonNullable<BackupRecord['saved']>;
 
-/** Follows the schedule: tells the pool what this node has done, and saves when it is its turn. */
+/** Runs scheduled backups: publishes this node's backup status over gossip, and saves a backup when its turn comes. */
 export class Backups {
   readonly #options: BackupsOptions;
   readonly #inTurn = serialQueue();
-  /** The record that is to be on disk, and the last one that was written. */
+  /** The record waiting to be written, and the last one written. */
   #wanted: BackupRecord | undefined;
   #written: BackupRecord | undefined;
   #record: BackupRecord;
@@ -74,7 +74,7 @@ export class Backups {
   #retryAtMs = 0;
   #isClosed = false;
   #isPrepared = false;
-  /** One thing at a time: each call to a directory that hangs keeps one of the spare threads. */
+  /** Allows one operation at a time, because each call to a hung directory ties up a spare thread. */
   #isBusy = false;
   #isSaving = false;
 
@@ -106,7 +106,7 @@ export class Backups {
     this.#poll(pool);
   }
 
-  /** Gives up a backup that is under way, and does not wait for it. Another node takes over. */
+  /** Aborts any backup in progress without waiting for it. Another node takes over. */
   async close(): Promise<void> {
     this.#timer?.close();
     const written = this.#keep(this.#record);
@@ -149,7 +149,7 @@ export class Backups {
     }
     const { newest, saved, failure } = this.#record;
     if (saved && isOfLaterPeriod(saved.timeMs, clock)) this.#change({ saved: undefined });
-    // A node that only stood in for another one may not be asked again for months.
+    // Clear a failure once a later period has a backup: a fallback node may not get another turn for months.
     const isOvertaken =
       isOfThisPeriod(newest?.timeMs, clock) && !isOfThisPeriod(failure?.timeMs, clock);
     if (failure && isOvertaken) this.#change({ failure: undefined });
@@ -172,7 +172,9 @@ export class Backups {
     }
   }
 
-  /** The directory is made only at the start. If it is gone later, a volume may be, and that is a failure. */
+  /**
+   * Creates the directory at startup only. If it disappears later, its volume may be unmounted, so backups must fail.
+   */
   async #prepare(): Promise<void> {
     const { node, log } = this.#options;
     this.#isPrepared = true;
@@ -190,7 +192,7 @@ export class Backups {
     if (!(await this.#hasEverything())) return;
     this.#isSaving = true;
     try {
-      // After a crash the node finds this record. Every other end of the attempt replaces it.
+      // Record a failure up front in case the node crashes. Any other result overwrites it.
       const reason = 'the node ended while it saved a backup or ran backup-command';
       await this.#keep({ ...this.#record, failure: { timeMs, reason, ofCommand: false } });
       const directory = this.#directory();
@@ -210,8 +212,8 @@ export class Backups {
   }
 
   /**
-   * Waits for every acknowledged write, and tells whether it is still the turn of this node then. One that lags, is
-   * cut off or outvoted has not failed: it lets its turn pass.
+   * Waits until all acknowledged writes are applied, then returns whether it is still this node's turn. A lagging,
+   * partitioned or diverged node skips its turn without recording a failure.
    */
   #hasEverything(): Promise<boolean> {
     return this.#options.node.readBarrier().then(
@@ -220,7 +222,7 @@ export class Backups {
     );
   }
 
-  /** Undefined after a failure. */
+  /** Returns undefined on failure. */
   async #save(directory: BackupDirectory, timeMs: number): Promise<Saved | undefined> {
     const { node, journal, log } = this.#options;
     const startMs = performance.now();
@@ -246,14 +248,14 @@ export class Backups {
       return { timeMs, file, bytes, durationMs };
     } catch (error) {
       this.#failed(`no backup was saved: ${messageOf(error)}`, { ofCommand: false });
-      // The others take over now, even if the directory does not answer for hours.
+      // Let other nodes take over now, since the directory may hang for hours.
       this.#isSaving = false;
       await saving?.catch(() => undefined);
       return undefined;
     }
   }
 
-  /** The backup counts only when the command has ended, so that another node takes over if this one dies meanwhile. */
+  /** A backup counts as saved only after the command exits, so another node takes over if this one crashes first. */
   async #runCommand(saved: Saved): Promise<void> {
     const { settings, journal } = this.#options;
     const { command } = settings;
@@ -287,7 +289,7 @@ export class Backups {
     if (this.#isClosed) return;
     const { dataDir, log } = this.#options;
     this.#wanted = record;
-    // A slow disk gets only the newest of those that wait, and a stop writes nothing that is there already.
+    // Coalesce queued writes on a slow disk, and skip the write at shutdown if the record is unchanged.
     const write = async (): Promise<void> => {
       const wanted = this.#wanted ?? record;
       if (wanted !== this.#written) await writeRecord(dataDir, wanted);
@@ -298,7 +300,7 @@ export class Backups {
     );
   }
 
-  /** Runs a step with a signal that is aborted when it takes too long or the node stops. */
+  /** Runs a step with a signal that aborts on timeout or shutdown. */
   async #inTime<Result>(run: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
     if (this.#isClosed) throw stopping();
     const { everyMs } = this.#options.settings;

@@ -1,19 +1,21 @@
 /**
- * Decides who saves when, without a clock or I/O. Time is cut into periods that are counted from the Unix epoch, and
- * a period is done when any node has saved in it. Until then the nodes stand in a line that each of them derives from
- * the gossip pool, and each waits one turn longer than the one before it. So a node that cannot save only has to do
- * nothing. Nodes that disagree make a backup too many, never one too few.
+ * Decides which node saves a backup and when. Pure: no clock or I/O. Time is divided into periods aligned to the Unix
+ * epoch, and a period is complete once any node has saved a backup in it. Until then, every node derives the same queue
+ * from the gossip pool and waits one time slot (turn) longer than the node ahead of it, so failover needs no action
+ * from a node that cannot save. If nodes disagree on the order, the result is an extra backup, never a missed one.
  */
 
 const limits = {
-  /** Within a turn, gossip has told the others that a node saves. */
+  /** A turn must be long enough for gossip to announce that a node has started saving. */
   turnMsMin: 1000,
   turnMsMax: 3000,
   retryMsMin: 1000,
   retryMsMax: 5 * 60_000,
 } as const;
 
-/** What a node with backup-dir tells the others. The times are Unix milliseconds by its clock, and 0 for never. */
+/**
+ * Status gossiped by each node that has backup-dir. Times are Unix milliseconds on that node's clock; 0 means never.
+ */
 export interface Report {
   readonly node: string;
   readonly savedMs: number;
@@ -33,22 +35,22 @@ export interface Clock {
   readonly monotonicMs: number;
 }
 
-/** What a node sees at one moment. */
+/** A node's current view of the cluster: the input to each scheduling step. */
 export interface Moment extends Clock {
   readonly self: string;
-  /** Undefined while this node knows no leader, or has not caught up since its start. */
+  /** Undefined while this node has no leader or has not caught up since startup. */
   readonly leader: string | undefined;
-  /** The reports of this node and the other members that are alive. */
+  /** Reports from this node and all other live members. */
   readonly reports: readonly Report[];
 }
 
-/** What a node remembers from one moment to the next. */
+/** State carried between scheduling steps. */
 export interface Schedule {
-  /** The newest backup of the cluster that it knows of. */
+  /** The latest cluster backup known to this node. */
   readonly newest: Success | undefined;
-  /** Its place in the line, from 0, and since when it has it; undefined while there is nothing to wait for. */
+  /** This node's zero-based queue position and when it was assigned. Undefined while the node is not queued. */
   readonly line: { readonly place: number; readonly sinceMs: number } | undefined;
-  /** It does not join the line before this monotonic time. */
+  /** The earliest monotonic time at which this node may join the queue. */
   readonly notBeforeMs: number;
 }
 
@@ -61,7 +63,7 @@ export function advance(schedule: Schedule, moment: Moment): Schedule {
   const newest = newestOf(schedule.newest, moment);
   if (isOfThisPeriod(newest?.timeMs, moment)) {
     if (newest === schedule.newest) return { ...schedule, line: undefined };
-    // This pause ends with the period at the latest. It only holds back a node whose clock jumps to and fro.
+    // The pause never extends past the current period, so it only affects a node whose clock jumps back and forth.
     const pauseMs = Math.min(everyMs / 4, everyMs - (nowMs % everyMs));
     return { newest, line: undefined, notBeforeMs: monotonicMs + pauseMs };
   }
@@ -73,7 +75,7 @@ export function advance(schedule: Schedule, moment: Moment): Schedule {
 
 export function isOwnTurn({ line }: Schedule, clock: Clock): boolean {
   if (line === undefined) return false;
-  // The first one waits half a turn, too: after a start it has yet to hear what the others have saved.
+  // Even the first node waits half a turn, because after startup it has not yet received the other nodes' reports.
   return clock.monotonicMs - line.sinceMs >= (line.place + 0.5) * turnMs(clock.everyMs);
 }
 
@@ -81,7 +83,7 @@ function turnMs(everyMs: number): number {
   return Math.min(Math.max(everyMs / 10, limits.turnMsMin), limits.turnMsMax);
 }
 
-/** How long a node waits after a failure before it tries again. */
+/** The delay before retrying a failed backup. */
 export function retryMs(everyMs: number): number {
   return Math.min(Math.max(everyMs / 10, limits.retryMsMin), limits.retryMsMax);
 }
@@ -90,7 +92,7 @@ export function isOfThisPeriod(timeMs: number | undefined, { everyMs, nowMs }: C
   return timeMs !== undefined && Math.floor(timeMs / everyMs) === Math.floor(nowMs / everyMs);
 }
 
-/** Such a time comes from a clock that was wrong or is ahead. It must not stand for the periods until then. */
+/** Detects a timestamp from a clock that is or was ahead. It must not suppress backups in the intervening periods. */
 export function isOfLaterPeriod(timeMs: number, { everyMs, nowMs }: Clock): boolean {
   return Math.floor(timeMs / everyMs) > Math.floor(nowMs / everyMs);
 }
@@ -106,7 +108,7 @@ function newestOf(known: Success | undefined, moment: Moment): Success | undefin
   return newest;
 }
 
-/** The order is that of the names, but the leader comes after the followers, and who has failed after everybody. */
+/** Nodes are ordered by name, except that the leader follows the followers and nodes that have failed come last. */
 function placeOf(moment: Moment): number | undefined {
   const { self, leader, reports } = moment;
   if (leader === undefined || reports.some(({ isSaving }) => isSaving)) return undefined;

@@ -7,17 +7,17 @@ import type { Reserve } from '../storage/reserve.ts';
 import { UnlinkedFile } from '../storage/unlinked-file.ts';
 
 const limits = {
-  /** Each can grow to the size of the store, and writes may have to wait for all of them. */
+  /** Each spool can grow to the size of the store, and writes may have to wait for all of them. */
   spoolsMax: 4,
-  /** The free space of the disk is checked for this much at a time. */
+  /** Free disk space is checked in increments of this size. */
   checkedBytes: 4 * 1024 * 1024,
 } as const;
 
-/** Temporary files in the data directory. They are unlinked at once, so a crash leaves no data behind. */
+/** Temporary files in the data directory. They are unlinked immediately, so a crash leaves no data behind. */
 export class Spools {
   readonly #dataDir: string;
   readonly #reserve: Pick<Reserve, 'check'>;
-  /** One call at a time, and none on a spare thread, all of which a hung backup directory may occupy. */
+  /** Serializes file I/O. Avoids the spare threads, because a hung backup directory can occupy all of them. */
   readonly #inTurn = serialQueue();
   #count = 0;
 
@@ -26,7 +26,7 @@ export class Spools {
     this.#reserve = reserve;
   }
 
-  /** Undefined while too many are open. */
+  /** Returns undefined if too many spools are open. */
   open(): Spool | undefined {
     if (this.#count >= limits.spoolsMax) return undefined;
     this.#count += 1;

@@ -4,7 +4,7 @@ import type { Lease } from './leases.ts';
 import { type Past, transact } from './transaction.ts';
 import { usedRanges } from './used-ranges.ts';
 
-/** A command that works on keys and leases. */
+/** A command that operates on keys and leases. */
 type KeyspaceCommand = Exclude<
   LoggedCommand,
   {
@@ -20,7 +20,7 @@ type KeyspaceCommand = Exclude<
   }
 >;
 
-/** Does what the command asks for; the caller commits it. */
+/** Executes the command. The caller must commit the changes. */
 export function applyCommand(keys: Keyspace, past: Past, command: KeyspaceCommand): CommandOutcome {
   switch (command.type) {
     case 'set':
@@ -45,8 +45,8 @@ export function applyCommand(keys: Keyspace, past: Past, command: KeyspaceComman
 }
 
 /**
- * Deletes the overdue keys that a command uses, and returns whether there were any; the caller commits that first. The
- * leader bounds this step by holding back commands whose ranges have many such keys (replica/expiry.ts).
+ * Deletes the expired keys that a command accesses and returns whether there were any. The caller commits the deletions
+ * first. The leader bounds this work by delaying commands whose ranges contain many expired keys (replica/expiry.ts).
  */
 export function expireUsedKeys(keys: Keyspace, command: LoggedCommand): boolean {
   if (keys.firstExpiryMs > keys.timeMs) return false;
@@ -87,8 +87,8 @@ function revokeLease(keys: Keyspace, leaseId: number): CommandOutcome {
 }
 
 /**
- * Deletes what has expired, in the order of time. The keys of a lease go together: more than `keysMax` keys go
- * only when a single lease has more. `keysMax` limits the leases without keys, too.
+ * Deletes expired keys and leases in expiry order. A lease's keys are deleted atomically, so `keysMax` is exceeded only
+ * when a single lease has more keys than that. `keysMax` also caps the number of empty leases removed.
  */
 function expire(keys: Keyspace, keysMax: number): CommandOutcome {
   let deleted = 0;
@@ -106,7 +106,7 @@ function expire(keys: Keyspace, keysMax: number): CommandOutcome {
   return { type: 'expired', revision: keys.revision, deleted };
 }
 
-/** What expired first; at the same time keys come before leases. */
+/** Returns the key or lease that expired first. Keys win ties. */
 function firstExpired(keys: Keyspace): 'key' | Lease | undefined {
   const keyMs = keys.firstExpiryMs - keys.timeMs;
   const leaseMs = keys.leases.firstExpiryMs - keys.leaseClockMs;

@@ -16,30 +16,30 @@ import { defaultStateLimits } from './state-limits.ts';
 import type { Item } from './tree/items.ts';
 
 const limits = {
-  /** For so much of `bytesMax` one client has remembered answers: 65,536 by default. */
+  /** `bytesMax` divided by this is the maximum number of clients with cached responses (65,536 by default). */
   bytesPerClient: 2048,
-  /** For each of those, the `firstOpen` of so many clients is known whose answers are forgotten. */
+  /** For each client with cached responses, this many evicted clients can keep their name and `firstOpen`. */
   namesPerClient: 2,
-  /** Answers to one client: more than it ever waits for at once. */
+  /** Maximum cached responses per client. Higher than the number of requests a client ever has in flight. */
   requestsMax: 1024,
-  /** Answers to one client. They can hold previous values, and what a transaction read. */
+  /** Maximum size of one client's cached responses, which can include previous values and transaction reads. */
   clientBytesMax: 8 * 1024 * 1024,
 
-  /** A value of this size is remembered without a copy: no key adds much to it. */
+  /** Values at least this large are cached without copying, since the key that shares their memory adds little. */
   sharedValueBytesMin: 32 * 1024,
-  /** `seenMs` is rounded to this, so that a client that writes all the time seldom changes its place in the order. */
+  /** Granularity of `seenMs`. Rounding avoids reordering the eviction queue on every write from a busy client. */
   seenStepMs: 1000,
 } as const;
 
-/** What an answer and a client take beside values and names. */
+/** Memory overhead per response and per client, excluding values and names. */
 const overheadBytes = 100;
 
-/** A client and the answers to its requests. */
+/** A client and its cached responses. */
 export interface ClientSession {
   readonly client: ByteString;
-  /** The answers to all requests below this one are forgotten. */
+  /** Responses to all sequence numbers below this one have been evicted. */
   readonly firstOpen: number;
-  /** When its last request was applied, by the clock of the state machine, in whole seconds. */
+  /** State machine time at which the client's last request was applied, rounded down to a second. */
   readonly seenMs: number;
   /** Ascending by sequence. */
   readonly requests: readonly AnsweredRequest[];
@@ -49,49 +49,49 @@ export interface AnsweredRequest {
   readonly sequence: number;
   readonly commandHash: number;
   readonly outcome: CommandOutcome;
-  /** `ClientSessions.restores` when it was applied. */
+  /** The value of `ClientSessions.restores` when the request was applied. */
   readonly restores: number;
 }
 
-/** The sessions at one moment. */
+/** A point-in-time view of the sessions. */
 export interface SessionsView {
   readonly size: number;
   readonly restores: number;
-  /** In the order of their names. */
+  /** Sorted by client name. */
   clients(): Iterable<ClientSession>;
 }
 
-/** When a request is applied, and by which rules. */
+/** The time and cluster version at which a request is applied. */
 export interface RequestMoment {
-  /** By the clock of the state machine. */
+  /** State machine time. */
   readonly timeMs: number;
   readonly clusterVersion: number;
 }
 
 /**
- * The sessions of all clients (Raft thesis §6.3): the answers to their requests, so that each request is applied
- * once. Sessions are replicated state, and the log alone determines what is forgotten. The answers to a client go
- * when it reports that it has them, and the lowest ones when it has too many.
+ * Client sessions (Raft thesis §6.3). Responses are cached so that each request is applied only once. Sessions are
+ * replicated state, so eviction depends only on the log. A response is evicted when the client acknowledges it, or,
+ * lowest sequence first, when the client exceeds its limit.
  *
- * When all clients together have too many answers, the user who has most loses some: first the answers to the
- * client that was seen the longest time ago, and much later the name of that client. As long as the name is known, a
- * request that may have been answered is not taken for a new one. Before the cluster version `guarded`, the client
- * that was seen the longest time ago goes at once, whatever its user.
+ * When the global limit is exceeded, eviction targets the user with the largest share: first the responses of that
+ * user's least recently seen client, and much later the client's name. While the name is retained, a retry cannot be
+ * mistaken for a new request. Before cluster version `guarded`, the least recently seen client is evicted entirely,
+ * regardless of user.
  */
 export class ClientSessions {
-  /** The limit for the answers to all clients. `resize` changes it, and forgets what no longer fits. */
+  /** Size limit for all cached responses. Change it with `resize`, which evicts the excess. */
   bytesMax = defaultStateLimits.sessionsBytes;
-  /** The restores since cluster version 11. Each one invalidates all earlier answers, without visiting them. */
+  /** Number of restores since cluster version 11. Incrementing it invalidates all cached responses in O(1). */
   restores = 0;
   readonly #clients: OrderedMap<ByteString, HeldSession> = orderedMap(byteOrder);
   readonly #users = new SessionsByUser();
   readonly #separate = new SeparateSessions();
-  /** How many clients have answers. */
+  /** Number of clients with cached responses. */
   #answered = 0;
   #bytes = 0;
-  /** The client of the last request, which often sends the next one, too. */
+  /** Caches the most recent session, since consecutive requests often come from the same client. */
   #latest: HeldSession | undefined;
-  /** Counts the views. A session of an older generation belongs to a view, and is copied before it changes. */
+  /** Incremented for each view. A session from an older generation is shared with a view and is copied on write. */
   #generation = 0;
 
   get size(): number {
@@ -113,7 +113,7 @@ export class ClientSessions {
     return known && this.#repeat(known);
   }
 
-  /** The answer to a request that must not be applied again; undefined when it has to be applied. */
+  /** Returns the response to a duplicate request, or undefined if the request is new and must be applied. */
   answerTo(request: LoggedRequest, moment: RequestMoment): CommandOutcome | undefined {
     const { sequence, firstOpen, commandHash } = request;
     const held = this.#see(this.#sessionNameFor(request, moment), moment);
@@ -132,11 +132,11 @@ export class ClientSessions {
     { clusterVersion }: RequestMoment,
   ): void {
     const held = this.#latest && this.#changeable(this.#latest.client);
-    invariant(held !== undefined, 'a client is held when its request is done');
+    invariant(held !== undefined, 'the session must exist when its request completes');
     const { restores } = this;
     const request = { sequence, commandHash, outcome: withOwnValues(outcome), restores };
     const position = positionOf(held, sequence);
-    // Requests nearly always come in their order, and `splice` would allocate an empty array.
+    // Requests almost always arrive in order, and `splice` would allocate an empty array.
     if (position === held.requests.length) held.requests.push(request);
     else held.requests.splice(position, 0, request);
     this.#count(held, requestBytes(request));
@@ -156,7 +156,7 @@ export class ClientSessions {
     while (this.#answered > this.#clientsMax || this.size - this.#answered > this.#namesMax);
   }
 
-  /** The sessions as they are, unaffected by later changes. O(1). */
+  /** Returns a point-in-time view in O(1). */
   view(): SessionsView {
     this.#generation += 1;
     const clients = this.#clients.clone();
@@ -176,8 +176,8 @@ export class ClientSessions {
   }
 
   /**
-   * Forgetting an answer marks all lower sequences of its session as used. A client without `firstOpen` may still use
-   * those, so its request gets a separate session unless it continues a series without gaps.
+   * Evicting a response marks all lower sequence numbers in its session as used. A client that sends no `firstOpen` may
+   * still use those numbers, so its request gets a separate session unless it continues a gapless series.
    */
   #sessionNameFor(request: LoggedRequest, { clusterVersion }: RequestMoment): ByteString {
     const { client, sequence, firstOpen } = request;
@@ -193,7 +193,7 @@ export class ClientSessions {
     return this.#clients.get(separateSessionName(client, sequence));
   }
 
-  /** The session of a client, to be changed. A new one is in no queue yet. */
+  /** Returns the client's session for writing, creating it if needed. A new session is not yet in an eviction queue. */
   #see(client: ByteString, { timeMs, clusterVersion }: RequestMoment): HeldSession {
     const seenMs = timeMs - (timeMs % limits.seenStepMs);
     let held = this.#changeable(client);
@@ -243,7 +243,7 @@ export class ClientSessions {
     this.#bytes += bytes;
   }
 
-  /** Puts the session into the queue of those whose answers, or without any whose names, are forgotten first. */
+  /** Moves the session to the right eviction queue, depending on whether it has cached responses or only a name. */
   #queue(held: HeldSession): void {
     const queue = held.requests.length > 0 ? held.user.answered : held.user.names;
     if (held.queue === queue) return;
@@ -285,7 +285,7 @@ export class ClientSessions {
     }
   }
 
-  /** Forgets the answers to the client of this user that was seen the longest time ago. */
+  /** Evicts the responses of this user's least recently seen client. */
   #forgetAnswers({ answered }: UserSessions): void {
     const held = answered.first && this.#changeable(answered.first.id);
     const last = held?.requests.at(-1);
@@ -322,13 +322,13 @@ interface HeldSession extends ClientSession {
   bytes: number;
   readonly generation: number;
   readonly user: UserSessions;
-  /** One of the two queues of the user; undefined while the first request is being applied. */
+  /** One of the user's two eviction queues. Undefined while the first request is being applied. */
   queue: TimeOrder<ByteString> | undefined;
 }
 
 type RequestName = Pick<RequestKey, 'client' | 'sequence'>;
 
-/** Whether the session may have answered this sequence, or has answered every one before it. */
+/** Whether the session may already have handled this sequence number, or has handled every earlier one. */
 function belongsTo(held: HeldSession | undefined, sequence: number): boolean {
   if (held === undefined) return sequence === 1;
   if (sequence < held.firstOpen || found(held, sequence)) return true;
@@ -338,13 +338,13 @@ function belongsTo(held: HeldSession | undefined, sequence: number): boolean {
 
 function found(held: HeldSession, sequence: number): AnsweredRequest | undefined {
   const position = positionOf(held, sequence);
-  // This is nearly always so, and it is slow to read beyond the end of an array.
+  // Fast path for the common case: reading past the end of an array is slow.
   if (position === held.requests.length) return undefined;
   const request = held.requests[position];
   return request?.sequence === sequence ? request : undefined;
 }
 
-/** The position of the first request from this sequence on; most of the time that is the end. */
+/** Index of the first request whose sequence is at least `sequence`. Usually the end of the array. */
 function positionOf({ requests }: HeldSession, sequence: number): number {
   let low = 0;
   let high = requests.length;
@@ -357,7 +357,10 @@ function positionOf({ requests }: HeldSession, sequence: number): number {
   return low;
 }
 
-/** A value shares the memory of its key, which may be far longer, and which the size of an answer does not count. */
+/**
+ * Copies the values. A value shares memory with its key, which may be much longer and is not counted in the response
+ * size.
+ */
 function withOwnValues<Result extends CommandOutcome | TransactionResult>(result: Result): Result {
   switch (result.type) {
     case 'set':
@@ -388,7 +391,7 @@ function requestBytes({ outcome }: AnsweredRequest): number {
   return overheadBytes + resultBytes(outcome);
 }
 
-/** The size of the values that an outcome holds, about. */
+/** Approximate size of the values in an outcome. */
 export function resultBytes(result: CommandOutcome | TransactionResult): number {
   switch (result.type) {
     case 'set':

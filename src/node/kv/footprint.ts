@@ -4,50 +4,50 @@ import { pageWasteMax } from './tree/leaf-items.ts';
 import type { ItemShape } from './tree/packed-item.ts';
 
 /**
- * The memory that something takes, at most. It follows from the contents alone, and not from how full the pages of one
- * node are today: so it holds for every member, and also after overwrites.
+ * An upper bound on memory usage. It depends only on the contents, not on how full one node's pages currently are, so
+ * it holds for every member, even after overwrites.
  */
 export interface Footprint {
   readonly bytes: number;
-  /** The part of `bytes` that lies on V8's heap. */
+  /** The portion of `bytes` on the V8 heap. */
   readonly heapBytes: number;
 }
 
 export interface StoreFootprint extends Footprint {
-  /** `bytes` on a member of version 0.3.0, whose pages have more slack. */
+  /** The value of `bytes` for a member running 0.3.0, whose pages have more slack. */
   readonly legacyBytes: number;
 }
 
 const legacyPageWasteMax = 1.6;
 
 /**
- * In bytes. `test/bench/footprint.ts` compares them with what stores of many shapes take. The store compares its footprint
- * with its ceiling, so these and `pageWasteMax` are rules of the state machine, and change only with a cluster version.
+ * Memory costs in bytes. `test/bench/footprint.ts` checks them against measurements of many store shapes. The state
+ * machine compares the footprint with its ceiling, so changing these or `pageWasteMax` requires a new cluster version.
  */
 const costs = {
-  /** Tags, lengths, revisions and version of an item; its time of expiry; the id and the alias of its lease. */
+  /** Encoded item metadata: tags, lengths, revisions and version; expiry time; lease ID and alias. */
   numbers: 24,
   expiry: 8,
   leaseName: 28,
-  /** An item's share of a narrow leaf, and of the key that separates it from the next one. */
+  /** An item's share of a narrow B-tree leaf and of that leaf's separator key. */
   leafHeap: 32,
   leafNative: 10,
   separatorShare: 1 / 24,
-  /** The Buffer of a long item, and the gaps that the allocator leaves between such. */
+  /** Buffer overhead for a large item, and allocator fragmentation between buffers. */
   bufferHeap: 200,
   bufferNative: 220,
   gapShare: 1 / 16,
-  /** A lease has a copy of each of its keys. */
+  /** A lease stores a copy of each attached key. */
   leasedKeyHeap: 48,
   /** A lease with its alias and owner, and the tree for its keys. */
   leaseHeap: 450,
   leaseTreeHeap: 400,
-  /** What a key and a lease take at least. */
+  /** Minimum heap usage per key and per lease. */
   keyHeapMin: 16,
   leaseHeapMin: 150,
 } as const;
 
-/** Whole numbers, which the tree adds up and subtracts. */
+/** Returns integers, so that the tree's running totals stay exact. */
 export function itemFootprint({
   keyBytes,
   valueBytes,
@@ -74,7 +74,7 @@ function bufferBytesOf(items: number, packedBytes: number): number {
   return (1 + costs.gapShare) * packedBytes + items * costs.bufferNative;
 }
 
-/** A lower bound for items of which only the totals are known, within a few percent of their footprint. */
+/** Estimates the footprint from a backup's totals alone. The result is a lower bound, accurate to a few percent. */
 export function leastFootprintOf({
   shortItems: short,
   longItems: long,
@@ -113,7 +113,7 @@ export function withLeases(
   return together(items, { bytes, heapBytes: bytes, legacyBytes: bytes });
 }
 
-/** So many keys and leases cannot be loaded with less. */
+/** The minimum heap needed to load this many keys and leases. */
 export function leastHeapBytes(keys: number, leases: number): number {
   return keys * costs.keyHeapMin + leases * costs.leaseHeapMin;
 }

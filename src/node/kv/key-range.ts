@@ -1,12 +1,12 @@
 import { type ByteString, byteStringOfText } from '../../shared/keys/byte-string.ts';
 
-/** The keys from `start` to before `end` in byte order. Without `end` the range reaches to the last key. */
+/** The keys in [start, end), in byte order. Without `end`, the range has no upper bound. */
 export interface KeyRange {
   readonly start: ByteString;
   readonly end: ByteString | undefined;
 }
 
-/** A range as people write it: the keys that match every given field; without any field, all keys. */
+/** A user-specified range: the keys that match every field given, or all keys if none is given. */
 export interface RangeName {
   readonly prefix?: string | null;
   readonly start?: string | null;
@@ -29,7 +29,7 @@ export function rangeOfKey(key: ByteString): KeyRange {
   return { start: key, end: `${key}\0` as ByteString };
 }
 
-/** Whether the range has room for one key, which is its start. */
+/** Whether the range contains only its start key. */
 export function isOneKey({ start, end }: KeyRange): boolean {
   return end === `${start}\0`;
 }
@@ -43,13 +43,13 @@ export function isEmpty({ start, end }: KeyRange): boolean {
   return end !== undefined && start >= end;
 }
 
-/** Whether `outer` has every key of `inner`. */
+/** Whether `outer` fully contains `inner`. */
 export function covers(outer: KeyRange, inner: KeyRange): boolean {
   if (inner.start < outer.start) return false;
   return outer.end === undefined || (inner.end !== undefined && inner.end <= outer.end);
 }
 
-/** The keys that are in both; undefined when no key can be. */
+/** Returns undefined if the ranges do not overlap. */
 export function intersection(a: KeyRange, b: KeyRange): KeyRange | undefined {
   const start = higher(a.start, b.start);
   const common = { start, end: lower(a.end, b.end) };

@@ -18,19 +18,16 @@ type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
 type NotFound = Extract<Refused, { type: 'notFound' }>;
 type ConditionFailed = Extract<Refused, { type: 'conditionFailed' }>;
 
-/**
- * The keys and their leases, at a revision and a time, and what writes do to them. Everything that is written
- * between two commits happens at one revision.
- */
+/** Holds the keys and leases and applies writes to them. All writes between two commits share one revision. */
 export class Keyspace {
   readonly leases: Leases;
-  /** The author of what is written next. */
+  /** Author metadata for subsequent writes. */
   stamp: Stamp | undefined;
   readonly #items: Items;
   #revision: number;
   #timeMs: number;
   #leaseClockMs: number;
-  /** Since the last commit. */
+  /** Events since the last commit. */
   #events: EventPart[] | undefined;
 
   constructor(state: Pick<StoreState, KeyspaceField>) {
@@ -46,7 +43,7 @@ export class Keyspace {
     return this.#items.size;
   }
 
-  /** The size of all keys and values, without what it costs to hold them. */
+  /** Total size of all keys and values, excluding overhead. */
   get bytes(): number {
     return this.#items.bytes;
   }
@@ -60,17 +57,17 @@ export class Keyspace {
     return this.#events !== undefined ? this.#revision + 1 : this.#revision;
   }
 
-  /** The clock of the state machine, Unix milliseconds. */
+  /** State machine time in Unix milliseconds. */
   get timeMs(): number {
     return this.#timeMs;
   }
 
-  /** The clock that leases run by, in milliseconds. It counts only the time in which the cluster had a leader. */
+  /** The lease clock in milliseconds. It advances only while the cluster has a leader. */
   get leaseClockMs(): number {
     return this.#leaseClockMs;
   }
 
-  /** When the first key expires by a time of its own; infinite when none does. */
+  /** The earliest expiry time of any key with its own TTL, or Infinity if there is none. */
   get firstExpiryMs(): number {
     return this.#items.firstExpiryMs;
   }
@@ -91,12 +88,12 @@ export class Keyspace {
     return count;
   }
 
-  /** The live tree. Unlike `items`, it does not make the next write copy its path. */
+  /** The live tree. Unlike `items`, this does not trigger copy-on-write for the next write. */
   get root(): Items['root'] {
     return this.#items.root;
   }
 
-  /** The items as they are, unaffected by later changes. O(1). */
+  /** Returns a point-in-time copy of the items in O(1). */
   items(): Items {
     return this.#items.clone();
   }
@@ -105,7 +102,7 @@ export class Keyspace {
     return this.#items.packed(key);
   }
 
-  /** The state as it is, unaffected by later changes. O(1). */
+  /** Returns a point-in-time view in O(1). */
   view(): Pick<StateView, KeyspaceField> {
     return {
       items: this.#items.clone(),
@@ -117,35 +114,38 @@ export class Keyspace {
     };
   }
 
-  /** The clocks never go back. Without `elapsedMs` both are the same, as in the cluster versions before `etcd`. */
+  /**
+   * Advances both clocks monotonically. Without `elapsedMs`, the lease clock equals the state machine time, as in
+   * cluster versions before `etcd`.
+   */
   advance(timeMs: number, elapsedMs: number | undefined): void {
     if (timeMs > this.#timeMs) this.#timeMs = timeMs;
     this.#leaseClockMs = elapsedMs === undefined ? this.#timeMs : this.leaseExpiryAfter(elapsedMs);
   }
 
-  /** When a key expires that lives so long from now on. */
+  /** The expiry time for a key written now with this TTL. */
   expiryAfter(ttlMs: number): number {
     return Math.min(this.#timeMs + ttlMs, Number.MAX_SAFE_INTEGER);
   }
 
-  /** The same for a lease, by the lease clock. */
+  /** The expiry time, on the lease clock, for a lease granted or renewed now. */
   leaseExpiryAfter(ttlMs: number): number {
     return Math.min(this.#leaseClockMs + ttlMs, Number.MAX_SAFE_INTEGER);
   }
 
-  /** Lets the next commit take a revision even if nothing is written. */
+  /** Forces the next commit to create a revision even if nothing is written. */
   takeRevision(): void {
     this.#events ??= [];
   }
 
-  /** What a set needs and does not find; undefined when it can be done. */
+  /** Returns notFound if the set requires a lease or key that does not exist. */
   missingFor({ key, leaseId, leaseAlias, mustExist }: LoggedOf<'set'>): NotFound | undefined {
     const lease = leaseAlias ?? leaseId;
     if (lease !== undefined && !this.leases.term(lease)) return { type: 'notFound', what: 'lease' };
     return mustExist && !this.get(key) ? { type: 'notFound', what: 'key' } : undefined;
   }
 
-  /** What was written since the last commit; undefined when nothing was. */
+  /** Commits and returns the pending changes, or undefined if there are none. */
   commit(): RevisionChange | undefined {
     const events = this.#events;
     if (events === undefined) return undefined;
@@ -154,7 +154,7 @@ export class Keyspace {
     return { revision: this.#revision, events: new Events(events, this.stamp) };
   }
 
-  /** Leaves one event for each key that differs from the last commit, in the order of the last changes. */
+  /** Merges the pending events into one net change per key, ordered by each key's last change. */
   mergeEvents(): void {
     if (this.#events !== undefined && this.#events.length > 1)
       this.#events = mergeEvents(this.#events);
@@ -174,7 +174,7 @@ export class Keyspace {
     }
   }
 
-  /** Deletes the key that expires first by a time of its own. */
+  /** Deletes the key whose own TTL expires first. */
   expireFirst(): void {
     const key = this.#items.firstExpiring;
     if (key) this.#expire(key);
@@ -190,7 +190,7 @@ export class Keyspace {
     if (stored) this.#remove(key, stored, true);
   }
 
-  /** Deletes a lease with its keys, in byte order, so that the events have one order on all nodes. */
+  /** Deletes a lease and its keys. Keys are deleted in byte order so that all nodes emit events in the same order. */
   endLease(lease: Lease): number {
     const { size, span } = lease.keys;
     if (span !== undefined) this.#addRemoval(this.#takeKeysOf(lease, span), true);
@@ -198,7 +198,9 @@ export class Keyspace {
     return size;
   }
 
-  /** The keys of a large lease mostly have a prefix of their own, and are then cut out in O(log n). */
+  /**
+   * A large lease's keys usually share an exclusive prefix, in which case they are removed as one range in O(log n).
+   */
   #takeKeysOf({ keys }: Lease, { start, end }: KeyRange): Items {
     const { size } = keys;
     if (size > 1 && this.#items.count(start, end) === size)
@@ -317,20 +319,20 @@ export class Keyspace {
     this.#addEvent({ item: undefined, previous: packed, expired });
   }
 
-  /** A tree for a single key would take more memory than the key. */
+  /** Stores a single deleted key as a plain event, since a tree would use more memory than the key itself. */
   #addRemoval(removed: Items, expired: boolean): void {
     const [previous] = removed.size === 1 ? removed.allPacked() : [];
     this.#addEvent(previous ? { item: undefined, previous, expired } : { removed, expired });
   }
 
   #addEvent(event: EventPart): void {
-    // Most revisions have one event, and an array that grows by `push` reserves room for 17.
+    // Most revisions have one event, and `push` on an empty array would allocate capacity for 17.
     if (this.#events === undefined) this.#events = [event];
     else this.#events.push(event);
   }
 }
 
-/** A transaction that changes a key twice makes one version of it. */
+/** Changing a key twice in one transaction increments its version only once. */
 function versionStep({ modRevision }: Item, revision: number): number {
   return modRevision === revision ? 0 : 1;
 }

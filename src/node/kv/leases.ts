@@ -2,24 +2,24 @@ import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { type KeyRange, rangeOfKey } from './key-range.ts';
 import { byteOrder, numberOrder, type OrderedMap, orderedMap, TimeOrder } from './ordered-map.ts';
 
-/** Keys that expire together unless somebody keeps them alive. */
+/** A lease. Its keys expire together unless it is renewed. */
 export interface Lease {
   readonly id: number;
-  /** The id that a client of etcd chose, in decimal digits, if mokv's own API cannot carry it in a number. */
+  /** The decimal ID chosen by an etcd client, if the mokv API cannot represent it as a number. */
   readonly alias?: string;
-  /** The user that was granted it. */
+  /** The user the lease was granted to. */
   readonly owner: ByteString;
   readonly ttlMs: number;
-  /** By the lease clock (keyspace.ts). */
+  /** Measured on the lease clock (keyspace.ts). */
   readonly expiresAtMs: number;
-  /** Not a copy: later writes show in it. */
+  /** A live reference that reflects later writes. */
   readonly keys: Omit<KeysOfLease, 'add' | 'delete'>;
 }
 
-/** The owner of a lease that came from etcd, where leases have none. */
+/** Placeholder owner for leases imported from etcd, where leases have no owner. */
 export const noOwner = '' as ByteString;
 
-/** How a command or an item names a lease. The alias counts where it has both. */
+/** A reference to a lease from a command or item. The alias takes precedence if both are set. */
 export interface LeaseName {
   readonly leaseId?: number;
   readonly leaseAlias?: string;
@@ -29,25 +29,25 @@ export function isAlias(text: string): boolean {
   return /^-?\d{1,19}$/.test(text);
 }
 
-/** The id of 64 bits by which the clients of etcd know a lease; 0 for none. */
+/** The 64-bit lease ID as seen by etcd clients, or 0 for no lease. */
 export function wideLeaseId(name: LeaseName | undefined): bigint {
   return BigInt(name?.leaseAlias ?? name?.leaseId ?? 0);
 }
 
-/** A lease without its keys, as it is stored: each key stores which lease it has. */
+/** The stored form of a lease. It omits the keys, because each key records its own lease. */
 export type LeaseTerm = Omit<Lease, 'keys'>;
 
-/** The key is the id of the lease. */
+/** Keyed by lease ID. */
 export type LeaseTerms = OrderedMap<number, LeaseTerm>;
 
 export function noLeases(): LeaseTerms {
   return orderedMap(numberOrder);
 }
 
-/** What a lease takes beside its owner's name and its keys, measured. */
+/** Measured memory overhead per lease, excluding the owner name and keys. */
 export const leaseBytes = 200;
 
-/** The keys of a lease, in byte order. Their items are only in the store. */
+/** The keys attached to a lease, in byte order. Values are held only in the store. */
 class KeysOfLease implements Iterable<ByteString> {
   readonly #keys: OrderedMap<ByteString, undefined> = orderedMap(byteOrder);
 
@@ -55,13 +55,13 @@ class KeysOfLease implements Iterable<ByteString> {
     return this.#keys.size;
   }
 
-  /** The smallest range that has all of them; undefined when there is none. */
+  /** The smallest range containing all the keys, or undefined if there are none. */
   get span(): KeyRange | undefined {
     const [start, last] = [this.#keys.minKey(), this.#keys.maxKey()];
     return start && last && { start, end: rangeOfKey(last).end };
   }
 
-  /** The keys as they are, unaffected by later changes. */
+  /** Iterates over a point-in-time copy of the keys. */
   [Symbol.iterator](): Iterator<ByteString> {
     return this.#keys.clone().keys();
   }
@@ -75,7 +75,7 @@ class KeysOfLease implements Iterable<ByteString> {
   }
 }
 
-/** The leases that were granted and have neither expired nor been revoked. */
+/** The active leases. */
 export class Leases {
   readonly #terms: LeaseTerms;
   readonly #keys = new Map<number, KeysOfLease>();
@@ -90,7 +90,7 @@ export class Leases {
     for (const term of terms.values()) this.#index(term);
   }
 
-  /** The last id that the store chose. */
+  /** The last ID assigned by the store. */
   get lastId(): number {
     return this.#lastId;
   }
@@ -103,7 +103,7 @@ export class Leases {
     return this.#bytes;
   }
 
-  /** How many have keys. */
+  /** Number of leases with attached keys. */
   get withKeys(): number {
     return this.#keys.size;
   }
@@ -114,55 +114,55 @@ export class Leases {
     return first && this.get(first.id);
   }
 
-  /** When the first lease expires; infinite without any. */
+  /** The earliest lease expiry time, or Infinity if there are no leases. */
   get firstExpiryMs(): number {
     return this.#expiries.first?.timeMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The name is an id or an alias. */
+  /** Looks up a lease by ID or alias. */
   term(name: number | string): LeaseTerm | undefined {
     return this.#terms.get(typeof name === 'number' ? name : (this.#idOfAlias.get(name) ?? 0));
   }
 
-  /** The name is an id or an alias. */
+  /** Looks up a lease by ID or alias. */
   get(name: number | string): Lease | undefined {
     const term = this.term(name);
     return term && { ...term, keys: this.#keys.get(term.id) ?? noKeys };
   }
 
-  /** The leases in the order of their ids, as they are when the first one is taken. */
+  /** Yields the leases in ID order, as of the start of iteration. */
   *all(): Generator<Lease, void, undefined> {
     for (const term of this.view().values()) {
       yield { ...term, keys: this.#keys.get(term.id) ?? noKeys };
     }
   }
 
-  /** The leases without their keys, unaffected by later changes. O(1). */
+  /** Returns a point-in-time view of the leases, without their keys, in O(1). */
   view(): LeaseTerms {
     return this.#terms.clone();
   }
 
-  /** Counts on, past the ids that clients have chosen. */
+  /** Allocates the next ID, skipping any that clients have chosen. */
   nextId(): number {
     do this.#lastId += 1;
     while (this.#terms.has(this.#lastId));
     return this.#lastId;
   }
 
-  /** Its id and alias must be free. */
+  /** The lease's ID and alias must be unused. */
   grant(term: LeaseTerm): void {
     this.#terms.set(term.id, term);
     this.#index(term);
   }
 
-  /** Keeps the lease until another time. */
+  /** Renews the lease until `expiresAtMs`. */
   keep({ keys: _, ...term }: Lease, expiresAtMs: number): void {
     this.#expiries.delete(term.expiresAtMs, term.id);
     this.#terms.set(term.id, { ...term, expiresAtMs });
     this.#expiries.add(expiresAtMs, term.id);
   }
 
-  /** The caller deletes its keys. */
+  /** The caller is responsible for deleting the lease's keys. */
   delete({ id, alias, expiresAtMs, owner }: Lease): void {
     if (alias !== undefined) this.#idOfAlias.delete(alias);
     this.#terms.delete(id);

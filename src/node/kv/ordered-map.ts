@@ -1,21 +1,21 @@
 import { BTreeEx as BTree } from 'sorted-btree/extended/index.js';
 import type { ByteString } from '../../shared/keys/byte-string.ts';
 
-/** A map in the order of its keys, with an O(1) copy-on-write clone. */
+/** A sorted map with an O(1) copy-on-write clone. */
 export type OrderedMap<Key, Value> = BTree<Key, Value>;
 
-/** The fastest of 16 to 128, measured. */
+/** The fastest node size in benchmarks of 16 to 128. */
 const keysPerNodeMax = 64;
 
 export function orderedMap<Key, Value>(
   compare: (one: Key, other: Key) => number,
 ): OrderedMap<Key, Value> {
-  // The plain class is the default export of a CommonJS module, which Node, bundlers and test runners
-  // unwrap differently; this subclass of it has a name.
+  // Uses a subclass that is a named export. The base class is a CommonJS default export, which Node, bundlers and test
+  // runners unwrap differently.
   return new BTree<Key, Value>(undefined, compare, keysPerNodeMax);
 }
 
-// These are two functions because a single one for both types would compare strings more slowly.
+// Strings and numbers have separate comparators, because a polymorphic one would compare strings more slowly.
 
 export function byteOrder(one: ByteString, other: ByteString): number {
   return one > other ? 1 : one < other ? -1 : 0;
@@ -30,7 +30,7 @@ export interface Timed<Id> {
   readonly id: Id;
 }
 
-/** Ids in the order of a time; those of the same time in their own order. */
+/** A set of IDs sorted by time, then by ID. */
 export class TimeOrder<Id extends string | number> {
   readonly #entries: OrderedMap<Timed<Id>, undefined> = orderedMap(byTimeAndId);
 
@@ -42,7 +42,7 @@ export class TimeOrder<Id extends string | number> {
     return this.#entries.size;
   }
 
-  /** The next one in the order. */
+  /** Returns the entry that follows `timed`. */
   after(timed: Timed<Id>): Timed<Id> | undefined {
     return this.#entries.nextHigherKey(timed);
   }

@@ -4,11 +4,11 @@ import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
 
 /** A varint of up to this many bytes is always a safe integer. One that is a byte longer may be. */
 const exactBytesMax = 7;
-/** Up to this length a loop copies a string faster than a call of Node does. */
+/** Up to this length, a loop copies a string faster than a native call. */
 const shortMax = 48;
 const int32Max = 2 ** 31 - 1;
 
-/** Writes a field with a tag of one byte, and returns where it ends. */
+/** Writes a field with a one-byte tag and returns the end offset. */
 export function writeByteString(
   buffer: Buffer,
   start: number,
@@ -20,7 +20,7 @@ export function writeByteString(
   return writeBytes(buffer, at, bytes);
 }
 
-/** Returns where they end. */
+/** Returns the end offset. */
 export function writeBytes(buffer: Buffer, start: number, bytes: StoredBytes): number {
   if (typeof bytes !== 'string') return start + bytes.copy(buffer, start);
   if (bytes.length > shortMax) return start + buffer.write(bytes, start, 'latin1');
@@ -28,7 +28,7 @@ export function writeBytes(buffer: Buffer, start: number, bytes: StoredBytes): n
   return start + bytes.length;
 }
 
-/** Returns where the number ends. */
+/** Returns the end offset. */
 export function writeVarint(buffer: Buffer, start: number, number: number): number {
   let at = start;
   let rest = number;
@@ -47,17 +47,17 @@ export function varintBytes(number: number): number {
   return bytes;
 }
 
-/** The size of a field of so many bytes, with a tag of one byte. */
+/** Encoded size of a length-delimited field with a one-byte tag. */
 export function lengthDelimitedBytes(length: number): number {
   return 1 + varintBytes(length) + length;
 }
 
-/** Writes fields with tags of one byte, one after the other. */
+/** Sequentially writes fields with one-byte tags. */
 export class FieldWriter {
   #buffer: Buffer;
   #at = 0;
 
-  /** Creates a buffer for this many bytes. For more, call `reserve`. */
+  /** `bytes` is the initial capacity. Call `reserve` to grow it. */
   constructor(bytes: number) {
     this.#buffer = Buffer.allocUnsafe(bytes);
   }
@@ -67,12 +67,12 @@ export class FieldWriter {
     return this.#at === this.#buffer.length ? this.#buffer : this.#buffer.subarray(0, this.#at);
   }
 
-  /** Begins again in the same memory, which overwrites what `finish` has returned. */
+  /** Resets the writer. The buffer is reused, so later writes overwrite the result of `finish`. */
   clear(): void {
     this.#at = 0;
   }
 
-  /** Makes room for the next fields. Only `lengthDelimited` does that itself. */
+  /** Ensures capacity for `bytes` more bytes. Only `lengthDelimited` calls this automatically. */
   reserve(bytes: number): void {
     if (this.#at + bytes <= this.#buffer.length) return;
     const grown = Buffer.allocUnsafe(2 * this.#buffer.length + bytes);
@@ -80,7 +80,7 @@ export class FieldWriter {
     this.#buffer = grown;
   }
 
-  /** Writes a field with a number, or the tag and the length of another one. */
+  /** Writes a varint field, or the tag and length of a length-delimited field. */
   number(tag: number, number: number): void {
     this.#buffer[this.#at] = tag;
     this.#at = writeVarint(this.#buffer, this.#at + 1, number);
@@ -90,7 +90,7 @@ export class FieldWriter {
     this.#at = writeByteString(this.#buffer, this.#at, tag, bytes);
   }
 
-  /** Writes a part of another buffer as it is. */
+  /** Copies raw bytes from another buffer. */
   copy(source: Buffer, start: number, end: number): void {
     const buffer = this.#buffer;
     const shift = this.#at - start;
@@ -107,7 +107,7 @@ export class FieldWriter {
   }
 }
 
-/** Reads fields that are expected in a certain order. Every method gets the end of the message that it reads. */
+/** Reads fields in a known order. Each method takes the end offset of the enclosing message. */
 export class FieldReader {
   readonly buffer: Buffer;
   at = 0;
@@ -123,7 +123,7 @@ export class FieldReader {
     return true;
   }
 
-  /** Like `takes`, for a tag of two bytes. */
+  /** Like `takes`, for a two-byte tag. */
   takesBoth(first: number, second: number, end: number): boolean {
     if (this.at + 1 >= end || this.buffer[this.at] !== first) return false;
     if (this.buffer[this.at + 1] !== second) return false;
@@ -131,17 +131,17 @@ export class FieldReader {
     return true;
   }
 
-  /** Reads a length and returns where that field ends; undefined when it would end after the message. */
+  /** Reads a length prefix and returns the field's end offset, or undefined if it overruns the message. */
   fieldEnd(end: number): number | undefined {
     const length = this.varint(end);
     return length === undefined || this.at + length > end ? undefined : this.at + length;
   }
 
-  /** Reads a number. Returns undefined if there is none, or if it is too large to be exact. */
+  /** Reads a varint. Returns undefined if it is truncated or not a safe integer. */
   varint(end: number): number | undefined {
     const { buffer } = this;
     let number = 0;
-    // Up to four bytes stay an integer for V8.
+    // Fast path: a varint of up to four bytes fits in a V8 small integer.
     for (let at = this.at, shift = 0; shift < 28 && at < end; at += 1, shift += 7) {
       const byte = buffer[at] as number;
       number |= (byte & 127) << shift;

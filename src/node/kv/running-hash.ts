@@ -2,11 +2,11 @@
 export const emptyHash = 0;
 
 /**
- * The hash of all entries up to this one, from the hash of those before it. Nodes with the same hash at an index
- * have applied the same bytes at the same indices. The hash reveals faults, it does not resist forgery.
+ * Extends the running hash with one log entry. Nodes with the same hash at an index have applied the same bytes at the
+ * same indices. The hash detects faults but is not cryptographic.
  *
- * Both lanes of 32 bits run over all words and are mixed at the end as in MurmurHash3. The result has 53 bits, which a
- * number and a protobuf field hold exactly.
+ * Two 32-bit lanes each process every word and are mixed at the end, as in MurmurHash3. The result has 53 bits, so it
+ * fits exactly in a JavaScript number and a protobuf field.
  */
 export function extendHash(hash: number, index: number, data: Uint8Array): number {
   let low = started(hash | 0, index, data.length, lowPrime);
@@ -50,7 +50,7 @@ function finished(lane: number): number {
 
 const limits = { hashesMax: 4096 } as const;
 
-/** The running hash after each of the last indices, to compare nodes at the same index. */
+/** Running hashes for recently applied indices, used to compare nodes at the same index. */
 export class AppliedHashes {
   readonly #hashes = new Float64Array(limits.hashesMax);
   #first = 0;

@@ -1,6 +1,6 @@
 import type { ByteString } from '../../shared/keys/byte-string.ts';
 
-/** Users and clients are UTF-8, which never has this byte. */
+/** User and client names are UTF-8, which never contains this byte. */
 const separator = '\xff';
 
 /** The name of a session that holds only this request (docs/internals/decisions.md, "Request IDs"). */
@@ -8,7 +8,7 @@ export function separateSessionName(client: ByteString, sequence: number): ByteS
   return `${client}${separator}${sequence}` as ByteString;
 }
 
-/** The name of any session as users write it: CLIENT, or CLIENT/NUMBER. */
+/** Formats a session name for display: CLIENT or CLIENT/NUMBER. */
 export function formatSessionName(name: ByteString): ByteString {
   return name.replace(separator, '/') as ByteString;
 }

@@ -2,21 +2,21 @@ import { invariant } from '../../shared/invariant.ts';
 import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { byTimeAndId, type Timed, TimeOrder } from './ordered-map.ts';
 
-/** The sessions of one user's clients. Both queues begin with the client that was seen the longest time ago. */
+/** One user's client sessions. Both queues start with the least recently seen client. */
 export interface UserSessions {
   readonly name: string;
-  /** Clients with remembered answers. */
+  /** Clients with cached responses. */
   readonly answered: TimeOrder<ByteString>;
-  /** Clients without any. */
+  /** Clients with no cached responses. */
   readonly names: TimeOrder<ByteString>;
   bytes: number;
 }
 
-/** Whose the sessions are, so that one user cannot make the cluster forget those of others. */
+/** Groups sessions by user, so that one user cannot force the eviction of other users' sessions. */
 export class SessionsByUser {
   readonly #users = new Map<string, UserSessions>();
 
-  /** The name of a client begins with that of its user and a NUL (server/store/sessions.ts). */
+  /** A client name starts with the user name followed by a NUL (server/store/sessions.ts). */
   of(client: ByteString): UserSessions {
     const name = client.slice(0, Math.max(0, client.indexOf('\0')));
     let user = this.#users.get(name);
@@ -27,14 +27,14 @@ export class SessionsByUser {
     return user;
   }
 
-  /** Forgets a user without clients. */
+  /** Removes the user if it has no clients left. */
   release({ name, answered, names }: UserSessions): void {
     if (answered.size + names.size === 0) this.#users.delete(name);
   }
 
   /**
-   * The user with the greatest share of a total. The writer is taken without a look at the others when its share is
-   * at least the average.
+   * Returns the user with the largest share of `total`. As a shortcut, returns the writer if its share is at least
+   * average.
    */
   greatest(
     writer: UserSessions | undefined,
@@ -43,7 +43,7 @@ export class SessionsByUser {
   ): UserSessions {
     if (writer && share(writer) * this.#users.size >= total) return writer;
     let greatest = writer ?? this.#users.values().next().value;
-    invariant(greatest !== undefined, 'sessions have a user');
+    invariant(greatest !== undefined, 'every session must belong to a user');
     for (const user of this.#users.values()) {
       const more = share(user) - share(greatest);
       if (more > 0 || (more === 0 && user.name < greatest.name)) greatest = user;
@@ -51,7 +51,7 @@ export class SessionsByUser {
     return greatest;
   }
 
-  /** The client of any user that was seen the longest time ago, except for one. */
+  /** Returns the least recently seen client across all users, excluding `spared`. */
   oldestBut(spared: ByteString): ByteString | undefined {
     let oldest: Timed<ByteString> | undefined;
     for (const { answered, names } of this.#users.values()) {

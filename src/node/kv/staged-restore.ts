@@ -12,16 +12,16 @@ import { keyOf, type PackedItem, pack } from './tree/packed-item.ts';
 
 const noRestore = byteStringOfText('');
 
-/** Drops what a restore has staged that will not finish. */
+/** Discards the data staged by an abandoned restore. */
 export const dropStaged: Command = { type: 'stageRestore', restoreId: noRestore, keys: [] };
 
-/** The keys, leases and kept versions that a restore has sent so far. */
+/** The keys, leases and retained versions staged so far by a restore. */
 export class StagedRestore {
   /** Empty when nothing is staged. */
   readonly restoreId: ByteString;
-  /** A reader for as long as only records have come, and in order, as those of a backup do. */
+  /** Uses the bulk loader as long as keys arrive as sorted records, as they do from a backup. */
   #keys: Items | ItemsReader;
-  /** The key is the id of the lease. */
+  /** Keyed by lease ID. */
   readonly leases: OrderedMap<number, StagedLease>;
   readonly retention: Retention;
 
@@ -37,17 +37,17 @@ export class StagedRestore {
     this.retention = retention;
   }
 
-  /** Their `modRevision` is 0 until the restore finishes. */
+  /** Staged items have `modRevision` 0 until the restore finishes. */
   get items(): Items {
     return this.#keys instanceof Items ? this.#keys : this.#keys.items;
   }
 
-  /** The number of its records in a snapshot. */
+  /** The number of snapshot records needed for the staged data. */
   get size(): number {
     return this.items.size + this.leases.size + this.retention.size;
   }
 
-  /** The size of all keys, values, leases and kept versions. */
+  /** Total size of the staged keys, values, leases and retained versions. */
   get bytes(): number {
     return this.items.bytes + this.leases.size * leaseBytes + this.retention.kept.bytes;
   }
@@ -86,7 +86,9 @@ export class StagedRestore {
     this.#keys.write(keyOf(packed), packed);
   }
 
-  /** Why a restore cannot finish; undefined when all of it is staged. */
+  /**
+   * Returns the rejection reason if the restore is not fully staged. The text is replicated state: do not reword it.
+   */
   flawOf({ restoreId, keys, leases = 0, kept = 0 }: LoggedOf<'finishRestore'>): string | undefined {
     if (restoreId === noRestore || restoreId !== this.restoreId) return 'no such restore is staged';
     if (this.items.size !== keys) return `${this.items.size} keys are staged, not ${keys}`;
@@ -96,7 +98,7 @@ export class StagedRestore {
     return undefined;
   }
 
-  /** The leases as the store has them. Their time runs from the end of the restore. */
+  /** Converts the staged leases to stored leases. Their remaining TTL starts when the restore finishes. */
   leaseTerms(expiryAfter: (leftMs: number) => number): LeaseTerms {
     const terms = noLeases();
     for (const { leftMs, ...term } of this.leases.values()) {

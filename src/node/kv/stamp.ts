@@ -3,21 +3,21 @@ import { changesetBytesMax } from '../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
 
 /**
- * The author of a change, as the store holds it: the time in 6 bytes, the user, the note after a NUL, and the changeset
- * after its marker (docs/internals/decisions.md, "An item carries its author").
+ * Encoded author metadata: a 6-byte timestamp, the user, a NUL and the note, then a marker byte and the changeset
+ * (docs/internals/decisions.md, "An item carries its author").
  */
 export type Stamp = ByteString & { readonly __stamp: unique symbol };
 
 export interface Author {
-  /** Empty for an expiry. */
+  /** Empty if the change was an expiration. */
   readonly user: string;
-  /** By the leader's wall clock (time/timeline.ts), Unix milliseconds. */
+  /** Unix milliseconds on the leader's wall clock (time/timeline.ts). */
   readonly timeMs: number;
   readonly note?: string;
   readonly changeset?: string;
 }
 
-/** What a command says of its author. The time is that of its batch. */
+/** A command's author fields. The timestamp comes from its batch. */
 export interface Signature {
   readonly user?: ByteString | undefined;
   readonly note?: ByteString | undefined;
@@ -25,11 +25,11 @@ export interface Signature {
 }
 
 const timeBytes = 6;
-/** A longer name is cut. */
+/** Longer user names are truncated. */
 const userBytesMax = 256;
-/** Users and notes are UTF-8, which never has this byte. */
+/** User names and notes are UTF-8, which never contains this byte. */
 const changesetMarker = '\xff';
-/** Version 0.3.0 drops a longer stamp from a restore, so a changeset takes its bytes from those of the user. */
+/** Version 0.3.0 drops longer stamps during a restore, so the changeset shares the space allotted to the user name. */
 export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;
 
 const scratch = Buffer.allocUnsafeSlow(stampBytesMax);
@@ -70,7 +70,7 @@ export function isStampSize(bytes: number): boolean {
   return bytes >= timeBytes && bytes <= stampBytesMax;
 }
 
-/** The stamp in the field of a message; undefined if that is empty, or cannot be one. */
+/** Reads a `Stamp` from a message field. Returns undefined if the field is empty or has an invalid length. */
 export function readStamp(field: Uint8Array | null | undefined): Stamp | undefined {
   return field && isStampSize(field.length) ? (byteStringOf(field) as Stamp) : undefined;
 }
@@ -79,7 +79,7 @@ export function stampField(stamp: Stamp | undefined): Buffer | null {
   return stamp === undefined ? null : bytesOf(stamp);
 }
 
-/** Most commands of a batch have the same author, and share one stamp. */
+/** Caches the last `Stamp`, since most commands in a batch have the same author. */
 export class Stamper {
   #last: Signature & { readonly timeMs: number; readonly stamp?: Stamp } = { timeMs: -1 };
 

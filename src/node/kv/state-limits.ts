@@ -3,22 +3,24 @@ import type { Footprint } from './footprint.ts';
 const mebibyte = 1024 * 1024;
 
 /**
- * How much the state machine remembers beside its keys. These are rules of the state machine, so only the command
- * `setLimits` changes them.
+ * Size limits for state other than the keys. The limits are replicated, so only the `setLimits` command changes them.
  */
 export interface StateLimits {
   readonly historyBytes: number;
   readonly sessionsBytes: number;
-  /** From cluster version 11 on. */
+  /** Since cluster version 11. */
   readonly ceiling?: StoreCeiling;
 }
 
 /**
- * A footprint above which the store grows only at the expense of the retained versions of deleted keys, because a delete
- * is never rejected (docs/internals/decisions.md, "Retained versions yield to deletes").
+ * Above this footprint, any growth is offset by dropping retained versions of deleted keys, because deletes are never
+ * rejected (docs/internals/decisions.md, "Retained versions yield to deletes").
  */
 export interface StoreCeiling extends Footprint {
-  /** What `store-bytes-max` allows: a smaller size of keys and values is never above the ceiling. */
+  /**
+   * The size allowed by `store-bytes-max`. A store whose keys and values total less is never considered above the
+   * ceiling.
+   */
   readonly storeBytes: number;
 }
 
@@ -27,7 +29,7 @@ export const defaultStateLimits: StateLimits = {
   sessionsBytes: 128 * mebibyte,
 };
 
-/** Either must hold what the largest transaction leaves. */
+/** The history and the sessions must each be able to hold the result of the largest transaction. */
 export const stateBytesMin = 8 * mebibyte;
 
 export function withoutCeiling({ historyBytes, sessionsBytes }: StateLimits): StateLimits {

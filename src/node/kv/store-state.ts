@@ -18,36 +18,36 @@ export interface StoreState {
   readonly revision: number;
   readonly appliedIndex: number;
   readonly appliedHash: number;
-  /** The cluster of this store, and the version that its log follows; undefined until the log names them. */
+  /** The cluster ID and cluster version. Undefined until a log entry sets them. */
   readonly cluster: ClusterIdentity | undefined;
-  /** The clock of the state machine: the highest time of a batch so far, Unix milliseconds. */
+  /** State machine time: the highest batch timestamp so far, in Unix milliseconds. */
   readonly timeMs: number;
-  /** The clock that leases run by (keyspace.ts). */
+  /** The lease clock (keyspace.ts). */
   readonly leaseClockMs: number;
   readonly timeline: Timeline;
   readonly limits: StateLimits;
   readonly history: HistoryState;
   readonly retention: Retention;
   readonly subjects: Subjects;
-  /** The last id that the store chose for a lease. */
+  /** The last lease ID assigned by the store. */
   readonly lastLeaseId: number;
   readonly leases: LeaseTerms;
   readonly sessions: ClientSessions;
   readonly staged: StagedRestore;
 }
 
-/** The whole state at one moment, as a snapshot holds it. */
+/** A point-in-time view of everything a snapshot contains. */
 export interface StateView extends Omit<StoreState, 'sessions'> {
   readonly sessions: SessionsView;
 }
 
-/** What one entry of the log did. */
+/** The result of applying one log entry. */
 export interface AppliedEntry {
-  /** One for each command. */
+  /** One outcome per command. */
   readonly outcomes: readonly CommandOutcome[];
-  /** One for each revision. An entry with a restore has only the changes after it. */
+  /** One change per revision. If the entry finishes a restore, only the changes after the restore are included. */
   readonly changes: readonly RevisionChange[];
-  /** A restore replaced all keys, and is not among the changes. */
+  /** Whether a restore replaced all keys. The restore is not listed in `changes`. */
   readonly restored: boolean;
 }
 
@@ -66,7 +66,7 @@ export function readsOf(items: Items): KeyReads {
   };
 }
 
-/** The store at one moment. Its readers see no later write, and delay none. */
+/** A point-in-time view of the store. Readers neither see nor block later writes. */
 export interface StoreView extends KeyReads {
   readonly appliedIndex: number;
   readonly revision: number;
@@ -75,13 +75,13 @@ export interface StoreView extends KeyReads {
   readonly subjects: Subjects;
   /** The hash of every command applied so far (running-hash.ts), equal on all nodes at the same index. */
   readonly appliedHash: bigint;
-  /** When a lease ends unless it is kept alive, Unix milliseconds; undefined when there is none with this id. */
+  /** When the lease expires unless renewed, in Unix milliseconds. Undefined if the lease does not exist. */
   leaseEndMs(id: number): number | undefined;
-  /** Undefined until the log names the cluster. */
+  /** Undefined until a log entry sets the cluster identity. */
   readonly cluster: ClusterIdentity | undefined;
 }
 
-/** A view that can be drained without a change of the original. O(1). */
+/** Returns an O(1) copy that can be drained without affecting the original. */
 export function cloneView(view: StoreView): StoreView {
   return { ...view, ...readsOf(view.items.clone()), retention: view.retention.clone() };
 }

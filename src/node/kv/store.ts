@@ -53,9 +53,9 @@ import type { Item, Items } from './tree/items.ts';
 import type { Tree } from './tree/unshared-bytes.ts';
 
 /**
- * The replicated state machine: the same log makes the same store on every node. Each command that changes something
- * takes one revision. The clock is the highest time of a batch so far. Expired keys exist until the command `expire`
- * deletes them, or a command that uses them does so first, at a revision of its own.
+ * The replicated state machine: the same log produces the same store on every node. Each command that changes data
+ * creates one revision. The clock is the highest batch timestamp so far. Expired keys remain until an `expire` command
+ * deletes them, or until a command accesses them, which first deletes them in a separate revision.
  */
 export class Store {
   #keys: Keyspace;
@@ -71,11 +71,11 @@ export class Store {
   #appliedIndex: number;
   #appliedHash: number;
   #cluster: ClusterIdentity | undefined;
-  /** The changes of the entry that is being applied. */
+  /** Changes made by the entry being applied. */
   #changes: RevisionChange[] = [];
   #restored = false;
 
-  /** The store changes this state, so nothing else may use it. */
+  /** The store takes ownership of `state` and mutates it. */
   constructor(state: StoreState = emptyState()) {
     this.#keys = new Keyspace(state);
     this.#limits = state.limits;
@@ -99,12 +99,12 @@ export class Store {
     return this.#keys.size;
   }
 
-  /** The size of all keys, values, leases and kept versions, without what it costs to hold the keys. */
+  /** Total size of all keys, values, leases and retained versions, excluding per-key overhead. */
   get bytes(): number {
     return this.#keys.bytes + this.#keys.leases.bytes + this.#retention.kept.bytes;
   }
 
-  /** The memory that they take. */
+  /** Memory used by the keys, leases and retained versions. */
   get footprint(): StoreFootprint {
     return together(this.#keys.footprint, this.#retention.kept.footprint);
   }
@@ -118,22 +118,22 @@ export class Store {
     return this.#staged.footprint;
   }
 
-  /** The live trees, to compare views with. */
+  /** The live trees, used to measure how much extra memory a view pins. */
   get trees(): Tree[] {
     return [this.#keys, this.#retention.kept, ...treesOf(this.#staged)];
   }
 
-  /** The clock of the state machine, Unix milliseconds. */
+  /** State machine time in Unix milliseconds. */
   get timeMs(): number {
     return this.#keys.timeMs;
   }
 
-  /** The timestamp of the last batch, Unix milliseconds. Unlike `timeMs`, it can go back. */
+  /** The last batch's timestamp in Unix milliseconds. Unlike `timeMs`, it can move backward. */
   get wallMs(): number {
     return this.#timeline.wallMs;
   }
 
-  /** The clock that leases run by, at the last batch. */
+  /** The lease clock as of the last batch. */
   get leaseClockMs(): number {
     return this.#keys.leaseClockMs;
   }
@@ -147,7 +147,7 @@ export class Store {
     return this.#appliedHash;
   }
 
-  /** The cluster of this store; undefined until an entry names it. */
+  /** Undefined until a log entry sets the cluster identity. */
   get cluster(): ClusterIdentity | undefined {
     return this.#cluster;
   }
@@ -160,12 +160,12 @@ export class Store {
     return this.#limits;
   }
 
-  /** Ask for it anew each time: a restore replaces it. */
+  /** Do not cache the result: a restore replaces the object. */
   get history(): History {
     return this.#history;
   }
 
-  /** Like the history, a restore replaces it. */
+  /** Do not cache the result: a restore replaces the object. */
   get retention(): Retention {
     return this.#retention;
   }
@@ -174,22 +174,22 @@ export class Store {
     return this.#subjects;
   }
 
-  /** Until the cluster has an identity it follows the first version. */
+  /** Defaults to the first version until the cluster has an identity. */
   get clusterVersion(): number {
     return this.#cluster?.version ?? clusterVersions.first;
   }
 
-  /** What the history takes in a snapshot, about. */
+  /** Approximate size of the history in a snapshot. */
   get historyBytes(): number {
     return this.#history.storedBytes;
   }
 
-  /** What the history counts against its limit. It uses at most that much memory. */
+  /** The history size as counted against its limit. An upper bound on its memory usage. */
   get historyMemoryBytes(): number {
     return this.#history.bytes;
   }
 
-  /** The time of the first batch at which something has expired, Unix milliseconds; undefined when nothing will. */
+  /** The earliest batch timestamp at which something expires, in Unix milliseconds. Undefined if nothing will. */
   get nextExpiryMs(): number | undefined {
     const { firstExpiryMs, leases } = this.#keys;
     const never = Number.POSITIVE_INFINITY;
@@ -201,7 +201,7 @@ export class Store {
     return nextMs === never ? undefined : nextMs;
   }
 
-  /** The time that must elapse until the first lease expires; undefined when none runs by elapsed time. */
+  /** Time until the next lease expires. Undefined if there are no leases, or before cluster version `etcd`. */
   get firstLeaseLeftMs(): number | undefined {
     const leftMs = this.#keys.leases.firstExpiryMs - this.#keys.leaseClockMs;
     return this.#has('etcd') && Number.isFinite(leftMs) ? leftMs : undefined;
@@ -211,7 +211,7 @@ export class Store {
     return this.#keys.get(key);
   }
 
-  /** Whether a key from `start` to before `end` still exists although its time to live is over at `timeMs`. */
+  /** Whether [start, end) contains a key whose TTL has expired at `timeMs` but that has not been deleted yet. */
   hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {
     return this.#keys.hasOverdue(start, end, timeMs);
   }
@@ -221,7 +221,7 @@ export class Store {
     return this.#keys.countOverdue(range, timeMs, countMax);
   }
 
-  /** The name is an id or an alias. */
+  /** Looks up a lease by ID or alias. */
   lease(name: number | string): Lease | undefined {
     return this.#keys.leases.get(name);
   }
@@ -230,12 +230,12 @@ export class Store {
     return this.#keys.leases.size;
   }
 
-  /** They come in the order of their ids. */
+  /** Sorted by ID. */
   leases(): Iterable<Lease> {
     return this.#keys.leases.all();
   }
 
-  /** The answer to a request; undefined when it is not remembered. */
+  /** Returns the cached outcome of a request, if any. */
   outcomeOf(request: Pick<RequestKey, 'client' | 'sequence'>): CommandOutcome | undefined {
     return this.#sessions.outcomeOf(request);
   }
@@ -246,8 +246,8 @@ export class Store {
   }
 
   /**
-   * Applies the next entry of the log. It has one outcome for each command, or a single rejection when its bytes
-   * cannot be decoded. Any bytes are allowed, and have the same effect on every node.
+   * Applies the next log entry. Returns one outcome per command, or a single rejection if the entry cannot be decoded.
+   * Arbitrary bytes are accepted and have the same effect on every node.
    */
   apply(entry: { readonly index: number; readonly data: Uint8Array }): AppliedEntry {
     this.#advanceIndex(entry.index);
@@ -261,7 +261,7 @@ export class Store {
     return { outcomes, changes: this.#changes, restored: this.#restored };
   }
 
-  /** Applies the next entry of the log, which has a cluster identity. */
+  /** Applies a log entry that carries the cluster identity. */
   applyCluster(entry: { readonly index: number; readonly data: Uint8Array }): void {
     this.advanceTo(entry.index);
     this.#appliedHash = extendHash(this.#appliedHash, entry.index, entry.data);
@@ -269,7 +269,7 @@ export class Store {
     this.#cluster = identityAfter(this.#cluster, decodeClusterIdentity(entry.data));
   }
 
-  /** Passes the next entry of the log, which has no command: a no-op, a barrier or a configuration. */
+  /** Advances past a log entry that has no command: a no-op, a barrier or a configuration change. */
   advanceTo(index: number): void {
     this.#advanceIndex(index);
     this.#timeline = { ...this.#timeline, isContinuous: false };
@@ -283,7 +283,7 @@ export class Store {
     this.#appliedIndex = index;
   }
 
-  /** The store as it is, unaffected by later writes. O(1). */
+  /** Returns a point-in-time view in O(1). */
   view(): StoreView {
     return this.#viewOf(this.#keys.items(), this.revision);
   }
@@ -307,7 +307,7 @@ export class Store {
     };
   }
 
-  /** All that a snapshot holds, unaffected by later writes. */
+  /** Returns a point-in-time view of everything a snapshot contains. */
   state(): StateView {
     return {
       ...this.#keys.view(),
@@ -329,10 +329,9 @@ export class Store {
   }
 
   /**
-   * Returns the store as it was at a revision; undefined when that is below `history.compactedRevision` or in the
-   * future. Only its keys and its revision are those of that time. It takes a short step for
-   * each event since the revision, between which the store may change. Afterwards `query` has the revision at once.
-   * `track` is given the tree that the steps build.
+   * Builds a view at `revision`, or returns undefined if it is compacted or in the future. Only the view's keys and
+   * revision are historical. Yields after undoing each event, and the store may change between steps. The result is
+   * cached for `query`. `track` is called with the tree being built.
    */
   *stepsToViewAt(
     revision: number,
@@ -344,12 +343,12 @@ export class Store {
     return this.#viewOf(items, revision);
   }
 
-  /** Whether the cluster follows the rules of this version. */
+  /** Whether the cluster version is at least `version`. */
   #has(version: keyof typeof clusterVersions): boolean {
     return this.clusterVersion >= clusterVersions[version];
   }
 
-  /** Older versions skip the changeset, so it counts only once all members know it. */
+  /** Older versions ignore the changeset, so it is recorded only once all members support it. */
   #signatureOf(command: Signature): Signature {
     const isSkipped = command.changeset && !this.#has('wallClock');
     return isSkipped ? { user: command.user, note: command.note } : command;
@@ -453,7 +452,7 @@ export class Store {
     return { type: 'done', revision: this.revision };
   }
 
-  /** It is no failure that the limits of the history have dropped the revision already. */
+  /** Succeeds even if the history limits have already evicted the revision. */
   #compact(revision: number): CommandOutcome {
     const { compaction } = this.#history;
     if (revision > this.revision) return { type: 'noRevision', why: 'future' };
@@ -462,7 +461,7 @@ export class Store {
     return { type: 'done', revision: this.revision };
   }
 
-  /** Another restore takes the place of an unfinished one. */
+  /** A new restore replaces any unfinished one. */
   #stageRestore(command: LoggedOf<'stageRestore'>): CommandOutcome {
     const { restoreId } = command;
     if (restoreId !== this.#staged.restoreId) this.#staged = new StagedRestore(restoreId);

@@ -1,13 +1,13 @@
 import { mokv } from '../../api/gen/messages.js';
 
 const limits = {
-  /** All subjects fit into one command, so a restore replaces them in one step. */
+  /** All subjects must fit in one command so that a restore can replace them atomically. */
   bytesMax: 1024 * 1024,
 } as const;
 
 export const subjectsBytesMax = limits.bytesMax;
 
-/** A user or a role, as StoredSubject of log.proto describes it. */
+/** A user or role. See StoredSubject in log.proto. */
 export interface Subject {
   readonly name: string;
   readonly isRole: boolean;
@@ -27,25 +27,25 @@ export interface Token {
   readonly note: string;
 }
 
-/** The users and roles of the cluster. A change makes another object. The store keeps them, and decides nothing by them. */
+/** The cluster's users and roles. Immutable. The store holds them but does not enforce permissions. */
 export interface Subjects {
-  /** Counts the changes. */
+  /** Incremented on every change. */
   readonly version: number;
-  /** Signs log-ins. It is empty before the first change, and in no backup. */
+  /** Signs login tokens. Empty until the first change, and never included in backups. */
   readonly loginKey: string;
   readonly byName: ReadonlyMap<string, Subject>;
 }
 
 export const noSubjects: Subjects = { version: 0, loginKey: '', byName: new Map() };
 
-/** The fields of the command `setSubject`. */
+/** The fields of the `setSubject` command. */
 export interface SubjectChange {
-  /** The version for which the leader has checked the change. At any other it is rejected. */
+  /** The version the leader validated the change against. The change is rejected if the current version differs. */
   readonly version: number;
   readonly name: string;
-  /** Undefined removes it. */
+  /** Undefined deletes the user or role. */
   readonly subject: Subject | undefined;
-  /** Taken if there is none yet. */
+  /** Used only if the cluster has no login key yet. */
   readonly loginKey: string;
 }
 
@@ -56,10 +56,10 @@ export function subjectsAfter(before: Subjects, change: SubjectChange): Subjects
   return { version: before.version + 1, loginKey: before.loginKey || change.loginKey, byName };
 }
 
-/** What a restore puts in the place of all users and roles. */
+/** The users and roles that replace the existing ones in a restore. */
 export interface RestoredSubjects {
   readonly subjects: Subject[];
-  /** A new one, so that no log-in outlasts the restore. */
+  /** A new key, so that the restore invalidates all logins. */
   readonly loginKey: string;
 }
 
@@ -67,7 +67,7 @@ export function subjectsAt(version: number, { subjects, loginKey }: RestoredSubj
   return { version, loginKey, byName: new Map(subjects.map((one) => [one.name, one])) };
 }
 
-/** It has the login key, so it is not for a backup. */
+/** Includes the login key, so it must not be used for backups. */
 export function messageOfSubjects({ byName, ...rest }: Subjects): mokv.v1.IStoredSubjects {
   return { ...rest, subjects: [...byName.values()] };
 }
@@ -101,7 +101,7 @@ export function readSubject(message: mokv.v1.IStoredSubject): Subject {
   };
 }
 
-/** What they take in a backup. */
+/** Encoded size of the users and roles in a backup. */
 export function bytesOfSubjects({ byName }: Pick<Subjects, 'byName'>): number {
   return mokv.v1.StoredSubjects.encode({ subjects: [...byName.values()] }).finish().length;
 }

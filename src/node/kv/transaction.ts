@@ -19,8 +19,8 @@ import type { ItemsView } from './tree/items.ts';
 
 const limits = {
   /**
-   * The keys of compared ranges, and the events after each old revision but the first, of one transaction. Every node
-   * goes through them in one step. It is a rule of the state machine.
+   * Bounds the synchronous work per transaction: keys in compared ranges, plus the events since each past revision it
+   * reads (except the first). This limit affects replicated state.
    */
   visitsMax: 250_000,
 } as const;
@@ -29,11 +29,11 @@ type PastView = Pick<ItemsView, 'entries'>;
 type Found = () => ItemRange;
 
 export interface Past extends Pick<History, 'since'> {
-  /** The keys as they were at a revision, or why the store does not know them. */
+  /** Returns the keys at a past revision, or the reason they are unavailable. */
   at(revision: number): PastView | Refused;
 }
 
-/** What a transaction will do. Nothing of it can fail. */
+/** The steps a transaction will run, with all branches resolved. */
 interface Plan {
   readonly type: 'plan';
   readonly succeeded: boolean;
@@ -46,8 +46,8 @@ type Step =
   | { readonly type: 'past'; readonly found: Found };
 
 /**
- * Does all of a transaction or nothing. All comparisons, those of nested transactions too, see the keys as they were
- * before it. Each operation sees what those before it did.
+ * Runs a transaction atomically. All comparisons, including nested ones, see the state before the transaction. Each
+ * operation sees the effects of earlier operations.
  */
 export function transact(
   keys: Keyspace,
@@ -63,20 +63,20 @@ export function transact(
   return outcome;
 }
 
-/** The operations of both lists and of all nested transactions, which themselves are among them. */
+/** Flattens both branches recursively. The result includes the nested transactions themselves. */
 export function operationsOf<Value>({
   success,
   failure,
 }: Transaction<Value>): TransactionOperation<Value>[] {
   const operations = [...success, ...failure];
-  // The loop goes on to what it adds.
+  // The loop also visits the operations it appends.
   for (const operation of operations) {
     if (operation.type === 'txn') operations.push(...operation.success, ...operation.failure);
   }
   return operations;
 }
 
-/** Whether an operation can fail its whole transaction because of the value that it finds. */
+/** Whether the operation can fail the whole transaction depending on the key's current value. */
 export function canFail<Part extends { readonly type: string }>(
   part: Part,
 ): part is Part & { readonly key: ByteString } {
@@ -85,7 +85,7 @@ export function canFail<Part extends { readonly type: string }>(
 
 type OrRefused<Part> = Part | { readonly refused: Refused };
 
-/** Decides on the branches of one transaction, and finds what would make it fail. */
+/** Resolves a transaction's branches and detects failures before anything is written. */
 class Planner {
   readonly #keys: Keyspace;
   readonly #past: Past;
@@ -142,13 +142,13 @@ class Planner {
     return this.#visitsLeft < 0 ? tooMuchWork : view;
   }
 
-  /** A comparison of a range must hold for each of its keys. A range without any is like an absent key. */
+  /** A range comparison must hold for every key in the range. An empty range is treated as a missing key. */
   #holds(compare: Compare): boolean {
     const { key, end } = compare;
     if (!end) return compareHolds(compare, this.#keys.get(key)) === true;
     let isEmpty = true;
     for (const [, item] of this.#keys.items().entries(key, byteStringOf(end) || undefined)) {
-      // A long value takes as long to compare as many short ones.
+      // Charge one extra visit per KiB, since large values take longer to compare.
       this.#visitsLeft -= 1 + ((compare.value?.length ?? 0) >> 10);
       if (this.#visitsLeft < 0 || !compareHolds(compare, item)) return false;
       isEmpty = false;
@@ -163,8 +163,8 @@ const tooMuchWork: Refused = {
 };
 
 /**
- * Tries each increment and condition on the value that the steps before it will leave. None is nested, or combined with
- * etcd's options.
+ * Dry-runs each increment and condition against the value left by earlier steps. These operations are never nested or
+ * combined with etcd options.
  */
 function failingStep(keys: Keyspace, { steps }: Plan): Refused | undefined {
   const fallible = steps.filter(canFail);
@@ -208,14 +208,14 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
       const outcome = keys.write(step);
       invariant(
         outcome.type !== 'conditionFailed' && outcome.type !== 'noCounter',
-        'conditions and increments are tried before the first write',
+        'conditions and increments must be checked before the first write',
       );
       return outcome;
     }
   }
 }
 
-/** Most ranges have room for one key, which needs no view. */
+/** Most ranges cover a single key, which can be read without creating a view. */
 function foundNow(keys: Keyspace, range: RangeRead): Found {
   if (!isOneKey(range)) return foundIn(keys.items(), range);
   const packed = keys.packed(range.start);

@@ -24,11 +24,11 @@ const { Command: CommandMessage, DeleteCommand, SetCommand } = mokv.v1;
  */
 const formats = { set: 0, delete: 1, batch: 2 } as const;
 
-/** The tags of a mokv.v1.Round. */
+/** Protobuf tags of mokv.v1.Round. */
 const batchTags = { timeMs: 0x08, command: 0x12, elapsedMs: 0x18, aheadMs: 0x20 } as const;
 const batchFields = { timeMs: 1, command: 2, elapsedMs: 3, aheadMs: 4 } as const;
 
-/** An entry has a batch of commands, or a single one, which is all that nodes of mökv can read. */
+/** An entry holds either a batch of commands or a single command. mökv nodes can read only the latter. */
 export type CommandFormat = 'batch' | 'single';
 
 /** The commands of one log entry. */
@@ -36,12 +36,12 @@ export interface LoggedBatch extends BatchTimes {
   readonly commands: readonly LoggedCommand[];
 }
 
-/** Whether a log entry has a batch, which nodes of mökv cannot read. */
+/** Whether a log entry holds a batch, which mökv nodes cannot read. */
 export function isBatch(data: Uint8Array): boolean {
   return data[0] === formats.batch;
 }
 
-/** Whether nodes of mökv can apply the command: only plain sets and deletes without a request key. */
+/** Whether mökv nodes can apply the command. They support only plain sets and deletes without a request key. */
 export function fitsSingle(command: Command): boolean {
   if (command.request !== undefined) return false;
   switch (command.type) {
@@ -54,7 +54,7 @@ export function fitsSingle(command: Command): boolean {
   }
 }
 
-/** The data of one log entry. The format `single` takes one command. `timeMs` is the leader's clock. */
+/** Encodes a log entry's data. The `single` format requires exactly one command. `timeMs` is the leader's clock. */
 export function encodeCommands(
   format: CommandFormat,
   commands: readonly Command[],
@@ -63,11 +63,14 @@ export function encodeCommands(
 ): Uint8Array {
   if (format === 'batch') return encodeBatch(timeMs, commands, elapsedMs, aheadMs);
   const [command, ...others] = commands;
-  invariant(command !== undefined && others.length === 0, 'nodes of mökv read single commands');
+  invariant(
+    command !== undefined && others.length === 0,
+    'the mökv format requires exactly one command',
+  );
   return encodeSingle(command);
 }
 
-/** The data of an entry with commands that are applied in this order. `timeMs` is the leader's clock. */
+/** Encodes commands as one log entry, to be applied in order. `timeMs` is the leader's clock. */
 export function encodeBatch(
   timeMs: number,
   commands: readonly Command[],
@@ -99,13 +102,13 @@ export function encodeBatch(
     data[at] = batchTags.aheadMs;
     at = writeVarint(data, at + 1, aheadMs);
   }
-  invariant(at === data.length, 'a batch fills its bytes');
+  invariant(at === data.length, 'an encoded batch must fill its buffer exactly');
   return data;
 }
 
-/** The entry that mökv writes for the same command, byte for byte. */
+/** Encodes the command byte for byte as mökv does. */
 export function encodeSingle(command: Command): Uint8Array {
-  invariant(fitsSingle(command), 'nodes of mökv read only plain sets and deletes');
+  invariant(fitsSingle(command), 'the mökv format supports only plain sets and deletes');
   const { set, delete: deletion } = messageOfCommand(command);
   return set
     ? withFormat(formats.set, SetCommand.encode(set).finish())
@@ -113,8 +116,8 @@ export function encodeSingle(command: Command): Uint8Array {
 }
 
 /**
- * Reads any bytes. An entry that cannot be decoded gives one rejection, and so does each command that breaks a
- * rule; no version of mokv writes either.
+ * Accepts arbitrary bytes. An undecodable entry yields one rejection, as does each invalid command. No mokv version
+ * writes either.
  */
 export function decodeCommands(data: Uint8Array): LoggedBatch {
   const entry = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
@@ -158,8 +161,8 @@ function withFormat(format: number, body: Uint8Array): Uint8Array {
 }
 
 /**
- * Memory outside of Node's pool for small buffers. The log keeps an entry for minutes, and with it would stay the
- * 64 KiB of the pool.
+ * Allocates outside Node's small-buffer pool. The log retains an entry for minutes, which would pin a whole 64 KiB
+ * slab.
  */
 function memoryOfEntry(bytes: number): Buffer {
   return Buffer.allocUnsafeSlow(bytes);

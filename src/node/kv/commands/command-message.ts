@@ -34,19 +34,18 @@ import { hasPart, isOfEtcd } from './command-versions.ts';
 import { type Compare, type Condition, compareHolds, conditionHolds } from './condition.ts';
 import { readStagedRecords } from './staged-records.ts';
 
-// Makes the message of a command for the log, mokv.v1.Command, and reads it again.
+// Converts commands to and from mokv.v1.Command, the message stored in the Raft log.
 
 type Bytes = Uint8Array | null | undefined;
 type EndsMessage = Pick<mokv.v1.ITxnRange, 'start' | 'end'>;
 type WriteMessage = Pick<mokv.v1.ICommand, 'set' | 'delete' | 'deleteRange' | 'touch'>;
 
 /**
- * The highest revision that a restore or a recovery may set. The revisions that follow are exact numbers, too,
- * and do not run out.
+ * The highest revision a restore or recovery may set. Leaves ample room for later revisions to remain safe integers.
  */
 export const revisionMax = 2 ** 52;
 
-/** The message without its request key and its author. */
+/** Builds the log message, without the request key and author. */
 export function messageOfCommand(command: Command): mokv.v1.ICommand {
   switch (command.type) {
     case 'txn':
@@ -120,7 +119,7 @@ function messageOfWrite(write: Write): WriteMessage {
     case 'set': {
       const { type: _, key, value, increment, ...options } = write;
       const message = { key: bytesOf(key), increment: increment?.toString() ?? null, ...options };
-      // proto3 has no bytes for a default, and neither have the entries of other nodes.
+      // Omit an empty value: proto3 does not encode defaults, and the bytes must match what other nodes write.
       return { set: value.length > 0 ? { ...message, value } : message };
     }
     case 'delete': {
@@ -138,7 +137,7 @@ function messageOfWrite(write: Write): WriteMessage {
   }
 }
 
-/** A snapshot has no form for their outcomes. */
+/** These commands cannot have a request key, because snapshots cannot encode their outcomes. */
 const neverRemembered = new Set<Command['type']>([
   'setLimits',
   'setRetention',
@@ -147,18 +146,18 @@ const neverRemembered = new Set<Command['type']>([
 ]);
 
 /**
- * The command of a message, or a rejection when it breaks a rule. When a message has two kinds, the first one
- * counts. Keys and values are copied out of the entry; what conditions and comparisons name is not.
+ * Converts a message to a command, or to a rejection if it is invalid. If several command types are set, the first
+ * wins. Keys and values are copied out of the entry; the operands of conditions and comparisons are not.
  */
 export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
   try {
     const command = readCommand(message);
     if (hasPart(command, canFail) && isOfEtcd(command))
-      throw broken("an increment or a condition in etcd's API");
+      throw broken('an increment or condition in an etcd API command');
     addSignature(command, message);
     if (!message.request) return command;
     if (neverRemembered.has(command.type)) throw broken(`a request key on ${command.type}`);
-    if (isOfEtcd(command)) throw broken("a request key on a command of etcd's API");
+    if (isOfEtcd(command)) throw broken('a request key on an etcd API command');
     return { ...command, request: readRequest(message.request) };
   } catch (error) {
     if (error instanceof MokvError) return { type: 'rejected', reason: error.message };
@@ -193,12 +192,13 @@ function readUpkeep(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: '
   if (message.setRetention) return { type: 'setRetention', ...readSetting(message.setRetention) };
   if (message.purge) return { type: 'purge', ...readEnds(message.purge) };
   if (message.setSubject) return readSetSubject(message.setSubject);
-  throw broken('a command of no known kind');
+  throw broken('an unknown command type');
 }
 
 function readSetSubject(message: mokv.v1.ISetSubjectCommand): LoggedOf<'setSubject'> {
   const { version, name, subject, loginKey } = message;
-  if (!name || (subject && subject.name !== name)) throw broken('a user or role without its name');
+  if (!name || (subject && subject.name !== name))
+    throw broken('a missing or mismatched user or role name');
   return {
     type: 'setSubject',
     version: version ?? 0,
@@ -210,7 +210,7 @@ function readSetSubject(message: mokv.v1.ISetSubjectCommand): LoggedOf<'setSubje
 
 function readGrantLease(message: mokv.v1.IGrantLeaseCommand): LoggedOf<'grantLease'> {
   const { ttlMs, owner } = message;
-  if (!ttlMs) throw broken('a lease without a time to live');
+  if (!ttlMs) throw broken('a lease without a TTL');
   return { type: 'grantLease', ttlMs, owner: readBytes(owner), ...readLeaseName(message) };
 }
 
@@ -218,7 +218,7 @@ function readLeaseName({
   leaseId,
   leaseAlias,
 }: Pick<mokv.v1.ISetCommand, keyof LeaseName>): LeaseName {
-  if (leaseAlias && !isAlias(leaseAlias)) throw broken('an alias of a lease that is no number');
+  if (leaseAlias && !isAlias(leaseAlias)) throw broken('a non-numeric lease alias');
   return { ...(leaseId ? { leaseId } : {}), ...(leaseAlias ? { leaseAlias } : {}) };
 }
 
@@ -248,7 +248,7 @@ function readSet(message: mokv.v1.ISetCommand): SetWrite<StoredBytes> {
 
 function readIncrement(text: string): bigint {
   const increment = counterOf(text);
-  if (increment === undefined) throw broken('an increment that is no number of 64 bits');
+  if (increment === undefined) throw broken('an increment that is not a 64-bit integer');
   return increment;
 }
 
@@ -270,10 +270,10 @@ function readDeleteRange(message: mokv.v1.IDeleteRangeCommand): DeleteRangeWrite
 }
 
 function readEnds({ start, end }: EndsMessage): KeyRange {
-  // The end of a range can be the longest key with one byte more.
+  // A range end can be one byte longer than the longest key.
   const bytesMax = limits.keyBytesMax + 1;
   if ((start?.length ?? 0) > bytesMax || (end?.length ?? 0) > bytesMax) {
-    throw broken('a range with an end longer than any key');
+    throw broken('a range bound that exceeds the key size limit');
   }
   return {
     start: readBytes(start),
@@ -288,7 +288,7 @@ function readTouch({ key, ttlMs, condition }: mokv.v1.ITouchCommand): TouchWrite
 function readCondition(condition: Condition | null | undefined): { condition?: Condition } {
   if (!condition) return {};
   if (conditionHolds(condition, undefined) === undefined) {
-    throw broken('a condition of no known kind');
+    throw broken('an unknown condition type');
   }
   return { condition };
 }
@@ -360,15 +360,17 @@ export function readStagedKey(
 
 /** Throws INVALID_ARGUMENT. */
 export function readStagedLease({ id, alias, ttlMs, leftMs }: mokv.v1.IStagedLease): StagedLease {
-  if (!id || !ttlMs || !leftMs) throw broken('a lease without an id or a time to live');
-  if (alias && !isAlias(alias)) throw broken('an alias of a lease that is no number');
+  if (!id || !ttlMs || !leftMs) throw broken('a lease without an ID or TTL');
+  if (alias && !isAlias(alias)) throw broken('a non-numeric lease alias');
   return { id, ttlMs, leftMs, ...(alias && { alias }) };
 }
 
 function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'finishRestore'> {
   const { restoreId, keys, leases, kept, revision, lastLeaseId, subjects } = message;
-  if (revision && revision > revisionMax) throw broken(`a restore to revision ${revision}`);
-  if (lastLeaseId && lastLeaseId > revisionMax) throw broken(`a restore to lease ${lastLeaseId}`);
+  if (revision && revision > revisionMax)
+    throw broken(`an out-of-range restore revision (${revision})`);
+  if (lastLeaseId && lastLeaseId > revisionMax)
+    throw broken(`an out-of-range restore lease ID (${lastLeaseId})`);
   return {
     type: 'finishRestore',
     restoreId: readBytes(restoreId),
@@ -384,7 +386,7 @@ function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'fi
 function readRequest(message: mokv.v1.IRequestKey): LoggedRequest {
   const { client, sequence, firstOpen, commandHash } = message;
   if (!client?.length || !sequence) {
-    throw broken('a request key without a client or a sequence');
+    throw broken('a request key without a client ID or sequence number');
   }
   return {
     client: byteStringOf(client),
@@ -397,14 +399,14 @@ function readRequest(message: mokv.v1.IRequestKey): LoggedRequest {
 function readKey(key: Bytes): ByteString {
   if (!key?.length) throw broken('empty key');
   if (key.length > limits.keyBytesMax) {
-    throw broken(`a key of ${key.length} bytes, above ${limits.keyBytesMax}`);
+    throw broken(`a key of ${key.length} bytes (limit: ${limits.keyBytesMax})`);
   }
   return byteStringOf(key);
 }
 
 function readValue(value: Bytes): StoredBytes {
   if (value && value.length > limits.valueBytesMax) {
-    throw broken(`a value of ${value.length} bytes, above ${limits.valueBytesMax}`);
+    throw broken(`a value of ${value.length} bytes (limit: ${limits.valueBytesMax})`);
   }
   const bytes = bufferOf(value ?? noBytes);
   return partOf(bytes, 0, bytes.length);
@@ -416,12 +418,12 @@ function readBytes(bytes: Bytes): ByteString {
   return byteStringOf(bytes ?? noBytes);
 }
 
-/** Only bytes that no version of mokv writes break a rule. */
+/** Creates a validation error. Entries written by any mokv version always pass validation. */
 function broken(rule: string): MokvError {
   return new MokvError('INVALID_ARGUMENT', rule);
 }
 
-/** A limit that is too low counts as the lowest. */
+/** Limits below the minimum are raised to the minimum. */
 export function readLimits({
   historyBytes,
   sessionsBytes,

@@ -6,7 +6,7 @@ import { hasEmptyCondition } from './condition.ts';
 import { isIncrement } from './increment.ts';
 
 const limits = {
-  /** Before the version `etcd`. */
+  /** The value size limit before cluster version `etcd`. */
   valueBytesMax: 1024 * 1024,
 } as const;
 
@@ -14,19 +14,19 @@ type Value = Uint8Array | ByteString;
 type Part = Command | LoggedCommand | TransactionOperation<Value>;
 
 /**
- * What a command has that this cluster version does not know; undefined when it knows all of it. The leader proposes
- * no such command, and the store rejects it as the older programs do.
+ * Describes a feature of the command that this cluster version does not support, or returns undefined. The leader never
+ * proposes such a command, and the store rejects it just as older versions do.
  */
 export function unknownIn(version: number, command: Part): string | undefined {
   if (version >= clusterVersions.wallClock) return undefined;
-  if (hasPart(command, hasEmptyCondition)) return 'the condition that a key is empty';
+  if (hasPart(command, hasEmptyCondition)) return 'the empty-key condition';
   if (version >= clusterVersions.records) return undefined;
-  if (command.type === 'stageRestore' && command.records?.length) return 'a restore of records';
+  if (command.type === 'stageRestore' && command.records?.length) return 'a record-format restore';
   if (version >= clusterVersions.users) return undefined;
   if (changesSubjects(command)) return 'users and roles';
   if (version >= clusterVersions.authors) return undefined;
   if (hasPart(command, isIncrement)) return 'an increment';
-  if (keepsPast(command)) return 'kept versions';
+  if (keepsPast(command)) return 'retained versions';
   if (version >= clusterVersions.longRun) return undefined;
   if (command.type === 'setLimits') return 'new limits';
   if (restoresMoreThanValues(command)) return 'a restore of versions and leases';
@@ -38,7 +38,7 @@ function changesSubjects(part: Part): boolean {
   return part.type === 'finishRestore' ? Boolean(part.subjects) : part.type === 'setSubject';
 }
 
-/** Tests the command, or each operation of a transaction. */
+/** Applies `test` to the command, or to each operation of a transaction. */
 export function hasPart(command: Part, test: (part: Part) => boolean): boolean {
   return command.type === 'txn' ? operationsOf<Value>(command).some(test) : test(command);
 }
@@ -55,7 +55,10 @@ function restoresMoreThanValues(part: Part): boolean {
   return Boolean(part.leases?.length) || part.keys.some((key) => key.version || key.leaseId);
 }
 
-/** Whether only etcd's API has such commands. They have no request key, so no session remembers their outcomes. */
+/**
+ * Whether the command is specific to the etcd API. These commands have no request key, so their outcomes are never
+ * cached.
+ */
 export function isOfEtcd(part: Part): boolean {
   switch (part.type) {
     case 'set':
@@ -92,7 +95,7 @@ function unknownBytes(part: Part): string | undefined {
   }
 }
 
-/** What the versions before `etcd` do not know of a key with its value. */
+/** Describes why cluster versions before `etcd` cannot store this key and value, or returns undefined. */
 export function unknownItem(item: {
   readonly key: ByteString;
   readonly value: Value;
@@ -101,7 +104,7 @@ export function unknownItem(item: {
   const isLong = length > limits.valueBytesMax;
   return (
     unknownKey(item) ??
-    (isLong ? `a value of ${length} bytes, above ${limits.valueBytesMax}` : undefined)
+    (isLong ? `a value of ${length} bytes (limit: ${limits.valueBytesMax})` : undefined)
   );
 }
 

@@ -10,10 +10,10 @@ import type { ItemRange } from '../tree/item-range.ts';
 import type { Item } from '../tree/items.ts';
 import type { Compare, Condition } from './condition.ts';
 
-/** A change that a client or the leader asks for, already checked against shared/keys/size-limits.ts. */
+/** A change requested by a client or the leader, already validated against shared/keys/size-limits.ts. */
 export type Command = Change<Uint8Array> & Signature & { readonly request?: RequestKey };
 
-/** A command that was read from the log, or why it is none. */
+/** A command decoded from the log, or the reason it is invalid. */
 export type LoggedCommand =
   | (Change<StoredBytes> & Signature & { readonly request?: LoggedRequest })
   | Extract<Refused, { type: 'rejected' }>;
@@ -21,31 +21,31 @@ export type LoggedCommand =
 export type LoggedOf<Type extends LoggedCommand['type']> = Extract<LoggedCommand, { type: Type }>;
 
 /**
- * Which request of which client a command answers: the state machine applies it once, and repeats its first
- * answer when it comes again (RIFL, Lee et al. 2015).
+ * Identifies the client request behind a command. The state machine applies each request once and returns the original
+ * response to retries (RIFL, Lee et al. 2015).
  */
 export interface RequestKey {
-  /** The user and the client's own name for itself, as one byte string. */
+  /** The user name and the client-chosen ID, joined into one byte string. */
   readonly client: ByteString;
-  /** From 1. */
+  /** Starts at 1. */
   readonly sequence: number;
-  /** The client has the answers to all requests below it, so they may be forgotten. */
+  /** The client has received the responses to all lower sequence numbers, so they can be evicted. */
   readonly firstOpen: number;
 }
 
 export interface LoggedRequest extends RequestKey {
   /**
-   * Hash of the command's bytes in the log without those of its request key (running-hash.ts). It reveals another
-   * command under the same key.
+   * Hash of the encoded command, excluding its request key (running-hash.ts). Detects reuse of the key for a different
+   * command.
    */
   readonly commandHash: number;
 }
 
-/** `Value` is bytes on the way into the log, and a part of the entry, which the store copies, on the way out. */
+/** `Value` is raw bytes when writing to the log. When reading, it is a slice of the entry, which the store copies. */
 type Change<Value> =
   | Write<Value>
   | Transaction<Value>
-  /** Without an id the lease gets the next free one. */
+  /** If no ID is given, the lease gets the next free one. */
   | ({
       readonly type: 'grantLease';
       readonly ttlMs: number;
@@ -53,25 +53,25 @@ type Change<Value> =
     } & LeaseName)
   | { readonly type: 'keepLease'; readonly leaseId: number }
   | { readonly type: 'revokeLease'; readonly leaseId: number }
-  /** Deletes at most so many keys whose time is over at the time of the batch; only the leader proposes it. */
+  /** Deletes up to `keysMax` keys that have expired as of the batch's timestamp. Proposed only by the leader. */
   | { readonly type: 'expire'; readonly keysMax: number }
-  /** Forgets the history before this revision. */
+  /** Discards the history before this revision. */
   | { readonly type: 'compact'; readonly revision: number }
-  /** Takes a store from revision 0 to 1, at which an empty etcd is. */
+  /** Advances a store from revision 0 to 1, the revision of an empty etcd store. */
   | { readonly type: 'firstRevision' }
   | { readonly type: 'setLimits'; readonly limits: StateLimits }
   | ({ readonly type: 'setRetention' } & RuleSetting)
   | ({ readonly type: 'setSubject' } & SubjectChange)
-  /** Forgets every earlier value of a range. */
+  /** Erases all previous values in a range. */
   | ({ readonly type: 'purge' } & KeyRange)
   | {
       readonly type: 'stageRestore';
       readonly restoreId: ByteString;
       readonly keys: readonly StagedKey<Value>[];
-      /** More keys, in the form of staged-records.ts. */
+      /** Additional keys, encoded as in staged-records.ts. */
       readonly records?: Uint8Array;
       readonly leases?: readonly StagedLease[];
-      /** Records of retention/kept-record.ts. */
+      /** Retention rules and retained versions, encoded as in retention/kept-record.ts. */
       readonly kept?: readonly Uint8Array[];
     }
   | {
@@ -80,14 +80,14 @@ type Change<Value> =
       readonly keys: number;
       readonly leases?: number;
       readonly kept?: number;
-      /** The new revision is above this one, and the ids of new leases are above `lastLeaseId`. */
+      /** The new revision will be higher than this one, and new lease IDs higher than `lastLeaseId`. */
       readonly revision: number;
       readonly lastLeaseId?: number;
-      /** Without them the cluster keeps its own. */
+      /** If omitted, the cluster keeps its current users and roles. */
       readonly subjects?: RestoredSubjects;
     };
 
-/** A change of keys. Inside a transaction only a set has a condition, and only `empty`. */
+/** A write to one or more keys. Inside a transaction, the only condition allowed is `empty` on a set. */
 export type Write<Value = Uint8Array> =
   | SetWrite<Value>
   | DeleteWrite
@@ -99,13 +99,13 @@ export interface SetWrite<Value = Uint8Array> extends LeaseName {
   readonly key: ByteString;
   readonly value: Value;
   readonly condition?: Condition;
-  /** Without it the key does not expire. */
+  /** If omitted, the key does not expire. */
   readonly ttlMs?: number;
   readonly keepTtl?: boolean;
   readonly keepValue?: boolean;
-  /** In place of `value`: what to add to the number that the key has. */
+  /** The amount to add to the key's numeric value. Used instead of `value`. */
   readonly increment?: bigint;
-  /** Without the key the write is refused, and with it the whole transaction. */
+  /** If the key does not exist, reject the write and any enclosing transaction. */
   readonly mustExist?: boolean;
   readonly returnPrevious?: boolean;
 }
@@ -122,16 +122,16 @@ export interface DeleteRangeWrite extends KeyRange {
   readonly returnPrevious?: boolean;
 }
 
-/** Changes when a key expires, and its revision. */
+/** Updates a key's expiry time and revision. */
 export interface TouchWrite {
   readonly type: 'touch';
   readonly key: ByteString;
   readonly condition?: Condition;
-  /** 0: the key does not expire, and leaves its lease. */
+  /** 0 removes the expiry and detaches the key from its lease. */
   readonly ttlMs: number;
 }
 
-/** Does `success` when all comparisons hold, else `failure`. */
+/** Runs `success` if all comparisons hold, and `failure` otherwise. */
 export interface Transaction<Value = Uint8Array> {
   readonly type: 'txn';
   readonly compares: readonly Compare[];
@@ -147,11 +147,11 @@ export type TransactionOperation<Value = Uint8Array> =
 
 export interface RangeRead extends KeyRange {
   readonly type: 'range';
-  /** 0: the present one. */
+  /** 0 means the current revision. */
   readonly revision: number;
 }
 
-/** A transaction that changes nothing, and need not pass the log. */
+/** A read-only transaction, which can bypass the log. */
 export interface Query extends Transaction<never> {
   readonly success: readonly (RangeRead | Query)[];
   readonly failure: readonly (RangeRead | Query)[];
@@ -160,20 +160,20 @@ export interface Query extends Transaction<never> {
 export interface StagedKey<Value = Uint8Array> extends LeaseName {
   readonly key: ByteString;
   readonly value: Value;
-  /** Unix milliseconds; 0: never. */
+  /** Unix milliseconds, or 0 if the key never expires. */
   readonly expiresAtMs: number;
-  /** Without these two, the restore creates the key. */
+  /** If `createRevision` and `version` are omitted, the key is restored as newly created. */
   readonly createRevision?: number;
   readonly version?: number;
   readonly stamp?: Stamp | undefined;
 }
 
 export interface StagedLease extends Pick<Lease, 'id' | 'alias' | 'ttlMs'> {
-  /** How long it lasts after the restore, unless it is kept alive. */
+  /** The lease's remaining TTL, counted from the restore. */
   readonly leftMs: number;
 }
 
-/** The answer of the state machine to a command. `revision` is the revision of the store after it. */
+/** The result of applying a command. `revision` is the store revision after the command. */
 export type CommandOutcome = WriteOutcome | TransactionOutcome | OtherOutcome | Refused;
 
 export type WriteOutcome =
@@ -207,11 +207,11 @@ export interface TransactionOutcome {
   readonly results: readonly TransactionResult[];
 }
 
-/** The result of one operation of a transaction. Only a touch of an absent key is notFound. */
+/** The result of one transaction operation. notFound occurs only when touching a missing key. */
 export type TransactionResult =
   | WriteOutcome
   | { readonly type: 'get'; readonly item: Item | undefined }
-  /** The entries come from a view when somebody asks for them. Only the node that answers does. */
+  /** Entries are read lazily from a view, so only the node that responds to the client does the work. */
   | {
       readonly type: 'range';
       readonly revision: number;
@@ -234,15 +234,19 @@ type OtherOutcome =
       readonly type: 'forgotten';
       readonly revision: number;
       readonly freedBytes: number;
-      /** How far the history was cut; 0: not at all. */
+      /** The revision up to which the history was compacted, or 0 if it was not. */
       readonly compactedRevision: number;
     }
   | { readonly type: 'staged'; readonly keys: number }
   | { readonly type: 'restored'; readonly revision: number; readonly keys: number };
 
-/** The command changed nothing. */
+/** Outcomes of a command that failed without changing anything. */
 export type Refused =
-  /** The bytes are no command of a known format, or break a rule. */
+  /**
+   * The command is malformed, unsupported or invalid. Reasons returned while executing a command (store.ts,
+   * transaction.ts, staged-restore.ts, retention/retention.ts) can be stored in client sessions and snapshots. They are
+   * replicated state and must stay byte-identical across versions, so do not reword them.
+   */
   | { readonly type: 'rejected'; readonly reason: string }
   | {
       readonly type: 'conditionFailed';
@@ -250,13 +254,13 @@ export type Refused =
       readonly current: Item | undefined;
     }
   | { readonly type: 'notFound'; readonly what: 'key' | 'lease' }
-  /** The value of the key is no number of 64 bits, or the sum is none. */
+  /** The key's value is not a 64-bit integer, or the sum overflows. */
   | { readonly type: 'noCounter'; readonly key: ByteString; readonly overflows: boolean }
   | { readonly type: 'leaseExists' }
   | { readonly type: 'noRevision'; readonly why: 'compacted' | 'future' }
-  /** The request key was used for another command. */
+  /** The request key was already used for a different command. */
   | { readonly type: 'requestReused' }
-  /** The request was answered before a restore, which may have undone its effect. */
+  /** The request was applied before a restore, which may have undone its effect. */
   | { readonly type: 'requestBeforeRestore' }
-  /** The request was answered so long ago that the answer is forgotten. */
+  /** The request is so old that its cached response has been evicted. */
   | { readonly type: 'requestForgotten' };

@@ -8,16 +8,16 @@ import type { Item } from '../tree/items.ts';
 const { Relation } = mokv.v1.Compare;
 
 /**
- * What must be true of a key for a write. The message of the request, api.Condition, has the same fields. A new
- * kind of condition is a field of both messages and a line in `conditionHolds`, in a new cluster version: older
- * nodes would reject the command that newer ones execute.
+ * A write precondition. The request message, api.Condition, has the same fields. To add a condition type, add a field
+ * to both messages and a case to `conditionHolds`, and bump the cluster version. Otherwise older nodes would reject a
+ * command that newer nodes execute.
  */
 export type Condition = mokv.v1.IWriteCondition;
 
-/** What a transaction compares of a key, with the number of a Compare.Relation. */
+/** A transaction comparison on a key. `relation` is a Compare.Relation enum value. */
 export type Compare = Omit<mokv.v1.ITxnCompare, 'key'> & { readonly key: ByteString };
 
-/** Undefined when this version does not know the kind of the condition. */
+/** Returns undefined for an unknown condition type. */
 export function conditionHolds(condition: Condition, item: Item | undefined): boolean | undefined {
   const { empty, absent, exists, revision, value } = condition;
   if (empty) return !item?.value.length;
@@ -40,7 +40,7 @@ export function rangeOfCompare({ key, end }: Compare): KeyRange {
   return end ? { start: key, end: byteStringOf(end) || undefined } : rangeOfKey(key);
 }
 
-/** Undefined when this version does not know the relation, or what is compared. */
+/** Returns undefined for an unknown relation or comparison target. */
 export function compareHolds(compare: Compare, item: Item | undefined): boolean | undefined {
   const order = orderOfTarget(compare, item);
   if (order === undefined) return undefined;
@@ -58,10 +58,10 @@ export function compareHolds(compare: Compare, item: Item | undefined): boolean 
   }
 }
 
-/** How the item stands to what it is compared with: below 0, 0 or above 0. */
+/** Three-way comparison of the item with the operand: negative, zero or positive. */
 function orderOfTarget(compare: Compare, item: Item | undefined): number | undefined {
   const { value, modRevision, createRevision, version, lease } = compare;
-  // An absent key has no value. NaN is not equal to 0, and neither above nor below it.
+  // A missing key has no value. Returning NaN makes every relation except NOT_EQUAL false.
   if (isGiven(value)) return item === undefined ? Number.NaN : orderOf(item.value, value);
   if (isGiven(modRevision)) return (item?.modRevision ?? 0) - modRevision;
   if (isGiven(createRevision)) return (item?.createRevision ?? 0) - createRevision;

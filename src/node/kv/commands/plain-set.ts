@@ -13,16 +13,15 @@ import type { Signature } from '../stamp.ts';
 import type { Command, LoggedCommand, LoggedRequest, RequestKey, SetWrite } from './command.ts';
 import { isOfEtcd } from './command-versions.ts';
 
-// Most commands are sets of a key and a value without any option. They are written and read here with the same bytes
-// as by generated code, but without an object for the message, and with each byte copied once. That saves about
-// 15 % of a node's CPU for a pipelined set.
+// Fast path for the most common command: a set with no options. It uses the same encoding as the generated code, but
+// allocates no message object and copies each byte only once. This saves about 15% of a node's CPU on pipelined sets.
 
-/** The tags of log.proto, in the order in which they are written. */
+/** Field tags from log.proto, in the order they are written. */
 const tags = {
   set: 0x0a,
   key: 0x0a,
   value: 0x12,
-  /** Tags of two bytes, which all end with the same one. */
+  /** First bytes of the two-byte tags. The second byte is always `end`. */
   request: 0x82,
   user: 0x8a,
   changeset: 0xaa,
@@ -48,7 +47,7 @@ export function isPlainSet(command: Command): command is PlainSet {
   );
 }
 
-/** The length of the command as a mokv.v1.Command. */
+/** The command's size when encoded as a mokv.v1.Command. */
 export function plainSetBytes(command: PlainSet): number {
   const { request, user, changeset } = command;
   let bytes = lengthDelimitedBytes(bodyBytes(command));
@@ -57,7 +56,7 @@ export function plainSetBytes(command: PlainSet): number {
   return user ? bytes + 1 + lengthDelimitedBytes(user.length) : bytes;
 }
 
-/** Writes the command where the buffer has room for it, and returns where it ends. */
+/** Writes the command at `start` and returns the end offset. The buffer must be large enough. */
 export function writePlainSet(buffer: Buffer, start: number, command: PlainSet): number {
   const { key, value, request, user, changeset } = command;
   let at = start;
@@ -112,7 +111,7 @@ function requestBytes({ client, sequence, firstOpen }: RequestKey): number {
 /** Reads the plain sets of one entry. */
 export class PlainSetReader {
   readonly #fields: FieldReader;
-  /** Many commands of an entry have the client and the user of the one before, and share their strings. */
+  /** Consecutive commands often have the same client and user, so the previous command's strings are reused. */
   #client: ByteString | undefined;
   #user: ByteString | undefined;
   #changeset: ByteString | undefined;
@@ -122,8 +121,8 @@ export class PlainSetReader {
   }
 
   /**
-   * Reads the command between two places of the buffer. Returns undefined for anything but a valid plain set with
-   * the bytes that `writePlainSet` writes; command-message.ts reads it then.
+   * Reads the command between two offsets. Returns undefined unless it is a valid plain set encoded exactly as by
+   * `writePlainSet`; the caller then falls back to command-message.ts.
    */
   read(start: number, end: number): LoggedCommand | undefined {
     const fields = this.#fields;
@@ -212,7 +211,7 @@ export class PlainSetReader {
     return bytes as ByteString;
   }
 
-  /** Like `#take`, but returns the earlier string if it has the same bytes. */
+  /** Like `#take`, but reuses the earlier string if the bytes match. */
   #takeAgain(earlier: ByteString | undefined, end: number): ByteString {
     const { buffer, at: start } = this.#fields;
     if (earlier?.length !== end - start) return this.#take(end);

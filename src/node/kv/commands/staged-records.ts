@@ -2,13 +2,13 @@ import { lengthBytes, RecordSplitter, writeLength } from '../../../api/record-sp
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { KeyRecord } from '../tree/key-record.ts';
 
-// StageRestoreCommand.records has keys as they will lie in the pages of the store, so that a node only copies them.
+// StageRestoreCommand.records holds keys in the store's page format, so nodes can copy them without re-encoding.
 
 export class StagedRecordsWriter {
   #bytes = Buffer.alloc(0);
   #used = 0;
 
-  /** Changes the record of a backup to what a restore keeps of it, and adds that. */
+  /** Clears the fields that a restore does not preserve, in place, and appends the backup record. */
   add(record: KeyRecord): void {
     record.dropLease();
     record.modRevision = 0;
@@ -23,7 +23,7 @@ export class StagedRecordsWriter {
     writeLength(this.#bytes, start, this.#used);
   }
 
-  /** The records since the last call. */
+  /** Returns the records added since the last call. */
   take(): Buffer {
     const records = Buffer.from(this.#bytes.subarray(0, this.#used));
     this.#used = 0;
@@ -31,18 +31,18 @@ export class StagedRecordsWriter {
   }
 }
 
-/** Throws a RangeError for bytes that no restore stages. */
+/** Throws a RangeError if the records are malformed. */
 export function readStagedRecords(records: Uint8Array, take?: (record: KeyRecord) => void): void {
   const record = new KeyRecord();
   const splitter = new RecordSplitter((bytes, start, end) => {
     const isRead = record.read(bytes, start, end);
     if (!isRead || record.modRevision !== 0 || record.version === 0 || record.hasLease)
-      throw new RangeError('a record is no staged key');
+      throw new RangeError('invalid staged key record');
     checkSizes(record);
     take?.(record);
   });
   splitter.push(records);
-  if (!splitter.isBetweenRecords) throw new RangeError('a record is cut short');
+  if (!splitter.isBetweenRecords) throw new RangeError('truncated record');
 }
 
 /** Throws a RangeError. */

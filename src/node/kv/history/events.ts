@@ -16,19 +16,19 @@ export interface KeyEvent {
   readonly item: Item | undefined;
   /** Undefined when the key was created. */
   readonly previous: Item | undefined;
-  /** The key was deleted because its time, or that of its lease, was over. */
+  /** The key was deleted because its TTL or lease expired. */
   readonly expired: boolean;
   readonly stamp?: Stamp | undefined;
 }
 
-/** An event with its items packed. It has one at least. */
+/** An event with packed items. At least one of `item` and `previous` is set. */
 export interface PackedEvent {
   readonly item: PackedItem | undefined;
   readonly previous: PackedItem | undefined;
   readonly expired: boolean;
 }
 
-/** Keys that were deleted together. There may be millions, so their events are made when somebody reads them. */
+/** Keys deleted in bulk. There may be millions, so their events are created lazily. */
 export interface Removal {
   readonly removed: Items;
   readonly expired: boolean;
@@ -43,7 +43,7 @@ export class Events implements Iterable<KeyEvent> {
 
   constructor(parts: readonly EventPart[], stamp?: Stamp) {
     this.parts = parts;
-    // A snapshot has no record in which a revision without events could keep it.
+    // Drop the author metadata of a revision with no events, because snapshots have nowhere to store it.
     this.stamp = this.length > 0 ? stamp : undefined;
   }
 
@@ -53,7 +53,7 @@ export class Events implements Iterable<KeyEvent> {
     return length;
   }
 
-  /** The size of the key and of both values of all events. */
+  /** Total size of the keys and the old and new values. */
   get bytes(): number {
     let bytes = 0;
     for (const part of this.parts) bytes += 'removed' in part ? part.removed.bytes : bytesOf(part);
@@ -64,7 +64,7 @@ export class Events implements Iterable<KeyEvent> {
     return this.between(undefined, undefined);
   }
 
-  /** The events of the keys from `start` to before `end`. */
+  /** Yields the events for keys in [start, end). */
   *between(start: ByteString | undefined, end: ByteString | undefined): Generator<KeyEvent> {
     const { stamp } = this;
     for (const part of this.parts) {
@@ -87,7 +87,7 @@ export class Events implements Iterable<KeyEvent> {
     }
   }
 
-  /** How many `between` has, without a look at each key of a removal. */
+  /** Counts the events for keys in [start, end) without iterating over bulk deletions. */
   count(start: ByteString, end: ByteString | undefined): number {
     let count = 0;
     for (const part of this.parts) {
@@ -97,7 +97,6 @@ export class Events implements Iterable<KeyEvent> {
     return count;
   }
 
-  /** From the last to the first. */
   *reversed(): Generator<PackedEvent> {
     for (const part of this.parts.toReversed()) {
       if (!('removed' in part)) yield part;
@@ -129,12 +128,12 @@ function bytesOf(event: PackedEvent): number {
   return contentBytesOf(item) + contentBytesOf(previous) - keyBytesOf(item);
 }
 
-/** Leaves one event for each key that differs from before the first one, in the order of the last changes. */
+/** Merges events into one net change per key, ordered by each key's last change. */
 export function mergeEvents(parts: readonly EventPart[]): EventPart[] {
   const merged = new Set<EventPart>();
   const byKey = new Map<ByteString, PackedEvent>();
   const removals: Items[] = [];
-  /** Takes the earlier event of a key out, and returns the item that the key had before that one. */
+  /** Removes the key's earlier event and returns the item as it was before that event. */
   const takeEarlier = (key: ByteString, otherwise: PackedItem | undefined) => {
     const earlier = byKey.get(key);
     if (earlier !== undefined) {

@@ -5,25 +5,25 @@ import { type EventPart, Events, type Removal } from './events.ts';
 
 const limits = {
   pageBytes: 64 * 1024,
-  /** The most that a page can hold. The items of a revision with more stay strings. */
+  /** Maximum page size. Items that do not fit are kept as strings. */
   pageBytesMax: 1024 * 1024,
-  /** A block stays in memory until its last revision is forgotten. So it takes no more when it has this size. */
+  /** Maximum block size. Kept small because a block stays in memory until its last revision is evicted. */
   bytesMax: 512 * 1024,
-  /** A full block gives back its room if that is more, because the size of the history does not count it. */
+  /** A full block releases its unused capacity if it exceeds this, because the history size does not account for it. */
   roomBytesMax: 8 * 1024,
 } as const;
 
-/** Stand for the item that an event lacks. */
+/** Sentinel slot values for a missing item. */
 const absent = -1;
 const expired = -2;
 
-/** The events of consecutive revisions, with their items in a page. It only grows, so views of the history share it. */
+/** Events of consecutive revisions, with their items stored in a page. Append-only, so history views can share it. */
 export class HistoryBlock {
   readonly #first: number;
   #page: Page;
-  /** Two for each part of a revision: its item and the previous one, or a removal and `absent`. */
+  /** Two slots per event: the new and previous item, or a bulk removal and `absent`. */
   readonly #slots: (Slot | Removal)[] = [];
-  /** For each revision: where its slots end, how many events it has, and what it counts in the size of the history. */
+  /** Per revision: the end index of its slots, its event count, and its contribution to the history size. */
   readonly #ends: number[] = [];
   readonly #lengths: number[] = [];
   readonly #sizes: number[] = [];
@@ -33,12 +33,12 @@ export class HistoryBlock {
   constructor(revision: number, events: Events, bytes: number) {
     this.#first = revision;
     const needed = Math.min(pageBytesOfAll(events), limits.pageBytesMax);
-    // The size of a block of large items is reached long before its page is full.
+    // Large items are stored outside the page, so a block that starts with only those allocates no page space.
     this.#page = new Page(needed === 0 ? 0 : Math.max(needed, limits.pageBytes));
     this.#push(events, bytes);
   }
 
-  /** What all its revisions count in the size of the history. */
+  /** This block's contribution to the history size. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -62,7 +62,7 @@ export class HistoryBlock {
     return this.#sizes[revision - this.#first] ?? 0;
   }
 
-  /** How many events the later revisions have. */
+  /** Counts the events after `revision`. */
   eventsAfter(revision: number): number {
     const later = this.#lengths.slice(Math.max(revision + 1 - this.#first, 0));
     return later.reduce((sum, length) => sum + length, 0);

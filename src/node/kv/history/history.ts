@@ -11,25 +11,25 @@ export interface RevisionChange {
   readonly events: Events;
 }
 
-/** The changes that a store remembers (docs/internals/decisions.md, "The history is replicated state"). */
+/** The store's recent changes (docs/internals/decisions.md, "The history is replicated state"). */
 export interface History {
-  /** The changes of all revisions above this one are known. */
+  /** Changes are available for all revisions above this one. */
   readonly compactedRevision: number;
-  /** The revision of the last command `compact`; 0: there was none. */
+  /** The revision passed to the last `compact` command, or 0 if there has been none. */
   readonly compaction: number;
-  /** The changes from this revision on, oldest first. The caller checks that it is above compactedRevision. */
+  /** Yields changes starting at `revision`, oldest first. The revision must be above `compactedRevision`. */
   since(revision: number): Iterable<RevisionChange>;
   /** The revision must be above `compactedRevision`. */
   eventsAt(revision: number): Events;
 }
 
-/** The changes of a history at one moment, unaffected by later ones. */
+/** A point-in-time view of the history. */
 export interface HistoryState extends Omit<History, 'since'> {
-  /** The last one. */
+  /** The latest revision. */
   readonly revision: number;
-  /** How many all of its revisions have together. */
+  /** Total number of events across all revisions. */
   readonly events: number;
-  /** The memory that it alone holds once the store has forgotten the changes up to this revision. */
+  /** Memory pinned only by this view once the store has evicted changes up to `revision`. */
   bytesUpTo?(revision: number): number;
 }
 
@@ -38,11 +38,11 @@ export function noHistory(revision: number): HistoryState {
   return { compactedRevision: revision, compaction: 0, revision, events: 0, eventsAt };
 }
 
-/** These are rules of the state machine: other numbers need another cluster version. */
+/** These limits affect replicated state, so changing them requires a new cluster version. */
 const limits = {
-  /** For a history of the default size, or a smaller one. */
+  /** Applies up to the default history size, and scales proportionally above it. */
   revisionsMax: 100_000,
-  /** What an event takes beside keys and values, about. */
+  /** Approximate overhead per event, excluding keys and values. */
   eventBytes: 200,
 } as const;
 
@@ -50,17 +50,17 @@ export function revisionsMaxOf(bytesMax: number): number {
   return Math.floor(limits.revisionsMax * Math.max(bytesMax / defaultStateLimits.historyBytes, 1));
 }
 
-/** The changes of the last revisions, as many as the limits allow. */
+/** The most recent changes, bounded by size and revision count. */
 export class RecentChanges implements History {
-  /** Oldest first. The first may begin with revisions that are forgotten. */
+  /** Oldest first. The first block may start with compacted revisions. */
   #blocks: HistoryBlock[] = [];
   #compactedRevision: number;
   #revision: number;
   #bytes = 0;
-  /** The limit for all events together. */
+  /** Limit on the total size of all events. */
   #bytesMax: number;
   #compaction: number;
-  /** Other nodes may not know the changes up to this revision. */
+  /** Other nodes may not have the changes up to this revision. */
   #unsharedRevision = 0;
 
   constructor(
@@ -84,13 +84,13 @@ export class RecentChanges implements History {
     return this.#bytes;
   }
 
-  /** What the events take in a snapshot, about: it holds one of the two values of each. */
+  /** Approximate size of the history in a snapshot, which stores only one of each event's two values. */
   get storedBytes(): number {
     const revisions = this.#revision - this.#compactedRevision;
     return Math.max(this.#bytes - revisions * limits.eventBytes, 0) / 2;
   }
 
-  /** Every node knows the changes above this revision. What a command does depends on no others. */
+  /** Every node has the changes above this revision. To stay deterministic, commands must not depend on older ones. */
   get sharedRevision(): number {
     return Math.max(this.#compactedRevision, this.#unsharedRevision);
   }
@@ -99,7 +99,7 @@ export class RecentChanges implements History {
     return this.#compactedRevision;
   }
 
-  /** Must be read to its end before the next change is added. */
+  /** The iterator must be exhausted before the next change is added. */
   *since(revision: number): Generator<RevisionChange, void, undefined> {
     const last = this.#revision;
     for (let at = Math.max(revision, this.#compactedRevision + 1); at <= last; at += 1) {
@@ -111,9 +111,9 @@ export class RecentChanges implements History {
     return eventsIn(this.#blocks, revision);
   }
 
-  /** Adds the change of the next revision. */
+  /** Appends the next revision. */
   add({ revision, events }: RevisionChange): void {
-    // An item is in the history twice: as it is written, and as it is replaced.
+    // Each item appears in the history twice: once when written and once when replaced.
     const stampBytes = 2 * (events.stamp?.length ?? 0);
     const bytes = events.length * (limits.eventBytes + stampBytes) + events.bytes;
     this.#revision = revision;
@@ -133,13 +133,16 @@ export class RecentChanges implements History {
     this.#trim();
   }
 
-  /** Keeps the change of this revision, so that a watch can begin there, and the later ones. */
+  /** Discards changes before `revision`. The revision itself is kept so that a watch can start there. */
   compact(revision: number): void {
     this.#compaction = revision;
     while (this.#compactedRevision < revision - 1) this.#forgetOldest();
   }
 
-  /** Forgets all changes up to the last that has replaced a value in a range. Returns its revision; 0: there is none. */
+  /**
+   * Compacts through the last revision that replaced a value in the range. Returns that revision, or 0 if there is
+   * none.
+   */
   purge({ start, end }: KeyRange): number {
     for (let revision = this.#revision; revision > this.#compactedRevision; revision -= 1) {
       for (const { previous } of this.eventsAt(revision).between(start, end)) {
@@ -151,12 +154,12 @@ export class RecentChanges implements History {
     return 0;
   }
 
-  /** Notes that other nodes may lack the changes so far, because their snapshots had none. */
+  /** Marks all changes so far as possibly missing on other nodes, whose snapshots did not include history. */
   shareFromHere(): void {
     this.#unsharedRevision = this.#revision;
   }
 
-  /** The changes after a revision that it knows. */
+  /** Returns a view of the changes after `compactedRevision`, which must still be available. */
   state(compactedRevision = this.sharedRevision): HistoryState {
     const blocks = this.#blocks.filter(({ last }) => last > compactedRevision);
     return {
@@ -175,7 +178,7 @@ export class RecentChanges implements History {
     while (this.#compactedRevision < oldest || this.#bytes > this.#bytesMax) this.#forgetOldest();
   }
 
-  /** A change that alone is too large leaves no history. */
+  /** Clears the history. Used when a single change exceeds the size limit. */
   #forgetAll(): void {
     this.#blocks = [];
     this.#bytes = 0;
@@ -184,7 +187,7 @@ export class RecentChanges implements History {
 
   #forgetOldest(): void {
     const [oldest] = this.#blocks;
-    invariant(oldest !== undefined, 'only a revision that is known is forgotten');
+    invariant(oldest !== undefined, 'cannot evict from an empty history');
     this.#compactedRevision += 1;
     this.#bytes -= oldest.bytesAt(this.#compactedRevision);
     if (oldest.last === this.#compactedRevision) this.#blocks.shift();
@@ -202,7 +205,7 @@ function eventsIn(blocks: readonly HistoryBlock[], revision: number): Events {
   return (blocks[low] as HistoryBlock).eventsAt(revision);
 }
 
-/** The revisions that the store had while its clock was never set back, so that their timestamps are sorted. */
+/** A run of revisions during which the clock never moved backward, so their timestamps are sorted. */
 export interface RevisionSpan {
   /** This revision was written before the span began. */
   readonly first: number;
@@ -213,8 +216,8 @@ export interface RevisionSpan {
 export const allRevisions: RevisionSpan = { first: 0, last: Number.POSITIVE_INFINITY };
 
 /**
- * The revision that the store had at a time, given that it was from `first` to `last` and that the clock was not set
- * back in between. Undefined unless the history reaches back to that time.
+ * Finds the revision that was current at `timeMs`, searching from `first` to `last`. The clock must not have moved
+ * backward in that span. Returns undefined if the history does not go back far enough.
  */
 export function revisionAt(
   history: History,
@@ -226,7 +229,7 @@ export function revisionAt(
   let found = first > 0 && first >= compactedRevision ? first : undefined;
   for (let low = Math.max(first, compactedRevision) + 1, high = last; low <= high; ) {
     const middle = low + Math.floor((high - low) / 2);
-    // A revision without events has no time.
+    // A revision without events has no timestamp.
     let revision = middle;
     while (revision > low && history.eventsAt(revision).length === 0) revision -= 1;
     const { stamp } = history.eventsAt(revision);
@@ -242,11 +245,11 @@ export function revisionAt(
 export interface Undo {
   readonly revision: number;
   readonly event: PackedEvent;
-  /** Only the first of a revision has it. */
+  /** Set only on the first undo record of each revision. */
   readonly stamp: Stamp | undefined;
 }
 
-/** The events from the last to the first. */
+/** Yields the events newest first. */
 export function* undoLogOf(history: HistoryState): Generator<Undo> {
   for (let { revision } = history; revision > history.compactedRevision; revision -= 1) {
     const events = history.eventsAt(revision);

@@ -6,21 +6,21 @@ import { keyOfEvent } from './events.ts';
 import { type RecentChanges, type Undo, undoLogOf } from './history.ts';
 
 const limits = {
-  /** How many revisions can be read in pages at the same time without undoing their changes for each page. */
+  /** Number of past revisions cached, so that paginated reads do not rebuild the view for every page. */
   viewsMax: 4,
 } as const;
 
 interface PastView {
   readonly revision: number;
-  /** They are the items of the revision once nothing is left to undo. */
+  /** Matches the state at `revision` once `toUndo` is exhausted. */
   readonly items: Items;
   readonly toUndo: Iterator<Undo>;
   isComplete: boolean;
 }
 
-/** The items at earlier revisions: clones of the present ones, in which the changes since are undone. */
+/** Views of past revisions, built by cloning the current items and undoing later changes. */
 export class PastViews {
-  /** The one that was used last is at the end. */
+  /** In LRU order, most recently used last. */
   #views: PastView[] = [];
 
   get trees(): Items[] {
@@ -28,8 +28,8 @@ export class PastViews {
   }
 
   /**
-   * Yields after each event that it has undone, and returns the items. The caller may pause in between, or stop:
-   * the next one goes on from there. `history` must know the changes since the revision. `track` is given the items first.
+   * Builds the items at `revision`, yielding after each undone event. The caller may pause or stop, and the next caller
+   * resumes the work. `history` must cover the revision. `track` is called with the items before work starts.
    */
   *at(
     revision: number,
@@ -51,14 +51,14 @@ export class PastViews {
       yield;
     }
     view.isComplete = true;
-    // Views of other revisions may have taken its place meanwhile.
+    // Reinsert the view, since it may have been evicted while this generator was paused.
     this.#keep(view);
     return view.items;
   }
 
   /**
-   * For a transaction, which cannot pause. Unless `at` has made the view, nothing is undone until a range is read,
-   * which only the node that answers does, and then only in that range.
+   * Synchronous variant for transactions. Unless `at` has already built the view, changes are undone lazily: only for
+   * the ranges that are read, and so only on the node that responds to the client.
    */
   rangesAt(revision: number, present: Items, history: RecentChanges): ReturnType<Past['at']> {
     if (revision < Math.max(history.sharedRevision, history.compaction))
@@ -82,7 +82,7 @@ export class PastViews {
     this.#views = [];
   }
 
-  /** Drops the views of revisions that the history does not reach. */
+  /** Drops the views of compacted revisions. */
   forgetBefore(revision: number): void {
     if (this.#views.length === 0) return;
     this.#views = this.#views.filter((view) => view.revision >= revision);

@@ -11,8 +11,9 @@ interface BoundedStore {
 }
 
 /**
- * Runs a command. If that leaves the store above its ceiling, retained versions of deleted keys make up for what it has
- * added. No more are dropped, so a ceiling that is too low, such as that of a misconfigured member, erases nothing by itself.
+ * Runs a command. If the store is then above its ceiling, drops just enough retained versions of deleted keys to offset
+ * the command's growth. A ceiling that is too low, e.g. from a misconfigured member, therefore erases nothing by
+ * itself.
  */
 export function withinCeiling<Outcome>(store: BoundedStore, command: () => Outcome): Outcome {
   const { retention } = store;
@@ -20,7 +21,7 @@ export function withinCeiling<Outcome>(store: BoundedStore, command: () => Outco
   if (ceiling === undefined || retention.rules.length === 0) return command();
   const before = { bytes: store.bytes, footprint: store.footprint };
   const outcome = command();
-  // A restore replaces the retention, and is admitted as a whole.
+  // Skipped after a restore, which replaces `store.retention` and is admitted as a whole.
   while (retention === store.retention && retention.hasDeleted) {
     const { bytes, footprint } = store;
     const isAbove = isLarger(footprint, ceiling) && bytes >= ceiling.storeBytes;

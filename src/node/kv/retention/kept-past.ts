@@ -7,22 +7,22 @@ import { type Item, pack } from '../tree/packed-item.ts';
 import type { Tree } from '../tree/unshared-bytes.ts';
 import { isGap, type KeptVersion } from './kept-record.ts';
 
-// What a view of the present store knows of the past. The generators yield after each key, so that others can be served.
+// Reconstructs past state from retained versions. The generators yield after each key so that other requests can run.
 
-/** What is not known at a revision: one key, or which keys the range had. */
+/** A range that cannot be reconstructed at a revision: either one key's value or the set of keys is unknown. */
 interface Forgotten {
   readonly forgotten: KeyRange;
 }
 
 interface KeptViewOptions {
   readonly matters?: (key: ByteString) => boolean;
-  /** Is given the trees that the steps hold. */
+  /** Called with the trees that the generator keeps in memory. */
   readonly track?: (...trees: Tree[]) => void;
 }
 
 /**
- * The keys of a range as they were at a revision, from the kept versions. Leased keys that have changed since are
- * missing, and keys outside of the range are the present ones. Keys that do not `matter` may be missing, too.
+ * Reconstructs a range at `revision` from retained versions. Leased keys that have changed since are omitted, and keys
+ * outside the range have their current values. Keys for which `matters` returns false may also be omitted.
  */
 export function* keptViewAt(
   present: StoreView,
@@ -55,12 +55,14 @@ function holdsAt({ item, endRevision }: KeptVersion, revision: number): boolean 
   return item.modRevision <= revision && revision < endRevision;
 }
 
-/** A leased key keeps no versions, but its item tells whether it has existed. */
+/** Leased keys have no retained versions, but the current item shows whether the key already existed at `revision`. */
 function hasExisted(item: Item | undefined, revision: number): boolean {
   return item !== undefined && item.createRevision <= revision;
 }
 
-/** A revision at which a range was as at a time, by the kept versions; undefined when they do not tell. */
+/**
+ * Uses retained versions to find a revision that matches the range's state at `timeMs`. Returns undefined if unknown.
+ */
 export function* keptRevisionAt(
   present: StoreView,
   range: KeyRange,
@@ -70,7 +72,7 @@ export function* keptRevisionAt(
   if (first === 0 && timeMs < present.retention.restoredMs) return undefined;
   const since = present.retention.sinceOf(range);
   if (since === undefined && !isOneKey(range)) return undefined;
-  // At the span's last revision, `sinceMs` may already be by the next clock.
+  // At the span's last revision, `sinceMs` may have been recorded after the clock was set back.
   const hasBegun = since !== undefined && since.sinceRevision < last && since.sinceMs <= timeMs;
   let found = Math.max(first, hasBegun ? since.sinceRevision : 0);
   for (const [revision, stamp] of changesOf(present, range)) {

@@ -11,20 +11,21 @@ import { partOf } from '../../../shared/keys/stored-bytes.ts';
 import { readStamp, type Stamp, stampField } from '../stamp.ts';
 import type { Item } from '../tree/items.ts';
 
-// Rules and kept versions have one encoding, mokv.v1.Kept: in memory, in snapshots, in backups and in a restore.
+// Retention rules and retained versions are encoded as mokv.v1.Kept everywhere: in memory, snapshots, backups and
+// restores.
 
 const { Kept } = mokv.v1;
 
-/** What an administrator asks for the keys with a prefix. */
+/** The retention settings for a key prefix. */
 export interface RuleSetting {
   readonly prefix: ByteString;
-  /** How many values each key keeps, with the present one. */
+  /** Number of versions to retain per key, including the current one. */
   readonly versions: number;
-  /** How long a deleted key keeps them. */
+  /** How long versions are retained after a key is deleted. */
   readonly deletedMs: number;
 }
 
-/** From this revision and time on, a key of which nothing is kept did not exist, or had a lease. */
+/** The point from which retention is complete: a key with no retained version either did not exist or was leased. */
 export interface Since {
   readonly sinceRevision: number;
   readonly sinceMs: number;
@@ -32,19 +33,19 @@ export interface Since {
 
 export interface Rule extends RuleSetting, Since {}
 
-/** The position is the number in mokv.v1.KeptVersion. */
+/** The array index is the enum value in mokv.v1.KeptVersion. */
 const ends = ['replaced', 'deleted', 'expired'] as const;
 
-/** What a key had from `item.modRevision` to before `endRevision`. */
+/** A key's value during revisions [`item.modRevision`, `endRevision`). */
 export interface KeptVersion {
   readonly key: ByteString;
-  /** With version 0 it is a gap, which stands for the versions that are forgotten. */
+  /** Version 0 marks a gap: a placeholder for discarded versions. */
   readonly item: Item;
   readonly end: (typeof ends)[number];
   readonly endRevision: number;
-  /** After a replacement it has only the time, because the next version names the author. */
+  /** For a replaced value, holds only the time, because the next version records the author. */
   readonly endStamp: Stamp | undefined;
-  /** When it ages out, with those before it; 0 if the key has a later version. */
+  /** When this version and all earlier ones expire, or 0 if the key has a later version. */
   readonly dropAtMs: number;
 }
 
@@ -74,11 +75,11 @@ export function encodeVersion(kept: KeptVersion): Buffer {
   return bufferOf(Kept.encode({ version }).finish());
 }
 
-/** A long value shares the memory of the record. Throws if that is neither a rule nor a version. */
+/** Throws if the record is neither a rule nor a version. Large values share memory with the record. */
 export function decodeKept(record: Uint8Array): Rule | KeptVersion {
   const { rule, version } = Kept.decode(StrictReader.over(bufferOf(record)));
   if (version instanceof mokv.v1.KeptVersion) return versionOf(version);
-  if (!rule?.versions || !rule.deletedMs) throw new RangeError('an impossible rule of retention');
+  if (!rule?.versions || !rule.deletedMs) throw new RangeError('invalid retention rule');
   return {
     ...readSetting(rule),
     sinceRevision: rule.sinceRevision ?? 0,
@@ -99,7 +100,7 @@ function versionOf(message: mokv.v1.KeptVersion): KeptVersion {
   const end = ends[message.end];
   const fits = key.length <= limits.keyBytesMax && value.length <= limits.valueBytesMax;
   if (!(end && fits && key.length > 0 && modRevision > 0 && modRevision < endRevision)) {
-    throw new RangeError('an impossible kept version');
+    throw new RangeError('invalid retained version');
   }
   return {
     key: byteStringOf(key),

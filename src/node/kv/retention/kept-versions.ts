@@ -8,8 +8,8 @@ import { noItem, pack } from '../tree/packed-item.ts';
 import { decodeKept, encodeVersion, type KeptVersion } from './kept-record.ts';
 
 /**
- * Earlier versions in the order of their keys and revisions. They lie in a tree like that of the present keys, which
- * brings clones, sizes and the order of expiry.
+ * Retained versions, sorted by key and revision. Uses the same tree as the live keys, which provides cloning, size
+ * accounting and expiry ordering.
  */
 export class KeptVersions {
   readonly #tree: Items;
@@ -34,7 +34,7 @@ export class KeptVersions {
     return this.#tree.footprint;
   }
 
-  /** When the first one ages out; infinite when none will. */
+  /** The earliest time a version expires, or Infinity if none will. */
   get firstDropMs(): number {
     return this.#tree.firstExpiryMs;
   }
@@ -61,14 +61,14 @@ export class KeptVersions {
     for (const piece of this.#tree.drain()) yield* new KeptVersions(piece).records();
   }
 
-  /** Replaces one of the same key and revision. */
+  /** Replaces any existing version with the same key and revision. */
   put(version: KeptVersion): void {
     const place = placeOf(version);
     const stored = { ...noItem, value: encodeVersion(version), expiresAtMs: version.dropAtMs };
     this.#tree.write(place, pack(place, stored));
   }
 
-  /** Leaves the last versions of a key, and one gap in the place of those before them. */
+  /** Keeps a key's newest `left` versions and replaces the older ones with a single gap marker. */
   trim(key: ByteString, left: number): void {
     const versions = this.#tree.entries(...placesOf(rangeOfKey(key)));
     const excess = versions.length - left;
@@ -81,12 +81,12 @@ export class KeptVersions {
     this.put({ ...versionIn(last), item: { ...noItem, modRevision, stamp: onlyTimeOf(stamp) } });
   }
 
-  /** Leaves no gap. O(log n). */
+  /** Drops all versions in the range in O(log n), without leaving gap markers. */
   drop(range: KeyRange): void {
     this.#tree.removeRange(...placesOf(range));
   }
 
-  /** Drops the version that ages out first, with those before it, and returns it. There must be one. */
+  /** Drops and returns the version that expires first, which must exist. The key's earlier versions are dropped too. */
   dropFirst(): KeptVersion {
     const place = this.#tree.firstExpiring as ByteString;
     const version = versionIn(this.#tree.get(place) as Item);
@@ -110,7 +110,7 @@ function placesOf({ start, end }: KeyRange): [ByteString, ByteString | undefined
   return [escaped(start), end === undefined ? undefined : escaped(end)];
 }
 
-/** Keeps the order of keys, and has no two NULs in a row. So the versions of a key come before every longer key. */
+/** Order-preserving escaping that never emits two consecutive NULs, so a key's versions sort before any longer key. */
 function escaped(key: ByteString): ByteString {
   return key.replaceAll('\0', '\0\x01') as ByteString;
 }

@@ -1,7 +1,7 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 
-/** These are rules of the state machine. They keep the record small, however many locks come and go. */
+/** Keeps the record small regardless of lock churn. These limits affect replicated state. */
 const limits = { bytesMax: 64 * 1024, spanBytes: 32 } as const;
 
 /** The lifetime of a key that had a lease when it was deleted. */
@@ -13,13 +13,13 @@ export interface LeasedSpan {
 
 /** Leased keys retain no versions. This record lets a revert distinguish them from keys that did not exist. */
 export interface LeasedSpans {
-  /** In the order of their deletion. */
+  /** Sorted by deletion revision. */
   readonly spans: readonly LeasedSpan[];
-  /** No span that includes this revision or a later one is missing. */
+  /** `spans` is complete from this revision onward. */
   readonly completeFrom: number;
 }
 
-/** Drops the oldest spans to make room. */
+/** Appends spans, dropping the oldest to stay within the size limit. */
 export function withSpans(record: LeasedSpans, added: readonly LeasedSpan[]): LeasedSpans {
   if (added.length === 0) return record;
   const all = record.spans.concat(added);

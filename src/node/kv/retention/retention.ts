@@ -8,21 +8,24 @@ import { decodeKept, encodeRule, type Rule, type RuleSetting, type Since } from 
 import { KeptVersions } from './kept-versions.ts';
 import { type LeasedSpan, type LeasedSpans, withSpans } from './leased-spans.ts';
 
-/** These are rules of the state machine. */
+/** These limits affect replicated state, so changing them requires a new cluster version. */
 const limits = {
-  /** Every write is compared with each of them. */
+  /** Limited because every write is matched against every rule. */
   rulesMax: 64,
   defaultDeletedMs: 30 * 24 * 3600 * 1000,
 } as const;
 
-/** The prefixes whose keys keep their versions, and those versions (docs/internals/decisions.md, "Kept versions"). */
+/** Per-prefix retention rules and the versions they retain (docs/internals/decisions.md, "Kept versions"). */
 export class Retention {
   readonly kept: KeptVersions;
-  /** When a restore last replaced the keys. They have their old times, but may have had other values in between. */
+  /**
+   * Time of the last restore. Restored keys keep their original timestamps but may have had other values before the
+   * restore.
+   */
   readonly restoredMs: number;
-  /** In the order of their prefixes, so a rule comes before those inside it. Clones share the array. */
+  /** Sorted by prefix, so a rule precedes the rules nested in it. Clones share the array. */
   #rules: readonly Rule[];
-  /** The keys that have a rule; undefined after the rules have changed. */
+  /** Cache of the key ranges covered by a rule. Reset when the rules change. */
   #ranges: readonly KeyRange[] | undefined;
   #leased: LeasedSpans | undefined;
 
@@ -56,7 +59,7 @@ export class Retention {
     return this.#rules.findLast(({ prefix }) => key.startsWith(prefix));
   }
 
-  /** The parts of a range whose keys have a rule, in order and without overlap. */
+  /** Returns the subranges covered by a rule, sorted and non-overlapping. */
   partsOf(range: KeyRange): KeyRange[] {
     const parts: KeyRange[] = [];
     for (const { prefix } of this.#rules) {
@@ -66,14 +69,14 @@ export class Retention {
     return parts;
   }
 
-  /** Since when it is known which keys a range had; undefined unless one rule covers it. */
+  /** The point from which the range's set of keys is known. Undefined unless a single rule covers the whole range. */
   sinceOf(range: KeyRange): Since | undefined {
     const rules = this.#rulesIn(range);
     const [first] = rules;
     return first && covers(rangeOfPrefix(first.prefix), range) ? latest(rules) : undefined;
   }
 
-  /** Keeps what a revision has replaced. */
+  /** Retains the values that a revision replaced or deleted. */
   add({ revision, events }: RevisionChange, timeMs: number, recordsLeased: boolean): void {
     this.#ranges ??= this.partsOf(allKeys);
     if (recordsLeased) this.#leased ??= { spans: [], completeFrom: revision - 1 };
@@ -90,7 +93,7 @@ export class Retention {
     }
   }
 
-  /** With 0 versions it removes the rule. Returns why it changed nothing, if so. */
+  /** Sets a rule, or removes it if `versions` is 0. Returns the rejection reason on failure. */
   set({ prefix, versions, deletedMs }: RuleSetting, now: Since): string | undefined {
     const before = this.#rules.find((rule) => rule.prefix === prefix);
     if (versions === 0) {
@@ -108,7 +111,7 @@ export class Retention {
     return undefined;
   }
 
-  /** One key keeps a gap, so that the past of its prefix stays known for the time before and after. */
+  /** Purging a single key leaves a gap marker, so its prefix can still be read at times before and after the gap. */
   purge(range: KeyRange, now: Since): void {
     if (isOneKey(range)) this.kept.trim(range.start, 0);
     else if (this.kept.bytesIn(range) > 0) {
@@ -117,7 +120,7 @@ export class Retention {
     }
   }
 
-  /** Drops the versions of keys that were deleted long enough ago. */
+  /** Drops the versions of deleted keys whose retention period has passed. */
   ageOut(timeMs: number, keysMax: number): void {
     for (let keys = 0; keys < keysMax && this.kept.firstDropMs <= timeMs; keys += 1) {
       this.dropFirstDeleted(timeMs);
@@ -128,14 +131,17 @@ export class Retention {
     return Number.isFinite(this.kept.firstDropMs);
   }
 
-  /** Drops the versions of the deleted key that would age out first. There must be one. */
+  /** Drops the versions of the deleted key that would expire first. Requires `hasDeleted`. */
   dropFirstDeleted(timeMs: number): void {
     const { key, endRevision, endStamp } = this.kept.dropFirst();
     const sinceMs = endStamp ? timeOf(endStamp) : timeMs;
     this.#raise(this.ruleOf(key), { sinceRevision: endRevision, sinceMs });
   }
 
-  /** Nothing is known of the time between a backup and its restore. The rules `beside` those of the backup stay. */
+  /**
+   * Restarts every rule at `now`, since changes between the backup and the restore are unknown. The rules in `beside`
+   * are merged with the backup's.
+   */
   restoredAt(now: Since, beside: readonly Rule[] = []): Retention {
     const restored = new Retention([], this.kept.clone(), now.sinceMs);
     for (const rule of [...beside, ...this.#rules]) restored.#put({ ...rule, ...now });
@@ -147,13 +153,13 @@ export class Retention {
     yield* this.kept.records();
   }
 
-  /** Like `records`, but removes the versions as it goes, so that a clone frees the pages that it has passed. */
+  /** Like `records`, but removes versions while iterating, so that a clone releases its pages incrementally. */
   *drain(): Generator<Uint8Array> {
     yield* this.#rules.map(encodeRule);
     yield* this.kept.drain();
   }
 
-  /** Takes one of `records`. Throws like `decodeKept`. */
+  /** Loads a record produced by `records`. Throws like `decodeKept`. */
   load(record: Uint8Array): void {
     const loaded = decodeKept(record);
     if ('prefix' in loaded) this.#put(loaded);
@@ -187,7 +193,7 @@ export class Retention {
     this.kept.trim(key, goesOn ? versions - 1 : versions);
   }
 
-  /** The rules that keys of a range follow. If one covers the range, it comes first. */
+  /** Returns the rules that apply to keys in the range. If one covers the whole range, it comes first. */
   #rulesIn(range: KeyRange): Rule[] {
     const met = this.#rules.filter(({ prefix }) => intersection(range, rangeOfPrefix(prefix)));
     const innermost = met.findLastIndex(({ prefix }) => covers(rangeOfPrefix(prefix), range));

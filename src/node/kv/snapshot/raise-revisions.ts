@@ -7,31 +7,35 @@ import { Items } from '../tree/items.ts';
 import { pack } from '../tree/packed-item.ts';
 
 /**
- * A count that runs faster than the revisions of a cluster do on average. It starts in 2025, and stays below 10^14
- * until 2056, because some clients, such as those in Lua, write only 14 digits of a number.
+ * A time-based counter that grows faster than any cluster's average revision rate. It starts in 2025 and stays below
+ * 10^14 until 2056, because some clients, such as Lua ones, format numbers with only 14 digits.
  */
 const clock = { startMs: 1_735_689_600_000, startRevision: 1e12, revisionsPerMs: 100 } as const;
 
 /**
- * The revision to which a store jumps when it takes over the data of another cluster, of which it knows the revisions
- * up to `known`. That cluster may have gone on, and so may others that were made of the same data. Only the time is
- * ahead of them all (docs/internals/decisions.md, "Revisions jump by the clock"). The ids of leases jump there, too.
+ * The revision a store jumps to when it takes over another cluster's data, whose last known revision is `known`. That
+ * cluster, and others restored from the same data, may have advanced since, so only a time-based revision is ahead of
+ * them all (docs/internals/decisions.md, "Revisions jump by the clock"). Lease IDs jump to the same value.
  */
 export function unusedRevision(known: number, timeMs: number): number {
   const elapsedMs = Math.max(Math.floor(timeMs) - clock.startMs, 0);
   const byClock = clock.startRevision + elapsedMs * clock.revisionsPerMs;
   const revision = byClock > known ? byClock : known + byClock;
   if (revision <= revisionMax) return revision;
-  throw new MokvError('CONDITION_FAILED', `revision ${known} leaves no room for new ones`, {
-    hint: 'check the date of the machine; else export the keys, and import them into an empty cluster',
-  });
+  throw new MokvError(
+    'CONDITION_FAILED',
+    `revision ${known} is too high to allocate new revisions`,
+    {
+      hint: 'check the system date; if it is correct, export the keys and import them into an empty cluster',
+    },
+  );
 }
 
 /**
- * The same state after the jump. The last change of every key gets an unused revision, in the same order, so that no
- * condition from before holds. Versions and the revisions of creation stay.
+ * Returns the state after a revision jump. Every key gets an unused mod revision, preserving their order, so conditions
+ * based on old revisions fail. Versions and create revisions are unchanged.
  *
- * It removes the keys from `state` as it copies them, because two stores may not fit into memory.
+ * Keys are removed from `state` as they are copied, because two stores may not fit in memory.
  */
 export function raiseRevisions(state: StateView, timeMs: number): StateView {
   const changes = Float64Array.from(modRevisionsOf(state.items)).sort();

@@ -8,30 +8,29 @@ import type { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { hasKey, type ItemRecord, keyOf, type PackedItem, unpack } from '../tree/packed-item.ts';
 
-/** What an event takes on the heap during a load, without the item that it replaced. */
+/** Heap usage per event while loading, excluding the replaced item. */
 const eventHeapBytes = 400;
 
 /**
- * A snapshot has the history as an undo log: the events from the last to the first, each with the item that it
- * replaced. The item that it left is that of the store, or the one that the next event of the key replaced. So each
- * value is stored once.
+ * Snapshots store the history as an undo log: events newest first, each with the item it replaced. An event's new item
+ * is either the key's current item or the one replaced by the key's next event, so each value is stored only once.
  */
 export class UndoReader {
   readonly #items: () => Items;
-  /** The earliest event so far of each key. */
+  /** The earliest event read so far for each key. */
   readonly #earliest = new Map<ByteString, PackedEvent>();
-  /** An item of the store for each revision that left one. It saves most events the search for their key. */
+  /** One current item per mod revision. Lets most events skip the key lookup. */
   readonly #ofRevision = new Map<number, PackedItem>();
-  /** All events, last first, and the revision of each. */
+  /** All events, newest first, and their revisions. */
   readonly #events: PackedEvent[] = [];
   readonly #revisions: number[] = [];
-  /** The stamp of each revision, at the place of its first record. */
+  /** Each revision's author metadata, at the index of its first record. */
   readonly #stamps: (Stamp | undefined)[] = [];
   #lastStamp: Stamp | undefined;
   #bytes = 0;
   #heapBytes = 0;
 
-  /** `items` must return all keys of the store before the first event is added. */
+  /** `items` must return the complete store by the time the first event is added. */
   constructor(items: () => Items) {
     this.#items = items;
   }
@@ -45,13 +44,16 @@ export class UndoReader {
     return { bytes: this.#bytes, heapBytes: this.#heapBytes };
   }
 
-  /** Notes an item of the store whose revision is in the history. A long one is not copied, but shared with the store. */
+  /**
+   * Caches a current item whose revision is in the history. Large items are skipped, so they are shared instead of
+   * copied.
+   */
   expect(record: KeyRecord): void {
     if (record.end - record.start > stringBytesMax) return;
     this.#ofRevision.set(record.modRevision, record.packed());
   }
 
-  /** Returns false when the event cannot have led to what came after it. */
+  /** Returns false if the event is inconsistent with later state. */
   add(record: ItemRecord, compactedRevision: number): boolean {
     const { packed, item: before, eventRevision: revision, expired, eventStamp } = record;
     const key = keyOf(packed);
@@ -62,7 +64,7 @@ export class UndoReader {
     const revisionAfter = this.#revisions.at(-1) ?? revision;
     this.#events.push(event);
     this.#revisions.push(revision);
-    // The revisions of a batch share one string, which must not keep its record in memory.
+    // Revisions in a batch share one stamp string. Copy it so that it does not pin the whole record in memory.
     if (eventStamp && eventStamp !== this.#lastStamp) this.#lastStamp = copyOf(eventStamp) as Stamp;
     this.#stamps.push(eventStamp && this.#lastStamp);
     this.#bytes += eventHeapBytes + packed.length;
@@ -71,9 +73,9 @@ export class UndoReader {
     return isConsistent(record, { leftRevision, revisionAfter, compactedRevision });
   }
 
-  /** The changes after one revision up to another. Some revisions have no event. */
+  /** Returns the changes in revisions (after, last]. Some revisions have no events. */
   changes(after: number, last: number): Pick<HistoryState, 'revision' | 'events' | 'eventsAt'> {
-    // How many events each revision has together with the later ones.
+    // Cumulative event counts, starting from the newest revision.
     const counts = new Uint32Array(last - after + 1);
     let count = 0;
     for (let revision = last; revision > after; revision -= 1) {
@@ -97,7 +99,7 @@ export class UndoReader {
 /** Checks the undo log as `UndoReader` does, but keeps only a revision for each key that has events. */
 export class UndoChecker {
   size = 0;
-  /** The revision of the item that the next event of a key must have left. */
+  /** For each key, the mod revision that the next event read must have produced. */
   readonly #leftRevisions = new Map<ByteString, number>();
   #revisionAfter = Number.POSITIVE_INFINITY;
 
@@ -118,14 +120,14 @@ export class UndoChecker {
 }
 
 interface EventContext {
-  /** The revision of the item that the key had after the event; 0 if it had none. */
+  /** The key's mod revision after the event, or 0 if the key was deleted. */
   readonly leftRevision: number;
   /** The revision of the next event of any key. */
   readonly revisionAfter: number;
   readonly compactedRevision: number;
 }
 
-/** An item from before the history counts as none, because `UndoChecker` does not remember those. */
+/** Items older than the history are treated as absent, because `UndoChecker` does not track them. */
 function isConsistent(
   { item: before, eventRevision: revision }: ItemRecord,
   { leftRevision, revisionAfter, compactedRevision }: EventContext,

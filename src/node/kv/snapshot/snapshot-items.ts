@@ -8,13 +8,13 @@ import { Page, type Slot, slotAt } from '../tree/page.ts';
 import { add, nothing, type Summary, summaryOfShape, widthInOrder } from '../tree/tree-node.ts';
 
 /**
- * Builds the items of a store from the records of its keys, a leaf at a time. A start spends most of its time here, so
- * a record goes into its page as it is, and no string or object is made of it.
+ * Bulk-loads the item tree from key records, one leaf at a time. This dominates startup time, so records are copied
+ * into pages verbatim without allocating strings or objects.
  */
 export class ItemsReader {
   #items = new Items();
   #discarded = 0;
-  /** The items of the next leaf. */
+  /** Buffers the items of the leaf being built. */
   readonly #bytes = Buffer.allocUnsafeSlow(widthInOrder * stringBytesMax);
   #used = 0;
   #slots: Slot[] = [];
@@ -27,24 +27,24 @@ export class ItemsReader {
     return this.#discarded + this.#items.size + this.#slots.length;
   }
 
-  /** Without the unfinished leaf. */
+  /** Excludes the leaf being built. */
   get footprint(): StoreFootprint {
     return this.#items.footprint;
   }
 
-  /** Frees the items so far. They still count in `size`, and later keys must still come after them. */
+  /** Frees the items read so far. They still count toward `size`, and later keys must still sort after them. */
   discard(): void {
     this.#discarded += this.items.size;
     this.#items = new Items();
   }
 
-  /** All that were added so far. */
+  /** All items added so far. */
   get items(): Items {
     this.#finishLeaf();
     return this.#items;
   }
 
-  /** The key must have a valid length. Returns false when it does not come after the last one. */
+  /** Returns false if the key is out of order. The caller must validate the key length. */
   add(record: KeyRecord): boolean {
     if (!this.#takeKey(record)) return false;
     const { bytes, start, end, keyStart, keyBytes } = record;
@@ -76,7 +76,7 @@ export class ItemsReader {
   #finishLeaf(): void {
     if (this.#slots.length === 0) return;
     const bytes = this.#bytes.subarray(0, this.#used);
-    // The copy has no spare room.
+    // Copy the array to drop its spare capacity.
     const slots = this.#slots.slice();
     const fingerprints = String.fromCharCode(...this.#fingerprints);
     this.#items.append(

@@ -9,7 +9,7 @@ import type { Item } from '../tree/items.ts';
 
 type Message = mokv.v1.IRememberedOutcome;
 
-/** The message of an outcome in a snapshot. */
+/** Converts an outcome to its snapshot message. */
 export function messageOfOutcome(outcome: CommandOutcome): Message {
   switch (outcome.type) {
     case 'set':
@@ -59,12 +59,12 @@ export function messageOfOutcome(outcome: CommandOutcome): Message {
     case 'requestReused':
     case 'requestBeforeRestore':
     case 'requestForgotten':
-      // Sessions remember neither the outcomes of etcd's API and of upkeep, nor that a request could not be answered.
+      // Sessions never cache these outcomes: they come from the etcd API, maintenance commands or failed deduplication.
       return {};
   }
 }
 
-/** Undefined when this version does not know the kind of the outcome. */
+/** Returns undefined for an unknown outcome type. */
 export function outcomeOfMessage(message: Message): CommandOutcome | undefined {
   const revision = message.revision ?? 0;
   const { txn, lease, rejected, conditionFailed, noCounter, overflows } = message;
@@ -91,7 +91,7 @@ function messageOfTransaction(outcome: TransactionOutcome): mokv.v1.IRememberedT
 }
 
 function messageOfResult(result: TransactionResult): mokv.v1.IRememberedResult {
-  invariant(result.type !== 'range', "no session remembers an outcome of etcd's API");
+  invariant(result.type !== 'range', 'sessions must not cache etcd API outcomes');
   if (result.type !== 'get') return { write: messageOfOutcome(result) };
   return result.item === undefined ? { absent: true } : { get: messageOfItem(result.item) };
 }

@@ -35,13 +35,13 @@ import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
 const { SnapshotRecord } = mokv.v1;
 
 /**
- * Builds a store from the pieces of a snapshot. It reads the format of mokv and that of mökv, which has no header, no
- * revisions and no order. Throws CORRUPT. The caller must check first that the bytes are complete and intact, because
- * the beginning of a snapshot of mökv is a valid snapshot, too.
+ * Builds a store from snapshot chunks. Reads both the mokv format and the mökv format, which is unordered and has no
+ * header or revisions. Throws CORRUPT. The caller must first check that the data is complete and intact, because a
+ * truncated mökv snapshot can still be valid.
  *
- * In the mode `verify` it makes the same checks, but discards the data after each piece. It keeps only the sessions,
- * the ids of leases, and the keys of the history (for mökv: all keys). No check may depend on anything else, or a
- * follower would accept a snapshot that it cannot load.
+ * `verify` mode runs the same checks but discards the data after each chunk, keeping only the sessions, the lease IDs
+ * and the keys in the history (all keys for mökv). No check may depend on anything else, or a follower could accept a
+ * snapshot that it cannot load.
  */
 export class SnapshotReader {
   readonly #appliedIndex: number;
@@ -54,7 +54,7 @@ export class SnapshotReader {
   readonly #events: UndoReader | UndoChecker;
   readonly #leaseIds = new Set<number>();
   readonly #counts = { kept: 0, staged: 0 };
-  /** The client whose requests are being read; they can take several records. */
+  /** The client currently being read. Its requests may span several records. */
   #client: Client | undefined;
   #records = 0;
   #header: Header | undefined;
@@ -62,7 +62,7 @@ export class SnapshotReader {
     this.#acceptRecord(bytes, start, end),
   );
 
-  /** `appliedIndex` is the last entry that the snapshot contains. The snapshot itself does not name it. */
+  /** `appliedIndex` is the last log index the snapshot covers. It is not stored in the snapshot data. */
   constructor(appliedIndex: number, mode: 'load' | 'verify' = 'load') {
     this.#appliedIndex = appliedIndex;
     this.#events = mode === 'load' ? new UndoReader(() => this.#keys.items) : new UndoChecker();
@@ -73,13 +73,13 @@ export class SnapshotReader {
     return this.#keys.size;
   }
 
-  /** What the keys and leases that the header announces will take on the heap, at least. */
+  /** The minimum heap needed for the keys and leases declared in the header. */
   get heapBytes(): number {
     const { keys = 0, leases = 0 } = this.#header?.counts ?? {};
     return leastHeapBytes(keys, leases);
   }
 
-  /** The memory of what has been loaded so far. */
+  /** Memory used by the data loaded so far. */
   get footprint(): Footprint {
     const parts: Footprint[] = [
       withLeases(this.#keys.footprint, this.#leases.size),
@@ -92,7 +92,7 @@ export class SnapshotReader {
     return { bytes: sum('bytes'), heapBytes: sum('heapBytes') };
   }
 
-  /** Whether the pieces so far began as a snapshot of mokv does. */
+  /** Whether a mokv snapshot header has been read. */
   get hasHeader(): boolean {
     return this.#header !== undefined;
   }
@@ -108,16 +108,16 @@ export class SnapshotReader {
     if (this.#isVerifying && this.hasHeader) this.#discard();
   }
 
-  /** Checks that the pieces so far are a whole snapshot. */
+  /** Checks that the chunks read so far form a complete snapshot. */
   checkEnd(): void {
     const where = `after ${this.#records} records`;
-    if (!this.#splitter.isBetweenRecords) throw corrupt(`it ends inside a record, ${where}`);
+    if (!this.#splitter.isBetweenRecords) throw corrupt(`truncated record ${where}`);
     this.#finishClient();
     this.#checkCounts(this.#header ?? headerOfMigration(this.keys), where);
   }
 
   finish(): Store {
-    invariant(this.#events instanceof UndoReader, 'only a loaded snapshot becomes a store');
+    invariant(this.#events instanceof UndoReader, 'finish() requires load mode');
     this.checkEnd();
     const header = this.#header ?? headerOfMigration(this.keys);
     const changes = this.#events.changes(header.history.compactedRevision, header.state.revision);
@@ -148,11 +148,11 @@ export class SnapshotReader {
     const [keys, leases, clients] = [this.#keys.size, this.#leaseIds.size, this.#sessions.size];
     const { kept, staged } = this.#counts;
     if (keys !== counts.keys) {
-      throw corrupt(`it ends ${where}, its header announces ${counts.keys} keys`);
+      throw corrupt(`data ends ${where}, but the header declares ${counts.keys} keys`);
     }
     const same = leases === counts.leases && clients === counts.clients && staged === counts.staged;
     if (!same || this.#events.size !== counts.events || kept !== counts.kept)
-      throw corrupt(`it ends ${where}, its header announces more or less`);
+      throw corrupt(`data ends ${where}, which does not match the counts in the header`);
   }
 
   #acceptRecord(bytes: Buffer, start: number, end: number): void {
@@ -168,8 +168,7 @@ export class SnapshotReader {
 
   #acceptMessage(record: mokv.v1.SnapshotRecord): void {
     if (record.header) {
-      if (this.#records > 0)
-        throw corrupt(`record ${this.#records} is a header, only the first may be one`);
+      if (this.#records > 0) throw corrupt(`record ${this.#records} is an unexpected header`);
       this.#header = decodedHeader(record.header);
       this.#retention = emptyRetentionOf(record.header);
       this.#sessions.restores = record.header.restores ?? 0;
@@ -179,7 +178,7 @@ export class SnapshotReader {
     } else if (record.key.length > 0) {
       this.#addMigrated(byteStringOf(record.key), bufferOf(record.value));
     }
-    // mökv stores our records without a key under the key "" when it restores a snapshot of mokv. They are skipped.
+    // Empty keys are skipped: when mökv restores a mokv snapshot, it stores our non-key records under the key "".
   }
 
   #acceptOwn(record: mokv.v1.SnapshotRecord, header: Header): void {
@@ -196,28 +195,28 @@ export class SnapshotReader {
     const { packed, eventRevision } = record;
     if (eventRevision > 0) this.#addEvent(record, header);
     else if (this.#key.read(bytesOf(packed), 0, packed.length)) this.#addKey(this.#key, header);
-    else this.#refuse('impossible numbers');
+    else this.#refuse('invalid numeric fields');
   }
 
   #addEvent(record: ItemRecord, { state, history }: Header): void {
     const { eventRevision: revision } = record;
     const isInHistory = history.compactedRevision < revision && revision <= state.revision;
     if (!(isInHistory && this.#events.add(record, history.compactedRevision))) {
-      throw corrupt(`record ${this.#records} is an impossible event`);
+      throw corrupt(`record ${this.#records} is an invalid event`);
     }
   }
 
   #addKey(record: KeyRecord, { state, history }: Header): void {
     const { keyBytes, valueBytes, modRevision } = record;
     this.#refuse(
-      isPossible(record, state.revision) ? flawOf(keyBytes, valueBytes) : 'impossible revisions',
+      isPossible(record, state.revision) ? flawOf(keyBytes, valueBytes) : 'invalid revisions',
     );
     if (!this.#keys.add(record)) throw corrupt(`record ${this.#records} is out of order`);
     if (modRevision > history.compactedRevision) this.#events.expect(record);
   }
 
   #addLease({ id, alias, owner, ttlMs, expiresAtMs }: mokv.v1.ISnapshotLease): void {
-    if (!id || !ttlMs || !expiresAtMs) throw corrupt(`record ${this.#records} is no lease`);
+    if (!id || !ttlMs || !expiresAtMs) throw corrupt(`record ${this.#records} is an invalid lease`);
     const term = {
       id,
       ttlMs,
@@ -225,7 +224,7 @@ export class SnapshotReader {
       owner: byteStringOf(owner ?? noBytes),
       ...(alias && { alias }),
     };
-    if (this.#leaseIds.has(id)) throw corrupt(`record ${this.#records} repeats a lease`);
+    if (this.#leaseIds.has(id)) throw corrupt(`record ${this.#records} is a duplicate lease`);
     this.#leaseIds.add(id);
     this.#leases.set(id, term);
   }
@@ -268,12 +267,12 @@ export class SnapshotReader {
     }
   }
 
-  /** The clusters of mökv follow the first version. */
+  /** Keys from mökv are validated against the first cluster version, which mökv clusters use. */
   #addMigrated(key: ByteString, value: Buffer): void {
     this.#refuse(flawOf(key.length, value.length) ?? unknownItem({ key, value }));
     const { items, size } = this.#keys;
     items.write(key, pack(key, { ...itemOfMigration, value: this.#isVerifying ? noBytes : value }));
-    if (items.size === size) throw corrupt(`record ${this.#records} repeats a key`);
+    if (items.size === size) throw corrupt(`record ${this.#records} is a duplicate key`);
   }
 
   #refuse(flaw: string | undefined): void {
@@ -314,8 +313,8 @@ interface Client extends ClientSession {
 const noBytes = Buffer.alloc(0);
 
 /**
- * mökv has no revisions, and writes its keys in no order. All keys get the same revisions, so that the order makes no
- * difference.
+ * mökv has no revisions and writes keys in arbitrary order. Giving every key the same revision makes the order
+ * irrelevant.
  */
 const itemOfMigration = {
   createRevision: 1,
@@ -351,7 +350,7 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
   if (fault !== undefined) throw corrupt(fault);
   const limits = header.limits ? readLimits(header.limits) : defaultStateLimits;
   if (historyRevisions > Math.min(revision, revisionsMaxOf(limits.historyBytes)))
-    throw corrupt('its history is too long');
+    throw corrupt('the history is too long');
   return {
     state: {
       revision,
@@ -362,7 +361,7 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
       limits,
       subjects: subjectsAt(header.subjects?.version ?? 0, readSubjects(header.subjects ?? {})),
       lastLeaseId: header.lastLeaseId,
-      // A backup has the id of its cluster and no version: a store made of it belongs to no cluster.
+      // A backup has a cluster ID but no cluster version. A store loaded from a backup belongs to no cluster.
       cluster: id && version ? { id, version } : undefined,
     },
     history: { compactedRevision: revision - historyRevisions, compaction: header.compaction },
@@ -392,7 +391,7 @@ function requestOfRecord(
 ): AnsweredRequest {
   const remembered = outcome ? outcomeOfMessage(outcome) : undefined;
   if (!sequence || remembered === undefined) {
-    throw corrupt(`record ${position} remembers an answer of no known kind`);
+    throw corrupt(`record ${position} has a cached response of unknown type`);
   }
   return { sequence, commandHash: commandHash ?? 0, outcome: remembered, restores: restores ?? 0 };
 }
@@ -432,5 +431,5 @@ function flawOf(keyBytes: number, valueBytes: number): string | undefined {
 }
 
 function corrupt(what: string, cause?: unknown): MokvError {
-  return new MokvError('CORRUPT', `not a snapshot of a store: ${what}`, { cause });
+  return new MokvError('CORRUPT', `invalid store snapshot: ${what}`, { cause });
 }

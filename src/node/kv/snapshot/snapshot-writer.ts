@@ -20,11 +20,11 @@ import { messageOfOutcome } from './snapshot-outcome.ts';
 const { SnapshotRecord } = mokv.v1;
 
 const limits = {
-  /** Only a single larger record or leaf makes a larger chunk. */
+  /** A chunk exceeds this size only if a single record or leaf does. */
   chunkBytes: 256 * 1024,
   /** Keeps a chunk of small records below about a millisecond of work. */
   chunkRecords: 1024,
-  /** A client with more answered requests takes several records. */
+  /** A client with more cached responses than this is split across records. */
   requestsPerRecord: 64,
 } as const;
 
@@ -32,8 +32,8 @@ const limits = {
 const tags = { staged: 0x11a, stagedExpiry: 0x18 } as const;
 
 /**
- * The second format has a cluster identity, the third what the cluster version `etcd` adds, and the fourth retention.
- * Programs that do not know a format refuse it, because they could not follow the log either.
+ * Format 2 adds the cluster identity, format 3 the state introduced by cluster version `etcd`, and format 4 retention.
+ * Older versions reject formats they do not know, since they could not apply the log either.
  */
 export const snapshotFormats = {
   first: 1,
@@ -42,10 +42,10 @@ export const snapshotFormats = {
   withRetention: 4,
 } as const;
 
-/** Why this program cannot read snapshots of a format; undefined when it can. */
+/** Returns an error message if this version cannot read the snapshot format. */
 export function faultOfFormat(format: number): string | undefined {
   if (format >= snapshotFormats.first && format <= snapshotFormats.withRetention) return undefined;
-  return `its format is ${format}, this version reads up to ${snapshotFormats.withRetention}`;
+  return `unsupported format ${format} (this version supports up to ${snapshotFormats.withRetention})`;
 }
 
 /** A snapshot has a header, every key in byte order, and then leases, sessions, retention, staged keys and the history. */
@@ -61,8 +61,8 @@ export function encodeSnapshot(
 type Allocate = (bytes: number) => Buffer;
 
 /**
- * For a caller that is done with a chunk when it takes the next. New buffers would be as much garbage as the store is
- * large.
+ * Reuses two buffers, to avoid producing garbage the size of the store. The caller must finish with each chunk before
+ * requesting the next.
  */
 export function alternatingBuffers(): Allocate {
   let [older, newer] = [Buffer.alloc(0), Buffer.alloc(0)];
@@ -72,7 +72,10 @@ export function alternatingBuffers(): Allocate {
   };
 }
 
-/** Like `encodeSnapshot`, but empties the trees of the state as it goes, which frees the pages that writes have replaced. */
+/**
+ * Like `encodeSnapshot`, but empties the state's trees while encoding, which frees pages that writes have since
+ * replaced.
+ */
 export function* drainSnapshot(
   state: StateView,
   allocate?: Allocate,
@@ -103,8 +106,8 @@ export function* drainSnapshot(
 }
 
 /**
- * A backup has the keys, their retention, and the users and roles, in the same format. Leases, sessions and the login
- * key belong to their cluster.
+ * Encodes a backup in the snapshot format: keys, retention, users and roles. Leases, sessions and the login key are
+ * cluster-specific and are omitted.
  */
 export function encodeKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
   return drainKeys(cloneView(view));
@@ -136,7 +139,7 @@ export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefin
   yield* chunks.last();
 }
 
-/** Most leaves are copied without a look at their items. */
+/** Most leaves are copied without decoding their items. */
 function* itemChunks(
   chunks: Chunks,
   items: Items,
@@ -161,16 +164,14 @@ function* itemChunks(
   }
 }
 
-/** A key of a lease expires when that would have. Otherwise a lock would be held for ever after a restore. */
+/** Replaces a key's lease with an equivalent expiry time. Otherwise a lock would be held forever after a restore. */
 function replaceLease(record: KeyRecord, view: StoreView): void {
   const endMs = view.leaseEndMs(record.leaseId) ?? record.expiresAtMs;
   record.expiresAtMs = Math.min(endMs, record.expiresAtMs || endMs);
   record.dropLease();
 }
 
-/**
- * Fills chunks of up to 256 KiB. A full one must be taken before the next record is added.
- */
+/** Builds chunks of up to 256 KiB. A full chunk must be consumed before the next record is added. */
 class Chunks {
   readonly #allocate: Allocate;
   #filled: Buffer[] = [];
@@ -205,7 +206,7 @@ class Chunks {
     this.#end(record.write(this.#chunk, this.#used + lengthBytes));
   }
 
-  /** Its bytes are taken as they are: it gets its revisions only when the restore finishes. */
+  /** Copies a staged key verbatim. Its revisions are assigned only when the restore finishes. */
   addStaged({ bytes: page, start, end, expiresAtMs }: KeyRecord): void {
     const bytes = end - start + 1 + varintBytes(expiresAtMs);
     this.#reserve(varintBytes(tags.staged) + varintBytes(bytes) + bytes);
@@ -283,7 +284,7 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
   };
 }
 
-/** The oldest format that holds the state, with the fields that only this one has. */
+/** Picks the oldest format that can represent the state, and returns its format-specific header fields. */
 function formatOf(state: StateView): mokv.v1.ISnapshotHeader {
   const { cluster, leaseClockMs, history, limits, retention, subjects } = state;
   if (cluster === undefined) return { format: snapshotFormats.first };

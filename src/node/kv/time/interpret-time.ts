@@ -5,13 +5,13 @@ import { type Epoch, type Timeline, timelineLimits } from './timeline.ts';
 // them, so they can change without a cluster version.
 
 const limits = {
-  /** A time this far ahead of the leader's clock still means the present. */
+  /** A time up to this far ahead of the leader's clock is treated as now. */
   futureMs: 60_000,
   /** A clock that ran this long without a correction is a reference for earlier ones. */
   referenceMs: 24 * 3600_000,
-  /** Of two clocks that contradict each other, one is trusted if it is this many times closer to the reference. */
+  /** When two clocks disagree, one is trusted if it is this many times closer to the reference. */
   closerFactor: 10,
-  /** Downtime hides a part of a setback, so a clock's error can be this many times the measured one. */
+  /** Downtime masks part of a backward jump, so the true clock error can be this multiple of the measured error. */
   errorFactor: 2,
 } as const;
 
@@ -19,7 +19,7 @@ const limits = {
 export interface Interpretation {
   readonly span: RevisionSpan;
   readonly timeMs: number;
-  /** It only counts if the span has a change between this time and `timeMs`. */
+  /** If set, the interpretation applies only if the span has a change between this time and `timeMs`. */
   readonly ifChangedSinceMs?: number | undefined;
 }
 
@@ -31,15 +31,15 @@ interface Period extends Epoch {
 }
 
 interface RatedPeriod extends Period {
-  /** Its clock was ahead of the reference. */
+  /** Whether this period's clock was ahead of the reference. */
   readonly isAhead: boolean;
-  /** How wrong its clock may have been; 0 if it is trusted. */
+  /** The maximum clock error in this period, or 0 if the clock is trusted. */
   readonly errorMs: number;
 }
 
 /**
- * The earliest and the latest moment that a time can mean, and each moment at which a clock showed it. Undefined
- * stands for a moment before the timeline. A time in the future has no interpretation.
+ * Returns the earliest and latest points that `timeMs` could refer to, plus every point at which a leader's clock read
+ * that time. An undefined entry is a point before the timeline starts. A future time has no interpretations.
  */
 export function interpretTime(timeline: Timeline, timeMs: number): (Interpretation | undefined)[] {
   const periods = ratePeriods(periodsOf(timeline));
@@ -106,22 +106,24 @@ function errorOf(
   return neighbor ? Math.max(-errorMs, Math.min(offsetMs - neighbor.offsetMs, errorMs)) : errorMs;
 }
 
-/** The user may have copied the time from the history, so this counts even if the clock was wrong. */
+/** Takes the time at face value even if the clock was wrong, since the user may have copied it from the history. */
 function interpretAsShown(
   periods: readonly Period[],
   period: RatedPeriod,
   timeMs: number,
 ): Interpretation | undefined {
   const { index, startMs, endMs, isAhead, errorMs } = period;
-  // A copied time stands for the end of its second.
+  // A time copied from the history has second precision and refers to the end of that second.
   if (timeMs < startMs || timeMs > endMs + (errorMs > 0 ? 999 : 0)) return undefined;
-  // The first epoch hides the jumps before cluster version 10, so its clock may have skipped the time.
+  // Jumps before cluster version 10 were not recorded, so the first epoch's clock may have skipped this time.
   const correctedMs = index === 0 && isAhead ? periods[1]?.startMs : undefined;
   const ifChangedSinceMs = correctedMs && correctedMs <= timeMs ? correctedMs : undefined;
   return { span: spanOf(periods, period), timeMs, ifChangedSinceMs };
 }
 
-/** A running leader's clock skips a time because its machine was suspended, or because the clock had been behind. */
+/**
+ * Handles a time that a running leader's clock jumped over, because the machine was suspended or the clock was behind.
+ */
 function interpretAsSkipped(periods: readonly RatedPeriod[], timeMs: number): Interpretation[] {
   const after = periods.find(({ errorMs, endMs }) => errorMs === 0 && endMs >= timeMs);
   if (after === undefined || after.startMs <= timeMs) return [];
@@ -129,7 +131,7 @@ function interpretAsSkipped(periods: readonly RatedPeriod[], timeMs: number): In
   return periods.slice(Math.max(first, 0), after.index).flatMap((period) => {
     const shownMs = timeMs + period.offsetMs - after.offsetMs;
     if (shownMs < period.startMs || shownMs > period.endMs) return [];
-    // The first epoch reaches back to before the first write.
+    // The first epoch starts before the first write.
     const ifChangedSinceMs = period.index === 0 ? 0 : undefined;
     return { span: spanOf(periods, period), timeMs: shownMs, ifChangedSinceMs };
   });

@@ -12,7 +12,7 @@ interface Source {
 
 type Resolution =
   | { readonly type: 'resolved'; readonly revision: number }
-  /** The candidates that are still known, in ascending order. */
+  /** The candidate revisions that are still available, in ascending order. */
   | { readonly type: 'ambiguous'; readonly revisions: readonly number[] }
   | { readonly type: 'forgotten' };
 
@@ -22,7 +22,7 @@ export function* resolveTime(
   interpretations: readonly (Interpretation | undefined)[],
 ): Generator<void, Resolution> {
   const candidates = new Set<number | undefined>();
-  // With correct clocks they are all equal, and each can cost a scan of the range.
+  // Deduplicate first: with correct clocks all interpretations are equal, and each can cost a range scan.
   for (const one of new Map(interpretations.map((each) => [JSON.stringify(each), each])).values()) {
     const revision = one && (yield* findRevision(source, one.span, one.timeMs));
     const isSkipped =

@@ -1,7 +1,7 @@
 export interface BatchTimes {
-  /** The store clock when the leader proposed the batch, Unix milliseconds; 0 for the formats of mökv. */
+  /** The store clock when the leader proposed the batch, in Unix milliseconds. 0 for mökv entries. */
   readonly timeMs: number;
-  /** Since the leader's batch before, by its monotonic clock. */
+  /** Monotonic time since the leader's previous batch. */
   readonly elapsedMs?: number;
   /** How far `timeMs` is ahead of the leader's wall clock. */
   readonly aheadMs?: number;
@@ -9,29 +9,32 @@ export interface BatchTimes {
 
 /** A period in which the leaders' wall clocks ran without a jump. */
 export interface Epoch {
-  /** The store's revision when it began. */
+  /** The store revision at the start of the epoch. */
   readonly revision: number;
   /** Unix milliseconds. */
   readonly startMs: number;
   /** Negative if the clock was set back. */
   readonly jumpMs: number;
-  /** One leader observed the jump. Otherwise it includes the downtime between two leaders. */
+  /** Whether a single leader observed the jump. If not, `jumpMs` includes the downtime between two leaders. */
   readonly isObserved: boolean;
 }
 
-/** The clock of author timestamps, and its jumps (docs/internals/decisions.md, "Timestamps follow the wall clock"). */
+/**
+ * The clock used for author timestamps, and its jumps (docs/internals/decisions.md, "Timestamps follow the wall
+ * clock").
+ */
 export interface Timeline {
   /** The timestamp of the last batch, Unix milliseconds. It never decreases within an epoch. */
   readonly wallMs: number;
   /** No other entry, such as a new leader's no-op, has followed the last batch. */
   readonly isContinuous: boolean;
-  /** Oldest first, at least one. */
+  /** Oldest first. Never empty. */
   readonly epochs: readonly Epoch[];
 }
 
-/** These are rules of the state machine: other numbers need another cluster version. */
+/** These limits affect replicated state, so changing them requires a new cluster version. */
 export const timelineLimits = {
-  /** A smaller difference is ordinary skew between leaders. */
+  /** Smaller differences are treated as normal clock skew between leaders. */
   jumpMsMin: 1000,
   epochsMax: 256,
 } as const;
@@ -42,7 +45,7 @@ export function steadyTimeline(wallMs: number): Timeline {
   return { wallMs, isContinuous: false, epochs: oneEpoch };
 }
 
-/** Restored keys keep their timestamps, which say nothing about this store's past. */
+/** Starts a new timeline, because the timestamps on restored keys do not describe this store's history. */
 export function restoredTimeline(revision: number, wallMs: number): Timeline {
   return {
     wallMs,
@@ -59,9 +62,9 @@ export function advanceTimeline(
 ): Timeline {
   const { wallMs: lastMs, epochs } = timeline;
   const wallMs = timeMs - aheadMs;
-  // Entries in the formats of mökv have no time.
+  // mökv entries have no timestamp.
   if (wallMs <= 0 || !Number.isSafeInteger(wallMs + elapsedMs)) return timeline;
-  // A store clock that is ahead runs by monotonic time, and unlike `elapsedMs` it also runs during a failover.
+  // While the store clock is ahead it advances by monotonic time, which, unlike `elapsedMs`, includes failovers.
   const passedMs = Math.max(elapsedMs, aheadMs > 0 ? timeMs - Math.max(store.timeMs, lastMs) : 0);
   const jumpMs = wallMs - lastMs - passedMs;
   if (lastMs === 0 || Math.abs(jumpMs) <= timelineLimits.jumpMsMin) {
@@ -76,7 +79,7 @@ export function advanceTimeline(
   return { wallMs, isContinuous: true, epochs: trim([...epochs, epoch]) };
 }
 
-/** Merges the two oldest epochs if their timestamps are sorted, and otherwise forgets the oldest. */
+/** Over the limit, merges the two oldest epochs if their timestamps are in order, and otherwise drops the oldest. */
 function trim(epochs: Epoch[]): Epoch[] {
   if (epochs.length > timelineLimits.epochsMax) {
     epochs.splice((epochs[1] as Epoch).jumpMs > 0 ? 1 : 0, 1);

@@ -7,18 +7,18 @@ import { childAt, emptyLeaf, isLeaf, leafOf, nothing, type TreeNode } from './tr
 
 export type ItemEntry = readonly [ByteString, Item];
 
-/** A tree that no longer changes, and the revision of its items that have none of their own. */
+/** An immutable tree, and the revision to report for restored items, which are stored without one. */
 interface Tree {
   readonly root: TreeNode;
   readonly restoredRevision: number;
 }
 
-/** How many keys of the tree come before the item at this position of a range. */
+/** Maps a position in a range to the item's rank in the tree. */
 type RankAt = (position: number) => number;
 
 const noLeaf = emptyLeaf(Symbol());
 
-/** Some items of a tree, in some order. To count, cut or reverse them reads none. */
+/** A lazy sequence of tree items. Counting, slicing and reversing do not read any items. */
 export class ItemRange implements Iterable<ItemEntry> {
   readonly length: number;
   readonly #tree: Tree;
@@ -30,7 +30,7 @@ export class ItemRange implements Iterable<ItemEntry> {
     this.#rankAt = rankAt;
   }
 
-  /** Of items that are in no tree. */
+  /** Creates a range from standalone items. */
   static of(items: readonly PackedItem[]): ItemRange {
     const slots = items.map((packed) => bytesOf(packed) as PackedItem);
     const root = leafOf({ owner: noLeaf.owner, page: noPage, slots, fingerprints: '' }, nothing);
@@ -42,7 +42,7 @@ export class ItemRange implements Iterable<ItemEntry> {
     return this.#tree.root;
   }
 
-  /** From one position to before another, which may be beyond the end. */
+  /** Returns positions [from, to). `to` may be past the end. */
   slice(from: number, to: number): ItemRange {
     const rankAt = this.#rankAt;
     const length = Math.min(to, this.length) - from;
@@ -69,15 +69,15 @@ export class ItemRange implements Iterable<ItemEntry> {
 }
 
 /**
- * Reads one item of a range after the other where it lies, so that an answer can copy its bytes from there. A string and
- * an object for each item would take most of the time of a list.
+ * Reads a range's items in place, so a response can copy bytes straight from the page. Allocating a string and an
+ * object per item would dominate the cost of a list.
  */
 export class ItemCursor extends KeyRecord {
   position = 0;
   readonly #tree: Tree;
   readonly #rankAt: RankAt;
   #leaf = noLeaf;
-  /** The rank of the first item of that leaf. */
+  /** The rank of the current leaf's first item. */
   #leafRank = 0;
   #key: ByteString | undefined;
 
@@ -135,7 +135,7 @@ export class ItemCursor extends KeyRecord {
   }
 }
 
-/** An item that a restore has brought gets the revision of that. */
+/** Unpacks an item. Restored items get the revision of the restore. */
 export function itemOf(packed: PackedItem, restoredRevision: number): Item {
   const item = unpack(packed);
   if (item.modRevision === 0) completeRevisions(item, restoredRevision);
@@ -147,7 +147,7 @@ function completeRevisions(
   revision: number,
 ): void {
   item.modRevision = revision;
-  // Numbers that no store can have would make the next snapshot unreadable.
+  // Reset an inconsistent create revision and version, which would make the next snapshot unreadable.
   if (item.createRevision > 0 && item.version <= revision - item.createRevision + 1) return;
   item.createRevision = revision;
   item.version = 1;

@@ -28,17 +28,17 @@ import {
   tidyChild,
 } from './tree-node.ts';
 
-// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "The store is a tree of packed items"). The
-// functions that change it take a root that its owner may change.
+// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "The store is a tree of packed items").
+// Mutating functions require a root that the caller owns.
 
-/** The leaf that has the key, or would have it. */
+/** Finds the leaf that contains the key, or where it would be inserted. */
 export function leafFor(root: TreeNode, key: ByteString): TreeNode {
   let node = root;
   while (!isLeaf(node)) node = childAt(node, placeOfChild(node, key));
   return node;
 }
 
-/** Counts that the value of a key has changed its length. The nodes on its way must be ready to be changed. */
+/** Updates the size totals after a value changes length. The caller must own every node on the path to the key. */
 export function resize(node: TreeNode, key: ByteString, from: Summary, to: Summary): void {
   node.bytes += to.bytes - from.bytes;
   node.memoryBytes += to.memoryBytes - from.memoryBytes;
@@ -56,12 +56,12 @@ export function rank(node: TreeNode, key: ByteString): number {
   return before;
 }
 
-/** A walk goes from `start` to before `end`; without one of them, to that end of all keys. */
+/** A traversal of [start, end). An omitted bound leaves that side open. */
 export interface Walk {
   readonly start?: ByteString | undefined;
   readonly end?: ByteString | undefined;
   readonly isReversed?: boolean;
-  /** Whether to leave out a subtree. */
+  /** Whether to skip a subtree. */
   skips?(node: TreeNode): boolean;
 }
 
@@ -80,7 +80,10 @@ export function* leavesOf(node: TreeNode, walk: Walk): Generator<TreeNode> {
   }
 }
 
-/** A key before which the items have a footprint of about so many bytes, but one item at least. Undefined: all do. */
+/**
+ * Returns a split key such that the items before it (at least one) use about `bytes` of memory. Returns undefined if
+ * there is nothing left to split off.
+ */
 export function keyAfter(node: TreeNode, bytes: number): ByteString | undefined {
   if (node.memoryBytes <= bytes) return undefined;
   if (isLeaf(node)) {
@@ -94,7 +97,7 @@ export function keyAfter(node: TreeNode, bytes: number): ByteString | undefined 
   return keyAfter(childAt(node, 0), bytes) ?? node.separators[0];
 }
 
-/** The item that expires first, and among equal ones that with the lowest key. */
+/** The item that expires first. Ties go to the lowest key. */
 export function firstExpiring(node: TreeNode): PackedItem | undefined {
   const { firstExpiryMs } = node;
   if (firstExpiryMs === nothing.firstExpiryMs) return undefined;
@@ -104,17 +107,17 @@ export function firstExpiring(node: TreeNode): PackedItem | undefined {
   return itemAt(node, place);
 }
 
-/** One change on its way down to its leaf, and what the nodes above have to know of it. */
+/** A write descending to its leaf, with the results needed to update the ancestors. */
 interface Write {
   readonly key: ByteString;
   readonly packed: PackedItem | undefined;
   readonly added: Summary;
   removed: Summary;
-  /** The key is the last one of every node that it has gone into so far. */
+  /** Whether the key was inserted at the end of every node updated so far. */
   isLast: boolean;
 }
 
-/** Sets the item of a key, or removes the key. Returns the root. */
+/** Sets a key's item, or removes the key if `packed` is undefined. Returns the new root. */
 export function write(root: TreeNode, key: ByteString, packed: PackedItem | undefined): TreeNode {
   const added = packed === undefined ? nothing : summaryOf(packed);
   const change: Write = { key, packed, added, removed: nothing, isLast: false };
@@ -177,8 +180,8 @@ function writeToLeaf(leaf: TreeNode, change: Write): void {
 }
 
 /**
- * Takes the keys from `start` to before `end` out of the tree, and returns them as a tree of their own. Only the
- * nodes at the two ends of the range are looked at. The root may be left too high: see `lowestRoot`.
+ * Removes the keys in [start, end) and returns them as a separate tree. Visits only the nodes on the range boundaries.
+ * May leave single-child branches at the root: see `lowestRoot`.
  */
 export function cut(node: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
   const taken = isLeaf(node) ? cutLeaf(node, start, end) : cutBranch(node, start, end);
@@ -208,8 +211,8 @@ function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefi
 }
 
 /**
- * Takes keys out of the tree, with one change of each leaf, and adds their items to `taken`. The keys must be in the
- * tree, and in order. Returns what they add up to, and leaves the root as `cut` does.
+ * Removes the keys, modifying each leaf once, and appends their items to `taken`. The keys must exist and be sorted.
+ * Returns their totals. Like `cut`, may leave single-child branches at the root.
  */
 export function pick(node: TreeNode, keys: readonly ByteString[], taken: PackedItem[]): Summary {
   const picked = isLeaf(node) ? pickFromLeaf(node, keys, taken) : pickFromBranch(node, keys, taken);
@@ -245,13 +248,13 @@ function pickFromBranch(
   return picked;
 }
 
-/** Skips the branches with a single child. */
+/** Collapses single-child branches at the root. */
 export function lowestRoot(root: TreeNode): TreeNode {
   if (isLeaf(root) || root.children.length > 1) return root;
   return root.size === 0 ? emptyLeaf(root.owner) : lowestRoot(childAt(root, 0));
 }
 
-/** The child that has the key, or would have it. */
+/** Index of the child that contains the key, or where it would be inserted. */
 function placeOfChild({ separators }: TreeNode, key: ByteString): number {
   let low = 0;
   let high = separators.length;

@@ -46,7 +46,9 @@ import {
 } from './tree-node.ts';
 
 const limits = {
-  /** Each cut copies a page, and a piece stays in memory until its last item is read. */
+  /**
+   * Chunk size for `drain`. A trade-off: each split copies a page, but a chunk stays in memory until it is fully read.
+   */
   drainedBytes: 1024 * 1024,
 } as const;
 
@@ -54,17 +56,17 @@ const firstKey = '' as ByteString;
 
 export type { Item };
 
-/** The items at one moment. */
+/** A point-in-time view of the items. */
 export interface ItemsView {
   readonly size: number;
   get(key: ByteString): Item | undefined;
-  /** In byte order of the keys, from `start` (inclusive) to before `end`, where these are given. */
+  /** Returns the entries in [start, end), in byte order. Both bounds are optional. */
   entries(start?: ByteString, end?: ByteString): ItemRange;
-  /** Counts the keys from `start` to before `end` without a look at each. */
+  /** Counts the keys in [start, end) without iterating over them. */
   count(start: ByteString, end: ByteString | undefined): number;
 }
 
-/** What a key has, in both forms, and where. */
+/** A lookup result: the item, unpacked and packed, and its location in the tree. */
 export interface Stored {
   readonly item: Item;
   readonly packed: PackedItem;
@@ -72,11 +74,11 @@ export interface Stored {
   readonly place: number;
 }
 
-/** Every key with its item. It must not change while somebody goes through it: that is what a clone is for. */
+/** A sorted map from keys to items. It must not be modified during iteration; iterate over a clone instead. */
 export class Items implements ItemsView {
   #owner: Owner = Symbol();
   #root: TreeNode;
-  /** The revision of the items that have none of their own, because a restore brought them; 0: there are none. */
+  /** The revision to report for restored items, which are stored without one. 0 if there are no such items. */
   readonly #restoredRevision: number;
 
   constructor(root?: TreeNode, restoredRevision = 0) {
@@ -84,7 +86,7 @@ export class Items implements ItemsView {
     this.#restoredRevision = restoredRevision;
   }
 
-  /** For snapshots, and for the simulator, which reports the splits and joins that a run has reached. */
+  /** Exposed for snapshots and for the simulator, which reports coverage of node splits and merges. */
   get root(): Readonly<TreeNode> {
     return this.#root;
   }
@@ -93,7 +95,7 @@ export class Items implements ItemsView {
     return this.#root.size;
   }
 
-  /** The size of all keys and values, without what it costs to hold them. */
+  /** Total size of all keys and values, excluding overhead. */
   get bytes(): number {
     return this.#root.bytes;
   }
@@ -102,17 +104,17 @@ export class Items implements ItemsView {
     return footprintOfSummary(this.#root);
   }
 
-  /** Whether items may lack revisions in their pages, which they get when they are read. */
+  /** Whether pages may hold restored items, whose revisions are filled in on read. */
   get isRestored(): boolean {
     return this.#restoredRevision !== 0;
   }
 
-  /** When the first key expires by a time of its own; infinite when none does. */
+  /** The earliest expiry time of any key with its own TTL, or Infinity if there is none. */
   get firstExpiryMs(): number {
     return this.#root.firstExpiryMs;
   }
 
-  /** The lowest of the keys that expire then. */
+  /** The lowest key that expires at `firstExpiryMs`. */
   get firstExpiring(): ByteString | undefined {
     const packed = firstExpiring(this.#root);
     return packed && keyOf(packed);
@@ -128,7 +130,7 @@ export class Items implements ItemsView {
     return packed && this.#complete(packed);
   }
 
-  /** With the result, `put` need not look for the key again. It holds until the items change. */
+  /** Pass the result to `put` to avoid a second lookup. It is valid until the next modification. */
   lookUp(key: ByteString): Stored | undefined {
     const leaf = leafFor(this.#root, key);
     const place = placeOfItem(leaf, key);
@@ -137,10 +139,10 @@ export class Items implements ItemsView {
     return { item: unpack(packed), packed, leaf, place };
   }
 
-  /** Sets the item of a key that was looked up, and returns it packed. */
+  /** Sets a key's item, given the result of `lookUp`, and returns the packed item. */
   put(key: ByteString, item: Item, before: Stored | undefined): PackedItem {
     const packed = pack(key, item);
-    // The branches above a leaf of this owner are this owner's, too.
+    // Owning the leaf implies owning all its ancestors, so they can be updated in place too.
     const isInPlace =
       before?.leaf.owner === this.#owner &&
       before.item.expiresAtMs === item.expiresAtMs &&
@@ -168,12 +170,12 @@ export class Items implements ItemsView {
     return new ItemRange(tree, Math.max(to - from, 0), (position) => from + position);
   }
 
-  /** In byte order of the keys. */
+  /** Yields the items in key order. */
   allPacked(): Generator<PackedItem, void, undefined> {
     return this.#packedIn({});
   }
 
-  /** Removes all items, in parts and in order. A clone that is read this way frees the pages that it has passed. */
+  /** Removes all items in order, one chunk at a time. Draining a clone releases its pages incrementally. */
   *drain(pieceBytes: number = limits.drainedBytes): Generator<Items, void, undefined> {
     while (this.#root.size > 0) {
       const end = keyAfter(this.#root, pieceBytes);
@@ -181,7 +183,7 @@ export class Items implements ItemsView {
     }
   }
 
-  /** Against byte order, from the last key before `end` when given. */
+  /** Yields the items in reverse key order, starting just before `end` if given. */
   *packedReversed(end?: ByteString): Generator<PackedItem, void, undefined> {
     for (const leaf of leavesOf(this.#root, { end, isReversed: true })) {
       const to = end === undefined ? leaf.size : placeFrom(leaf, end);
@@ -191,7 +193,7 @@ export class Items implements ItemsView {
     }
   }
 
-  /** The keys that have a lease, each with its id. */
+  /** Yields each leased key with its lease ID. */
   *leased(): Generator<readonly [ByteString, number], void, undefined> {
     const skips: Walk['skips'] = ({ leased }) => leased === 0;
     for (const packed of this.#packedIn({ skips })) {
@@ -219,7 +221,7 @@ export class Items implements ItemsView {
     return this.firstExpiryMs <= timeMs && !this.overdue({ start, end }, timeMs).next().done;
   }
 
-  /** Sets the item of a key, or removes the key. */
+  /** Sets a key's item, or removes the key if `packed` is undefined. */
   write(key: ByteString, packed: PackedItem | undefined): void {
     this.#root = write(owned(this.#root, this.#owner), key, packed);
   }
@@ -229,7 +231,7 @@ export class Items implements ItemsView {
     this.#root = append(owned(this.#root, this.#owner), leafOf(itemsFor(this.#owner), summary));
   }
 
-  /** Removes the keys from `start` to before `end`, or to the last one, and returns them. O(log n). */
+  /** Removes and returns the keys in [start, end) in O(log n). */
   removeRange(start: ByteString, end: ByteString | undefined): Items {
     if (end !== undefined && end <= start) return new Items();
     const root = owned(this.#root, this.#owner);
@@ -252,12 +254,12 @@ export class Items implements ItemsView {
     return removed;
   }
 
-  /** The items as they are. A change of either leaves the other as it is. O(1). */
+  /** Returns a copy-on-write clone in O(1). */
   clone(): Items {
     return this.restoredAt(this.#restoredRevision);
   }
 
-  /** A clone in which the items of revision 0 have this one. There may be millions, so they stay as they are. */
+  /** Returns a clone that reports `revision` for items stored with revision 0, to avoid rewriting millions of items. */
   restoredAt(revision: number): Items {
     this.#owner = Symbol();
     return new Items(this.#root, revision);
@@ -277,7 +279,7 @@ export class Items implements ItemsView {
     return place === -1 ? undefined : itemAt(leaf, place);
   }
 
-  /** An item that leaves the tree carries its revisions. */
+  /** Fills in a restored item's revisions before it is returned to a caller. */
   #complete(packed: PackedItem): PackedItem {
     if (this.#restoredRevision === 0 || unpack(packed).modRevision !== 0) return packed;
     return pack(keyOf(packed), itemOf(packed, this.#restoredRevision));

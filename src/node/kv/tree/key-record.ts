@@ -5,7 +5,10 @@ import { numbersBytesMax, type PackedItem, tagEnd, tags, writeNumbers } from './
 
 const noFields = new FieldReader(Buffer.alloc(0));
 
-/** Reads packed items where they lie in a snapshot or a page, without making a string. It holds the last one. */
+/**
+ * Decodes packed items in place from a snapshot or page, without allocating strings. Its fields describe the last item
+ * read.
+ */
 export class KeyRecord {
   #fields = noFields;
   start = 0;
@@ -21,7 +24,7 @@ export class KeyRecord {
   expiresAtMs = 0;
   leaseId = 0;
   #numbersStart = 0;
-  /** The end, if there is no alias. */
+  /** Equals `end` if there is no lease alias. */
   #aliasStart = 0;
 
   get bytes(): Buffer {
@@ -45,7 +48,7 @@ export class KeyRecord {
     return this.end - this.start + numbersBytesMax;
   }
 
-  /** Writes the record with the numbers that this object has now, and returns where it ends. */
+  /** Writes the record using this object's current numeric fields, and returns the end offset. */
   write(target: Buffer, at: number): number {
     const { bytes, start, end } = this;
     const copied = bytes.copy(target, at, start, this.#numbersStart);
@@ -80,8 +83,8 @@ export class KeyRecord {
   }
 
   /**
-   * Returns their number, or -1 when they do not end within the record. The same holds for a number that is padded:
-   * replicas compare these bytes, so an item must have only one form.
+   * Skips a length-delimited field and returns its length. Returns -1 if it overruns the record or its length varint is
+   * padded: replicas compare these bytes, so the encoding must be canonical.
    */
   #skipBytes(): number {
     const fields = this.#fields;
@@ -94,7 +97,7 @@ export class KeyRecord {
     return length;
   }
 
-  /** 0 when the field does not come next. One that cannot be read leaves the reader beyond the end. */
+  /** Returns 0 if the field is absent. A malformed field moves the reader past the end, which makes `read` fail. */
   #number(tag: number): number {
     const fields = this.#fields;
     if (!fields.takesBoth(tag, tagEnd, this.end)) return 0;
