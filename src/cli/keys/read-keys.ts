@@ -4,7 +4,7 @@ import { onlyKey } from '../arguments/key-argument.ts';
 
 const limits = { readsAtOnce: 32 } as const;
 
-/** Reads keys at one revision, that of the first read. An absent key is undefined. */
+/** Reads all keys at the revision of the first read. Missing keys are returned as undefined. */
 export async function readKeys(
   client: KvClient,
   keys: readonly string[],
@@ -13,7 +13,7 @@ export async function readKeys(
   const [key = ''] = keys;
   const first = await client.find(key, read);
   if (keys.length === 1) return [first];
-  // The answer for an absent key has no revision, so that key is read again.
+  // A not-found response carries no revision, so get one from a count and reread the key at that revision.
   const { revision } = first ?? (await client.count(onlyKey(key), read));
   if (first === undefined && revision === 0) return keys.map(() => undefined);
   const items: (ItemRead | undefined)[] = first ? [first] : [];
@@ -22,7 +22,7 @@ export async function readKeys(
   return items;
 }
 
-/** Reads many keys, `atOnce` of them at the same time. Yields undefined for an absent one. */
+/** Reads keys in concurrent batches. Yields undefined for missing keys. */
 export async function* findEach(
   client: KvClient,
   keys: readonly string[],
@@ -36,7 +36,7 @@ export async function* findEach(
   }
 }
 
-/** Reads the first key of a range without its value, and the revision of the cluster. */
+/** Returns the first key in a range (without its value) and the cluster revision. */
 export async function peek(client: KvClient, range: KeyRange, read: MatchOptions) {
   const { entries, revision } = await client.range(range, { ...read, limit: 1, keysOnly: true });
   return { first: entries.find((entry) => entry.type === 'item'), revision };

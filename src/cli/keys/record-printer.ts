@@ -11,33 +11,36 @@ import { LeftOutKeys, whyNoArgument } from './left-out-keys.ts';
 export const recordFormats = ['plain', 'json', 'ndjson', 'raw'] as const;
 
 export const recordFlags = [
-  flag('--raw', 'exact bytes even on a terminal').conflicts(['json', 'output']),
-  flag('--base64', 'values as Base64').conflicts(['raw', 'json', 'output', 'hex']),
-  flag('--hex', 'values as hexadecimal').conflicts(['raw', 'json', 'output']),
-  flag('-0, --null', 'end each record with a NUL byte in place of a line end'),
+  flag('--raw', 'print raw bytes, even on a terminal').conflicts(['json', 'output']),
+  flag('--base64', 'print values as Base64').conflicts(['raw', 'json', 'output', 'hex']),
+  flag('--hex', 'print values as hexadecimal').conflicts(['raw', 'json', 'output']),
+  flag('-0, --null', 'terminate records with NUL instead of a newline'),
 ].map((one) => one.helpGroup('Output:'));
 export type RecordOptions = Partial<OptionsOf<typeof recordFlags>> & OutputOptions;
 
-/** Whether a person reads stdout and has asked for no format, so that it may have more than a program expects. */
+/**
+ * Returns true if stdout is a terminal and no format was requested, so output may include details that scripts don't
+ * expect.
+ */
 export function isForPerson({ stdout, options }: LocalRun<RecordOptions>): boolean {
   return stdout.isTTY === true && options.output === undefined && !options.null;
 }
 
-/** A key, and what a command prints about it. */
+/** A key and the fields to print with it. */
 export interface KeyRecord extends StoredKey {
-  /** The fields before the key, each with its tab. */
+  /** Tab-terminated fields printed before the key. */
   readonly before?: string;
-  /** What follows the key and a tab: further fields, or a value. */
+  /** Additional fields or a value, printed after the key and a tab. */
   readonly after?: string | Uint8Array | undefined;
   readonly json: () => object;
-  /** The same in aligned columns, for a person in a shell. */
+  /** The record as aligned columns, for display in the REPL. */
   readonly row?: (() => readonly [cells: Line, last: string | Uint8Array]) | undefined;
 }
 
-/** Prints a record for each of many keys: as JSON, in aligned columns, or with tabs between the fields. */
+/** Prints one record per key as JSON, aligned columns or tab-separated fields. */
 export class RecordPrinter {
   readonly leftOut: LeftOutKeys;
-  /** How many records were added, also those that are left out. */
+  /** Number of records added, including skipped ones. */
   count = 0;
   readonly #run: LocalRun<RecordOptions>;
   readonly #lines: BufferedOutput;
@@ -63,10 +66,10 @@ export class RecordPrinter {
       return this.#addLine(record, escapeLine(record.key));
     const why = whyUnfit(record, options);
     if (why === undefined) return this.#addLine(record, record.key);
-    await this.leftOut.add(record.key, why, '-o json prints every key');
+    await this.leftOut.add(record.key, why, 'use -o json to print all keys');
   }
 
-  /** Call it in `finally`, so that the records before a failure are printed, too. */
+  /** Call this in `finally` so buffered records are still printed after a failure. */
   flush(): Promise<void> {
     return (this.#rows ?? this.#lines).flush();
   }
@@ -80,11 +83,11 @@ export class RecordPrinter {
   }
 }
 
-/** Why a program would misread the exact bytes of this record; undefined if it would not. */
+/** Returns the reason a script would misparse this record's raw bytes, if any. */
 function whyUnfit(record: KeyRecord, options: RecordOptions): string | undefined {
   const { key, before, after } = record;
-  if (!options.null && key.includes('\n')) return 'has a line end';
-  if ((before ?? after) !== undefined && key.includes('\t')) return 'has a tab';
+  if (!options.null && key.includes('\n')) return 'contains a newline';
+  if ((before ?? after) !== undefined && key.includes('\t')) return 'contains a tab';
   const isExactValue = after instanceof Uint8Array && !options.base64 && !options.hex;
   if (options.null && isExactValue && after.includes(0)) return 'has a NUL byte in its value';
   return whyNoArgument(record);

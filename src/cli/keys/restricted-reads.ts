@@ -4,9 +4,9 @@ import { rangeText } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { messageLines } from '../output/output.ts';
 
-// A range read omits the keys that its user may not read. These options are for commands that treat it as complete.
+// Range reads omit keys that the user can't read. These listeners are for commands that assume a complete result.
 
-/** Warns once, even under --quiet, so that a partial result is never mistaken for the whole. */
+/** Warns once, even with --quiet, so a partial result is never mistaken for a complete one. */
 export function warnIfRestricted(
   { stderr }: CommandContext,
   range: KeyRange,
@@ -34,11 +34,11 @@ export function rejectIfRestricted(
   };
 }
 
-/** Scripts routinely list what their user may read, so only a terminal gets this warning. */
+/** Warns only on a terminal, since scripts routinely list just the keys they can read. */
 export function noteIfRestricted(context: CommandContext, range: KeyRange): RestrictionListener {
   return context.stdout.isTTY ? warnIfRestricted(context, range, 'some may be missing') : {};
 }
 
 function restrictionText(range: KeyRange, consequence: string): string {
-  return `you have permission to read only part of the keys ${rangeText(range)}, so ${consequence}`;
+  return `you have permission to read only some of the keys ${rangeText(range)}, so ${consequence}`;
 }

@@ -6,12 +6,12 @@ import { doneText } from '../../arguments/write-options.ts';
 import type { OutputStream } from '../../command-context.ts';
 import { renderValue, valueLine } from '../../output/value-output.ts';
 
-/** The JSON record of an operation and its result. */
+/** Builds the JSON record for an operation and its result. */
 export function recordOfResult(operation: AnyOperation, result: OperationResult): object {
   return { ...subjectOf(operation), ...outcomeFields(result) };
 }
 
-/** The JSON fields of a result. */
+/** Returns the JSON fields for a result. */
 export function outcomeFields(result: OperationResult): object {
   switch (result.type) {
     case 'get':
@@ -48,7 +48,10 @@ export function textOfResult(result: Exclude<OperationResult, { type: 'get' }>):
   return `ERR ${result.error.code} ${escapeLine(result.error.message)}`;
 }
 
-/** The note for a delete that found no key. A server of mökv answers with revision 0, and does not tell. */
+/**
+ * Returns a note if a delete found no key. mökv servers, recognizable by revision 0, don't report whether the key
+ * existed.
+ */
 export function absenceNote(
   operation: AnyOperation | undefined,
   result: OperationResult,

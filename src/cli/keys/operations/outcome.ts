@@ -10,18 +10,24 @@ import { isJson, printNote, printResult } from '../../output/output.ts';
 import { outcomeFields, textOfResult } from './operation-output.ts';
 
 export const command = defineCommand({
-  sentence: 'Tell what became of a write, for as long as the cluster remembers it.',
+  sentence: 'Show the result of a recent write by its request ID.',
   examples: ['mokv outcome job-42', 'mokv outcome 4f0c2a61-3d2e-4c55-9a0e-51f2b8a7d0c9/1 -j'],
   exitCodes: [0, 2, 3, 4, 5, 6],
   arguments: [
-    argument('<id>', 'the request id, as the error or --request-id has it', parseRequestId),
+    argument('<id>', 'request ID, from an error message or --request-id', parseRequestId),
   ],
   schema: ({ z, operationResultShape }) =>
     z.object({
-      id: z.string().describe('the request id as CLIENT/NUMBER'),
+      id: z.string().describe('request ID, as CLIENT/NUMBER'),
       ...operationResultShape,
-      succeeded: z.boolean().optional().describe('of a transaction: all comparisons held'),
-      granted_ttl_ms: z.number().optional().describe('of a lease grant, with lease_id'),
+      succeeded: z
+        .boolean()
+        .optional()
+        .describe('whether all comparisons succeeded (transactions only)'),
+      granted_ttl_ms: z
+        .number()
+        .optional()
+        .describe('TTL of the lease in lease_id (lease grants only)'),
     }),
   action: outcome,
 });
@@ -30,9 +36,11 @@ async function outcome(run: Run, request: RequestId): Promise<void> {
   const found = await withClient(run, (client, call) => client.outcome(request, call));
   const name = `${request.client}/${request.sequence}`;
   if (!found.known) {
-    const quotes = request.client.startsWith('"') ? '; omit the quotes of an Idempotency-Key' : '';
-    throw new MokvError('NOT_FOUND', `no write ${quoted(name)} is known`, {
-      hint: `it was not applied, is forgotten, or was sent by another user${quotes}`,
+    const quotes = request.client.startsWith('"')
+      ? '; omit the quotes around an Idempotency-Key'
+      : '';
+    throw new MokvError('NOT_FOUND', `no write found for request ID ${quoted(name)}`, {
+      hint: `the write was not applied, its result has expired, or another user sent it${quotes}`,
     });
   }
   const { result, txn, lease } = found;
@@ -40,7 +48,7 @@ async function outcome(run: Run, request: RequestId): Promise<void> {
     const record = { id: name, succeeded: txn.succeeded, rev: txn.revision };
     await printResult(run, { text: doneText(txn.revision), record });
   }
-  // The command ends as the write itself did.
+  // Fail with the same error as the original write.
   if (result.type === 'failure') throw result.error;
   if (txn !== undefined) return;
   if (lease !== undefined) {

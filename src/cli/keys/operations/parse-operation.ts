@@ -15,11 +15,11 @@ import { parseTtl } from '../../arguments/flags.ts';
 import { incrementOf, parseRequestId } from '../../arguments/write-options.ts';
 import { missingValueError } from './marker-keys.ts';
 
-/** YAML documents are parsed with every value as a string; JSON has real numbers. */
+/** Also accepts numeric strings, because YAML scalars are all parsed as strings. */
 const number = z.preprocess(
   (given) =>
     typeof given === 'string' && /^\d+(\.0)?$/.test(given.trim()) ? Number(given) : given,
-  z.int({ error: 'expected a whole number, 0 or more' }).min(0),
+  z.int({ error: 'expected a non-negative integer' }).min(0),
 );
 const flag = z.union([z.boolean(), z.stringbool({ truthy: ['true'], falsy: ['false'] })], {
   error: 'expected true or false',
@@ -28,10 +28,10 @@ const flag = z.union([z.boolean(), z.stringbool({ truthy: ['true'], falsy: ['fal
 const key = z
   .string()
   .refine((text) => text !== '' && Buffer.byteLength(text) <= limits.keyBytesMax, {
-    error: `a key has 1 to ${limits.keyBytesMax} bytes`,
+    error: `key must be 1 to ${limits.keyBytesMax} bytes long`,
   });
 
-/** Null comes from `value:` with nothing after it. */
+/** A bare `value:` in YAML is parsed as null. */
 const valueShape = { value: z.string().nullish(), value_b64: z.base64().nullish() };
 
 const ttl = z.string().transform((text, context) => read(parseTtl, text, context));
@@ -52,7 +52,7 @@ const incr = z.strictObject({
   op: z.literal('incr'),
   key,
   by: z
-    .union([z.int(), z.string()], { error: 'expected a whole number; a long one in quotes' })
+    .union([z.int(), z.string()], { error: 'expected an integer; quote large values' })
     .optional(),
 });
 const range = {
@@ -63,7 +63,7 @@ const range = {
 const deleteRange = z
   .strictObject({ op: z.literal('delete_range'), ...range })
   .refine((fields) => Boolean(fields.prefix || fields.from || fields.to), {
-    error: 'without prefix, from or to it would delete everything',
+    error: 'prefix, from or to is required, to avoid deleting all keys',
   });
 
 const conditionShape = {
@@ -137,7 +137,7 @@ function parsed<Schema extends z.ZodType>(schema: Schema, document: unknown): z.
   if (success) return data;
   const [issue] = error.issues;
   const path = issue?.path.join('.');
-  throw new MokvError('USAGE', `${path ? `${path}: ` : ''}${issue?.message ?? 'it is malformed'}`);
+  throw new MokvError('USAGE', `${path ? `${path}: ` : ''}${issue?.message ?? 'invalid input'}`);
 }
 
 function read<Read>(parse: (text: string) => Read, text: string, context: z.RefinementCtx): Read {
@@ -161,7 +161,7 @@ function operationOf(
       return { type: 'delete', key: fields.key };
     case 'delete_range': {
       const { prefix, from, to } = fields;
-      // The client refuses to delete a range with a bound that is there, but undefined.
+      // Omit unset bounds: the client rejects a range delete with an explicitly undefined bound.
       const range = {
         ...(prefix === undefined ? {} : { prefix }),
         ...(from === undefined ? {} : { start: from }),
@@ -210,7 +210,7 @@ function conditionFields(fields: z.output<z.ZodObject<typeof conditionShape>>): 
     ...(if_value === undefined ? [] : [{ type: 'value', value: Buffer.from(if_value) } as const]),
   ];
   const [condition, second] = conditions;
-  if (second !== undefined) throw new MokvError('USAGE', 'one condition is the most');
+  if (second !== undefined) throw new MokvError('USAGE', 'only one condition is allowed');
   return { condition, requestId: request_id };
 }
 
@@ -235,14 +235,21 @@ function compareOf(fields: z.output<typeof compare>): Compare {
     exists !== undefined && existence(key, relation, exists),
   ].filter((one) => one !== false);
   if (target !== undefined && second === undefined) return target;
-  throw new MokvError('USAGE', `the comparison of ${quoted(fields.key)} must be about one thing`, {
-    hint: 'rev, create_rev, version, value, value_b64 or exists',
-  });
+  throw new MokvError(
+    'USAGE',
+    `the comparison for ${quoted(fields.key)} must have exactly one target`,
+    {
+      hint: 'use one of rev, create_rev, version, value, value_b64 or exists',
+    },
+  );
 }
 
 function existence(name: string, relation: Compare['relation'], exists: boolean): Compare {
   if (relation === 'less' || relation === 'greater') {
-    throw new MokvError('USAGE', `exists of ${quoted(name)} cannot be ${relation}`);
+    throw new MokvError(
+      'USAGE',
+      `invalid comparison for ${quoted(name)}: exists does not support ${relation}`,
+    );
   }
   const target = { type: 'createRevision', number: 0 } as const;
   const mustExist = exists === (relation === 'equal');
@@ -254,7 +261,7 @@ function bytesOf({
   value_b64,
 }: z.output<z.ZodObject<typeof valueShape>>): Uint8Array | undefined {
   if (typeof value === 'string' && typeof value_b64 === 'string') {
-    throw new MokvError('USAGE', 'value and value_b64 are both given');
+    throw new MokvError('USAGE', 'value and value_b64 are mutually exclusive');
   }
   if (typeof value === 'string') return Buffer.from(value);
   return typeof value_b64 === 'string' ? Buffer.from(value_b64, 'base64') : undefined;

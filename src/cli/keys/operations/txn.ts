@@ -13,32 +13,34 @@ import { txnWithMarkers } from './marker-keys.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 
 export const command = defineCommand({
-  sentence: 'Compare keys, then do one of two lists of operations, at one revision or not at all.',
+  sentence: 'Run an atomic compare/then/else transaction.',
   examples: ['mokv txn move.yaml', 'mokv txn - -j < move.yaml'],
   exitCodes: [0, 2, 4, 5, 6, 7],
-  notes: `The file, in which every list may be missing:
-  compares:                          # all must hold
-    - {key: cfg/a, rev: 48213}       # its last change; 0: it does not exist
+  notes: `File format (all three lists are optional):
+  compares:                          # all must succeed
+    - {key: cfg/a, rev: 48213}       # mod revision; 0 if the key does not exist
     - {key: cfg/b, exists: true}
     - {key: cfg/c, value: on, is: not-equal}
                                      # rev create_rev version value value_b64;
                                      # is: equal (the default), not-equal, less, greater
-  then:                              # done when they do
+  then:                              # runs if all comparisons succeed
     - {op: set, key: cfg/a, value: two, ttl: 30s}
     - {op: delete, key: cfg/b}
     - {op: delete_range, prefix: tmp/}
     - {op: touch, key: cfg/c, ttl: 1h}
     - {op: incr, key: cfg/generation, by: 1}
-  else:                              # done when one does not; then the exit code is 4
+  else:                              # runs otherwise, with exit code 4
     - {op: get, key: cfg/a}
-A value of bytes stands under value_b64.`,
-  arguments: [argument('[file]', 'YAML or JSON; - or none: stdin')],
+Use value_b64 for binary values.`,
+  arguments: [argument('[file]', 'YAML or JSON file; reads stdin if omitted or -')],
   flags: [requestIdFlag, noteFlag],
   schema: ({ z, operationResultShape, revisionSchema }) =>
     z.object({
-      succeeded: z.boolean().describe('all comparisons held'),
+      succeeded: z.boolean().describe('whether all comparisons succeeded'),
       rev: revisionSchema,
-      results: z.array(z.object(operationResultShape)).describe('of what was done, in order'),
+      results: z
+        .array(z.object(operationResultShape))
+        .describe('results of the executed operations, in order'),
     }),
   action: txn,
 });
@@ -53,12 +55,12 @@ async function txn(run: Run<typeof requestIdFlag>, file: string | undefined): Pr
   await print(run, transaction, result);
   await warnOfNoEffect(run, transaction, result);
   if (result.succeeded) return;
-  throw new MokvError('CONDITION_FAILED', 'a comparison does not hold', {
-    hint: transaction.failure.length === 0 ? undefined : 'the operations of "else" were done',
+  throw new MokvError('CONDITION_FAILED', 'transaction comparison failed', {
+    hint: transaction.failure.length === 0 ? undefined : 'the "else" operations were executed',
   });
 }
 
-/** These cases exit with 0, and are easy to miss among the results. */
+/** Warns about no-ops that exit with 0 and are easy to miss in the results. */
 async function warnOfNoEffect(
   run: Run,
   { compares, success, failure }: AnyTransaction,
@@ -91,14 +93,14 @@ async function transactionOf(run: Run, file: string | undefined): Promise<AnyTra
   }
 }
 
-/** A server would refuse a far too large request by the limit of all its messages, which misleads. */
+/** Checks limits locally, because the server would reject a very large request with a misleading message size error. */
 function checkSize({ success, failure }: AnyTransaction): void {
   if (Math.max(success.length, failure.length) > limits.txnListMax) {
     throw new MokvError(
       'INVALID_ARGUMENT',
-      `a branch of a transaction has at most ${limits.txnListMax} operations`,
+      `a transaction branch is limited to ${limits.txnListMax} operations`,
       {
-        hint: "'mokv batch' runs any number, but not atomically",
+        hint: "'mokv batch' has no operation limit, but is not atomic",
       },
     );
   }
@@ -107,9 +109,9 @@ function checkSize({ success, failure }: AnyTransaction): void {
   if (sizeBytes <= limits.txnBytesMax) return;
   throw new MokvError(
     'RESOURCE_EXHAUSTED',
-    `the values of the transaction have ${sizeBytes} bytes`,
+    `transaction too large: its values total ${sizeBytes} bytes`,
     {
-      hint: `a transaction has at most ${limits.txnBytesMax} bytes, and a value ${limits.valueBytesMax}`,
+      hint: `the limit is ${limits.txnBytesMax} bytes per transaction and ${limits.valueBytesMax} per value`,
     },
   );
 }

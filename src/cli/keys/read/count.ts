@@ -12,13 +12,13 @@ import {
 import { warnIfRestricted } from '../restricted-reads.ts';
 
 const flags = [
-  flag('--prefix <prefix>', 'the same as the argument'),
+  flag('--prefix <prefix>', 'key prefix (alternative to the argument)'),
   ...matchFlags,
   ...consistencyFlags,
 ];
 
 export const command = defineCommand({
-  sentence: 'Print how many keys there are.',
+  sentence: 'Count keys.',
   examples: [
     'mokv count',
     'mokv count cfg/',

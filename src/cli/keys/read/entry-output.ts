@@ -15,15 +15,15 @@ import {
 import type { ListedEntry } from './list-entries.ts';
 
 export const columnFlags = [
-  flag('--keys-only', 'print keys (the default)').conflicts(['values', 'meta']),
-  flag('--values', 'print each key, a tab and its value'),
-  flag('--meta', 'print key, revision, version and expiry between tabs').conflicts('values'),
+  flag('--keys-only', 'print only keys (default)').conflicts(['values', 'meta']),
+  flag('--values', 'print keys and values, tab-separated'),
+  flag('--meta', 'print key, revision, version and expiry, tab-separated').conflicts('values'),
 ];
 type EntryOutputOptions = Partial<OptionsOf<typeof columnFlags>> & RecordOptions;
 
 export type Entries = AsyncIterable<ListedEntry> | Iterable<ListedEntry>;
 
-/** Prints a line for each entry, as they come. Returns how many there were, unless one had to be left out. */
+/** Streams one line per entry and returns the count. Throws at the end if any key was skipped. */
 export async function printEntries(
   run: Run<EntryOutputOptions>,
   entries: Entries,

@@ -13,10 +13,10 @@ import {
 } from '../key-selection.ts';
 import { hasKey, readKeys } from '../read-keys.ts';
 
-const flags = [...selectionFlags('any key that starts with this'), ...consistencyFlags];
+const flags = [...selectionFlags('succeed if any key has this prefix'), ...consistencyFlags];
 
 export const command = defineCommand({
-  sentence: 'Tell by the exit code whether keys exist, all at one revision.',
+  sentence: 'Check whether keys exist at a single revision; exits with 3 if not.',
   examples: [
     'mokv exists cfg/a && echo yes',
     'if ! mokv exists cfg/a; then echo no; fi',
@@ -26,9 +26,12 @@ export const command = defineCommand({
   exitCodes: [0, 2, 3, 5, 6],
   arguments: [argument('[keys...]', 'keys that must all exist')],
   flags,
-  // One document for each key, or one for --prefix and --match.
+  // One JSON document per key, or a single one with --prefix or --match.
   schema: ({ z, keySchema }) =>
-    z.object({ key: keySchema.optional().describe('if it was named'), exists: z.boolean() }),
+    z.object({
+      key: keySchema.optional().describe('omitted with --prefix and --match'),
+      exists: z.boolean(),
+    }),
   action: (run, keys: string[]) => {
     const selection = selectionInsteadOf(keys, run.options);
     return selection ? anyExists(run, selection) : allExist(run, keys);
@@ -46,7 +49,7 @@ async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promis
   if (isJson(run.options.output)) await printJson(run, records);
   if (absent.length === 0) return;
   const { message, hint } = keysNotFound(run, 'exists', absent, ofFolder);
-  // The exit code does not say which of several keys is absent, or that a pattern was not taken as one.
+  // The exit code alone doesn't show which key is missing, or that a pattern was treated literally.
   if (keys.length > 1 || hint !== undefined) await printNote(run, message, hint);
   throw new ReportedExit(3);
 }

@@ -28,16 +28,16 @@ import { type Entries, printEntries } from './entry-output.ts';
 import { listEntries } from './list-entries.ts';
 
 const flags = [
-  ...selectionFlags('all keys that start with this'),
-  flag('--default <value>', 'print this, and succeed, when the key is absent'),
+  ...selectionFlags('select all keys with this prefix'),
+  flag('--default <value>', 'value to print instead of failing if the key does not exist'),
   ...pastFlags,
-  flag('--meta', 'print what is known about the key; with -j beside the value'),
+  flag('--meta', "print the key's metadata; with -j, also include the value"),
   ...consistencyFlags,
   ...recordFlags,
 ];
 
 export const command = defineCommand({
-  sentence: 'Print the value of a key, byte for byte, or several keys with their values.',
+  sentence: 'Print the exact value of a key, or multiple keys with their values.',
   examples: [
     'mokv get cfg/a',
     'mokv get cfg/a cfg/b cfg/c',
@@ -49,8 +49,8 @@ export const command = defineCommand({
     'mokv -e 10.0.0.2:8400 get cfg/a --max-lag 500ms',
   ],
   exitCodes: [0, 2, 3, 5, 6],
-  notes: `Several keys are read at one revision. Each has a line: the key, a tab and the value, or a JSON document.
-When some are absent, the others are printed and the exit code is 3.`,
+  notes: `Multiple keys are read at one revision and printed one per line, tab-separated or as JSON.
+If some keys do not exist, the rest are still printed and the exit code is 3.`,
   arguments: [argument('[keys...]', 'keys to read')],
   flags,
   formats: recordFormats,
@@ -64,12 +64,12 @@ When some are absent, the others are printed and the exit code is 3.`,
 async function getSelected(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const { options } = run;
   if (options.default !== undefined) {
-    throw new MokvError('USAGE', '--default is for keys that are named');
+    throw new MokvError('USAGE', '--default cannot be used with --prefix or --match');
   }
   const keysOnly = Boolean(options.meta) && !isJson(options.output);
   const printed = await withReadClient(run, async (client, present) => {
     const past = options.rev ?? options.at;
-    // Kept versions are read by prefix, and a pattern may name it.
+    // Retained versions can only be read by prefix, so use the pattern's literal prefix if it has one.
     const range = past ? watchedRange(selection) : selection.range;
     const read = await readAsOf(client, range, past, present);
     const request = {
@@ -112,7 +112,7 @@ async function readAsAsked(
 ): Promise<(ItemRead | undefined)[]> {
   const ofAll = await orFailure(readAsOf(client, {}, rev ?? at, read), ['COMPACTED']);
   if (!(ofAll instanceof MokvError)) return readKeys(client, keys, ofAll);
-  // Beyond the history, each key has its own revision for a time.
+  // The time predates the store-wide history, so resolve it to a revision separately for each key.
   const items: (ItemRead | undefined)[] = [];
   for (const key of keys) {
     items.push(await client.find(key, await readAsOf(client, onlyKey(key), at, read)));

@@ -15,20 +15,20 @@ export type ListedEntry =
       readonly key: string;
       readonly rawKey?: Uint8Array | undefined;
       readonly value: Uint8Array;
-      /** Undefined for the value of --default, and from a server of mökv, which has no revisions. */
+      /** Undefined for --default values and for mökv servers, which have no revisions. */
       readonly meta: ItemMeta | undefined;
       readonly ageMs: number | undefined;
     }
   | { readonly type: 'group'; readonly prefix: string; readonly keys: number };
 
 export const afterFlag = flag('--after <key>', 'start after this key (before it with -r)');
-export const reverseFlag = flag('-r, --reverse', 'the last key first');
+export const reverseFlag = flag('-r, --reverse', 'list in descending order');
 export const boundsFlags = [
   flag('--limit <n>', 'print at most n keys', parseWholeNumber),
   afterFlag,
   flag('--from <key>', 'start at this key').conflicts('after'),
-  flag('--to <key>', 'end before this key'),
-  flag('--delimiter <text>', 'print keys with this text after the prefix as one group'),
+  flag('--to <key>', 'stop before this key'),
+  flag('--delimiter <text>', 'group keys by the first occurrence of this text after the prefix'),
   reverseFlag,
 ];
 type Bounds = Partial<OptionsOf<typeof boundsFlags>>;
@@ -38,13 +38,10 @@ interface ListRequest extends ReadOptions, RestrictionListener, Bounds {
   readonly keysOnly: boolean;
 }
 
-/** Appended to a prefix, it sorts after every key with that prefix. */
+/** The highest code point. Append it to a prefix to sort after the keys with that prefix. */
 const lastCharacter = '\u{10ffff}';
 
-/**
- * Lists the selected keys in order. A server that has only api.KV lists all keys; the client then filters
- * them.
- */
+/** Lists the selected keys in order. If the server only implements api.KV, lists all keys and filters them locally. */
 export async function* listEntries(
   client: KvClient,
   { range: { prefix = '' }, matching }: Selection,
@@ -75,7 +72,9 @@ export async function* listEntries(
   yield* filterAllKeys(client, prefix, request);
 }
 
-/** A page after the text of a key that is not UTF-8 would leave keys out, or be the last page again. */
+/**
+ * Rejects an --after value that is the lossy text of a non-UTF-8 key, since paging from it would skip or repeat keys.
+ */
 async function checkAfter(
   client: KvClient,
   { after = '', consistency, deadline, signal }: ListRequest,
@@ -89,9 +88,9 @@ async function checkAfter(
     if (entry.type === 'group' || !entry.rawKey || !entry.key.startsWith(after)) continue;
     throw new MokvError(
       'INVALID_ARGUMENT',
-      `--after cannot name ${quoted(after)}, which is not UTF-8`,
+      `invalid --after ${quoted(after)}: the key is not UTF-8`,
       {
-        hint: 'go on after an earlier key, or list without --limit',
+        hint: 'resume from an earlier key, or list without --limit',
       },
     );
   }
@@ -114,7 +113,7 @@ function canFilterLocally({ from, to, delimiter, reverse, meta, revision }: List
   return [from, to, delimiter, revision].every((one) => one === undefined) && !reverse && !meta;
 }
 
-/** Filters a list of all keys, and ends the call after the last requested key. */
+/** Filters the full key listing locally, and cancels the call after the last requested key. */
 async function* filterAllKeys(
   client: KvClient,
   prefix: string,
@@ -136,8 +135,8 @@ async function* filterAllKeys(
 }
 
 export function namesNoKeys(cause?: unknown): MokvError {
-  return new MokvError('UNIMPLEMENTED', 'a server of mökv lists values without their keys', {
-    hint: "'mokv export --keys-from DIR' finds the keys in its data directory",
+  return new MokvError('UNIMPLEMENTED', 'mökv servers list only values, not keys', {
+    hint: "use 'mokv export --keys-from DIR' to read the keys from the server's data directory",
     cause,
   });
 }

@@ -14,7 +14,7 @@ import { columnFlags, printEntries } from './entry-output.ts';
 import { boundsFlags, listEntries } from './list-entries.ts';
 
 const flags = [
-  ...selectionFlags('the same as the argument'),
+  ...selectionFlags('key prefix (alternative to the argument)'),
   ...columnFlags,
   ...boundsFlags,
   ...consistencyFlags,
@@ -22,7 +22,7 @@ const flags = [
 ];
 
 export const command = defineCommand({
-  sentence: 'List keys in byte order, all from one point in time.',
+  sentence: 'List keys in byte order at a single revision.',
   examples: [
     'mokv list',
     'mokv list cfg/ --values',
@@ -34,16 +34,16 @@ export const command = defineCommand({
     'mokv list tmp/ -0 | xargs -0 mokv delete --',
   ],
   exitCodes: [0, 2, 5, 6],
-  notes: `-o json prints one document on each line, not an array, so that a million keys need no memory.
-Read them with jq .key in place of jq '.[].key'; jq -s makes an array of them.`,
+  notes: `-o json streams one document per line instead of an array, so large listings use little memory.
+Use jq .key rather than jq '.[].key', or jq -s to collect the lines into an array.`,
   arguments: [prefixArgument],
   flags,
   formats: recordFormats,
-  // One document for each key or, under --delimiter, for each group.
+  // One JSON document per key, or per group with --delimiter.
   schema: ({ z, keyValueSchema, rawKeyShape }) => {
     const groupSchema = z.object({
-      prefix: z.string().describe('what its keys start with, up to and with the delimiter'),
-      keys: z.number().describe('how many'),
+      prefix: z.string().describe('common prefix of the group, including the delimiter'),
+      keys: z.number().describe('number of keys in the group'),
     });
 
     return z.union([keyValueSchema.extend(rawKeyShape), groupSchema]);
@@ -66,10 +66,10 @@ async function list(run: Run<typeof flags>, argument: string | undefined): Promi
   });
   const isPart = (options.after ?? options.from ?? options.to) !== undefined;
   const { message, hint } = noneSelected(run, 'list', selection);
-  // A person at a terminal hears why the output is empty, and so does anybody who may have meant something else.
+  // Explain empty output on a terminal, or whenever there is a hint about a likely mistake.
   if (printed === 0 && !isPart && (hint || stdout.isTTY)) await printNote(run, message, hint);
   if (printed > 1 && options.output === 'json' && stdout.isTTY) {
-    const note = 'each line is a JSON document; jq -s makes an array of them';
+    const note = 'each line is a JSON document; use jq -s to collect them into an array';
     await printWarning(run, note);
   }
 }

@@ -5,7 +5,7 @@ import { orFailure } from '../../errors.ts';
 import { peek } from '../read-keys.ts';
 import type { Cluster } from './revision-log.ts';
 
-/** By the bytes of their keys. */
+/** Reads a range into a map indexed by raw key bytes, as latin1 strings. */
 export async function itemsOf(
   client: KvClient,
   range: KeyRange,
@@ -19,7 +19,7 @@ export async function itemsOf(
   return items;
 }
 
-/** False if only retained versions reach back to the revision. */
+/** Returns false if the revision has been compacted, leaving only retained versions. */
 export async function isInHistory(
   { client, call }: Cluster,
   range: KeyRange,

@@ -7,11 +7,14 @@ import { type Cluster, RevisionLog } from './revision-log.ts';
 
 interface Target {
   readonly revision: number;
-  /** Whether the revision is only the last known one before a time. */
+  /** True if the target is a time, and `revision` is only the last known revision before it. */
   readonly isTime: boolean;
 }
 
-/** Retained versions omit leased keys, so a key that they lack at the target may still have existed. */
+/**
+ * Marks keys that were leased at the target revision. Retained versions omit leased keys, so these would otherwise
+ * appear not to have existed.
+ */
 export async function accountForLeases(
   cluster: Cluster,
   range: KeyRange,
@@ -30,14 +33,14 @@ export async function accountForLeases(
   if (log.leased && log.leased.completeFrom <= target.revision)
     return { steps: marked, warnings: [] };
   const keys = marked.filter(isDeleted).map(({ key }) => key);
-  const message = `the leases of revision ${target.revision} are forgotten, so this deletes ${samplesText(keys)} even if they had one then`;
+  const message = `lease data for revision ${target.revision} has been compacted, so ${samplesText(keys)} will be deleted even if leased at the time`;
   return { steps: marked, warnings: keys.length > 0 ? [{ message }] : [] };
 }
 
-/** The keys that were created before the target, and changed or deleted after it. */
+/** Returns the keys created before the target and changed or deleted after it. */
 async function keysExistingAt(log: RevisionLog, target: Target): Promise<Set<string>> {
   const created: { readonly key: string; readonly createRevision: number }[] = [];
-  // The time lies somewhere before the next known change, and leased keys have no timestamps.
+  // Leased keys have no timestamps, so for a time target, count every key created before the next known change.
   let createdBy = target.isTime ? Number.POSITIVE_INFINITY : target.revision;
   for await (const { revision, changes } of log) {
     createdBy = Math.min(createdBy, revision - 1);

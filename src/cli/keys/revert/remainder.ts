@@ -12,8 +12,8 @@ import { commandFor, includes, type Reversal, type Scope, type Warning } from '.
 import { haveOneValue, isPermanent } from './revert-plan.ts';
 import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
 
-// The remainder of an action is the part that a revert leaves in place: its changes of keys that the user did not name,
-// and its other revisions.
+// A revert may undo only part of the original command. The "remainder" is the rest: changes to keys that the user
+// didn't select, and the command's other revisions.
 
 interface Revert {
   readonly scope: Scope;
@@ -23,8 +23,8 @@ interface Revert {
 }
 
 /**
- * Returns warnings that name the remainder and the command that undoes it. Rejects with CONDITION_FAILED if half a
- * tree rename would be undone, which leaves the keys under neither name.
+ * Returns warnings about changes that stay in place, with the command to undo them. Throws CONDITION_FAILED if the
+ * revert would undo half of a tree rename, leaving the keys under neither name.
  */
 export function checkRemainder(cluster: Cluster, revert: Revert): Promise<Warning[]> {
   const last = revert.reversal.undone.at(-1);
@@ -53,7 +53,7 @@ async function remainderOfUndo(
     changes.filter((change) => !isUndone(change)),
   );
   if (rest.length === 0) {
-    const message = `revision ${revision} may also have changed keys that are hidden or forgotten, such as the old names of a rename; this reverts only the known keys`;
+    const message = `only known keys are reverted; revision ${revision} may also include hidden or compacted changes, such as the source keys of a rename`;
     return isComplete || deletedKeys(plan).size === 0 ? [] : [{ message }];
   }
   const replaced = new Set(
@@ -75,19 +75,19 @@ async function remainderOfUndo(
     'CONDITION_FAILED',
     `revision ${revision} looks like a rename of ${changedKeysText(lost)}, and this would remove the new names without restoring the old ones`,
     {
-      hint: `add --force to do that, or ${fix}: ${command}`,
+      hint: `add --force to proceed anyway, or ${fix}: ${command}`,
     },
   );
 }
 
 function restWarning(rest: readonly KeyChange[], isComplete: boolean, command: string): Warning {
   return {
-    message: `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which this does not revert`,
+    message: `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which will not be reverted`,
     hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}`,
   };
 }
 
-/** --to names a state, not an action, so only a rename into the scope needs a warning. */
+/** --to restores a state rather than undoing a command, so warn only about keys renamed into the scope. */
 async function renamesSince(
   cluster: Cluster,
   { scope, reversal, plan }: Revert,
@@ -114,7 +114,7 @@ async function renamesSince(
   return warnings;
 }
 
-/** Reads the changes of all keys in the selected revisions. */
+/** Reads all key changes in the selected revisions. */
 async function readChanges(
   cluster: Cluster,
   { from, until = Number.POSITIVE_INFINITY }: { readonly from: number; readonly until?: number },
@@ -130,13 +130,13 @@ async function readChanges(
     }
     isComplete = log.completeFrom <= from && !log.isRestricted;
   } catch (error) {
-    // A busy store can forget revisions faster than they are read.
+    // A busy store can compact revisions faster than they are read.
     if (!hasCode(error, 'COMPACTED')) throw error;
   }
   return { changes: selected.flatMap(({ changes }) => changes), isComplete };
 }
 
-/** The first change of each permanent key that does not have its earlier value again. */
+/** Returns the first change to each permanent key that hasn't since been restored to its previous value. */
 async function stillInEffect(
   { client, call }: Cluster,
   changes: readonly KeyChange[],
@@ -153,8 +153,8 @@ async function stillInEffect(
 }
 
 /**
- * The deletions in `rest` whose values the action moved to a key that is now `removed`. An action counts as a rename if
- * it wrote exactly the values that it deleted.
+ * Returns the deletions in `rest` whose values were renamed to a key in `removed`. An action counts as a rename if it
+ * wrote exactly the values it deleted.
  */
 function lostNames(
   action: readonly KeyChange[],
@@ -171,7 +171,10 @@ function lostNames(
   return rest.filter((change) => change.type === 'delete' && values.has(digestOf(change)));
 }
 
-/** Equal values alone can be a coincidence, as when one feature flag replaces another. */
+/**
+ * Also requires a matching last key segment, since equal values can be a coincidence, e.g. when one feature flag
+ * replaces another.
+ */
 function isTreeMove(lost: readonly KeyChange[], newKeys: ReadonlySet<string>): boolean {
   const lastNameOf = (key: string): string => key.replace(/^.*[/:]/s, '');
   const names = new Set([...newKeys].map(lastNameOf));
@@ -182,7 +185,7 @@ function deletedKeys({ changes }: Plan): Set<string> {
   return new Set(changes.filter(({ action }) => action === 'delete').map(({ key }) => key));
 }
 
-/** The narrowest tree that contains the keys, because the user may not be able to revert a wider one. */
+/** Returns the narrowest tree containing the keys, since the user may not be able to revert a wider one. */
 function scopeOf(changes: readonly KeyChange[]): Scope {
   const keys = changes.map(({ key }) => key).sort();
   const [first = '', last = ''] = [keys[0], keys.at(-1)];

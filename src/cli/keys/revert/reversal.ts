@@ -5,7 +5,7 @@ import { keyToPaste, lineAtRoot, type Place } from '../key-to-paste.ts';
 import type { StepBack } from './revert-plan.ts';
 import type { Revision } from './revision-log.ts';
 
-/** The keys that the user named: one key, a prefix or all keys. A revert writes no others. */
+/** The keys selected by the user: one key, a prefix or all keys. A revert never writes outside its scope. */
 export interface Scope extends Place {
   readonly key?: string;
   readonly range: KeyRange;
@@ -16,21 +16,23 @@ export interface Warning {
   readonly hint?: string | undefined;
 }
 
-/** The state that the keys return to. */
+/** The state to revert to. */
 export interface Destination {
   readonly revision: number;
-  /** When that revision was written, or else a neighboring one. Changes by older versions have no time. */
+  /**
+   * Timestamp of the revision, or of a neighboring one (see `relation`). Changes written by older versions have none.
+   */
   readonly timeMs: number | undefined;
   readonly relation: 'at' | 'before' | 'after';
 }
 
-/** What a revert has learned from the history. */
+/** A revert, as resolved from the history. */
 export interface Reversal {
   readonly steps: readonly StepBack[];
   readonly destination: Destination;
-  /** For example "undo revision 12". */
+  /** Description for messages, e.g. "undo revision 12". */
   readonly what: string;
-  /** The flags that select the same reversal later, such as `--undo 12`. */
+  /** Flags that repeat this exact revert, such as `--undo 12`. */
   readonly flags: string;
   /** The undone revisions, oldest first; none with --to. */
   readonly undone: readonly Revision[];
@@ -45,7 +47,7 @@ export function subjectOf({ key, range }: Scope): string {
   return key === undefined ? `a key ${rangeText(range)}` : quoted(key);
 }
 
-/** A command line for a hint. */
+/** Builds a suggested command line for a hint. */
 export function commandFor(command: 'revert' | 'history', scope: Scope, flags = ''): string {
   const {
     key,

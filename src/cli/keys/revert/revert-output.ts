@@ -19,11 +19,11 @@ import { isUntouched, type LeftOutKey, type RevertPlan } from './revert-plan.ts'
 export interface PreparedRevert extends RevertPlan {
   readonly scope: Scope;
   readonly reversal: Reversal;
-  /** What the revert leaves of the undone action. */
+  /** Warnings about parts of the original command that are not undone. */
   readonly remainder: readonly Warning[];
 }
 
-/** Explains on stderr where the revert returns to, what it leaves out, and why it changes nothing. */
+/** Prints the target revision and any skipped keys to stderr, and explains an empty plan. */
 export async function printExplanation(
   run: LocalRun<{ readonly to: Past | undefined }>,
   revert: PreparedRevert,
@@ -42,7 +42,7 @@ export async function printExplanation(
     message: leftOutText(one),
     hint: one === leftOut.at(-1) ? leftOutHint(leftOut) : undefined,
   }));
-  // Also under --quiet, so that a partial revert is never mistaken for a complete one.
+  // Print these even with --quiet, so a partial revert is never mistaken for a complete one.
   for (const { message, hint } of [...reversal.warnings, ...omissions, ...remainder])
     await write(run.stderr, messageLines(message, hint));
   if (plan.changes.length > 0) return;
@@ -63,31 +63,31 @@ export function leftOutHint(keys: readonly LeftOutKey[]): string {
 }
 
 export function leftOutText({ key, reason }: LeftOutKey): string {
-  return `the key ${quoted(key)} ${reason}, and is not reverted`;
+  return `key ${quoted(key)} was not reverted because it ${reason}`;
 }
 
 function destinationText(
   { revision, timeMs, relation }: Destination,
   to: Past | undefined,
 ): string {
-  const start = `returning to revision ${revision}`;
-  // `14:30` can mean yesterday, so the user sees how it was understood.
+  const start = `reverting to revision ${revision}`;
+  // Echo the resolved time, since `14:30` can mean yesterday.
   if (typeof to === 'object' && 'timeMs' in to)
     return `${start}, the state at ${formatZonedTime(to.timeMs)}`;
-  if (timeMs === undefined) return `${start}, whose time was not recorded`;
+  if (timeMs === undefined) return `${start} (no timestamp recorded)`;
   return `${start}, the state ${relation} ${formatZonedTime(timeMs)}`;
 }
 
 function whyNothing({ reversal: { steps, undone, destination }, leftOut }: PreparedRevert): string {
-  if (leftOut.length > 0) return 'the only keys that differ are left out';
+  if (leftOut.length > 0) return 'all changed keys were skipped';
   const since = `revision ${destination.revision}`;
   if (steps.every(isUntouched) && undone.length === 0) return `nothing has changed since ${since}`;
   if (undone.length > 0 && !steps.some(({ hasOtherChanges }) => hasOtherChanges))
-    return 'that change left every value as it was';
-  return `the values are already those of ${since}`;
+    return 'the change did not modify any values';
+  return `the values already match ${since}`;
 }
 
-/** The fields that `revertSchema` adds to those of every plan. */
+/** Returns the revert-specific JSON fields described by `revertSchema`. */
 export function detailsOf({ reversal: { destination }, leftOut }: PreparedRevert): object {
   return { to_rev: destination.revision, to_time_ms: destination.timeMs, left_out: leftOut };
 }
@@ -95,8 +95,11 @@ export function detailsOf({ reversal: { destination }, leftOut }: PreparedRevert
 export function revertSchema(parts: SchemaParts) {
   const { z, keySchema } = parts;
   return outcomeSchema(parts).extend({
-    to_rev: z.number().describe('the revision that the keys return to'),
-    to_time_ms: z.number().optional().describe('its time, or that of the nearest known change'),
+    to_rev: z.number().describe('target revision'),
+    to_time_ms: z
+      .number()
+      .optional()
+      .describe('time of the target revision, or of the nearest known change'),
     left_out: z.array(z.object({ key: keySchema, reason: z.string() })),
   });
 }

@@ -1,18 +1,18 @@
 import type { Item } from '../../../client/kv-api.ts';
 import type { Plan, PlannedChange } from '../files/plan.ts';
 
-/** What a key is, and what it is to be again. Undefined stands for an absent key. */
+/** A key's current and target state. Undefined means the key doesn't exist. */
 export interface StepBack {
   readonly key: string;
   readonly now: Item | undefined;
   readonly wanted: Item | undefined;
   /** Whether `wanted` is missing only because retained versions omit leased keys. */
   readonly wasLeased?: boolean;
-  /** Whether another action changed the value after the undone one did. */
+  /** True if the value was changed again after the change being undone. */
   readonly hasOtherChanges?: boolean;
 }
 
-/** A closed set of values, which JSON output has as `reason`. */
+/** Why a key was skipped. These exact values appear as `reason` in JSON output. */
 type LeftOutReason = 'is not UTF-8' | `${'has' | 'had'} a ${'lease' | 'TTL'}`;
 
 export interface LeftOutKey {
@@ -23,7 +23,7 @@ export interface LeftOutKey {
 export interface RevertPlan {
   readonly plan: Plan;
   readonly leftOut: readonly LeftOutKey[];
-  /** The keys of the plan that no longer have what the undone revision gave them. */
+  /** Keys in the plan that were modified after the revision being undone. */
   readonly changedSince: readonly string[];
 }
 
@@ -46,7 +46,10 @@ export function planReversal(steps: readonly StepBack[]): RevertPlan {
   return { plan: { changes, unchanged }, leftOut, changedSince };
 }
 
-/** A key that expires says that somebody is alive or holds a lock, and only they may say so. */
+/**
+ * Returns the reason a key can't be reverted, if any. Expiring keys signal liveness or lock ownership, so only their
+ * owner should write them.
+ */
 export function whyLeftOut({ now, wanted, wasLeased }: StepBack): LeftOutReason | undefined {
   for (const [item, has] of [
     [now, 'has'],

@@ -30,17 +30,17 @@ import { rewind } from './rewind.ts';
 import { undo, undoFlags } from './undo.ts';
 
 const flags = [
-  flag('--prefix [prefix]', 'all keys that start with this'),
-  flag('--to <when>', "a revision, or a time: 10m, 14:30 or '2026-01-31 14:30'", parsePast),
+  flag('--prefix [prefix]', 'select all keys with this prefix'),
+  flag('--to <when>', "target revision or time, e.g. 10m, 14:30 or '2026-01-31 14:30'", parsePast),
   ...undoFlags,
-  flag('--force', 'discard later changes of these keys, or undo half a rename'),
+  flag('--force', 'allow discarding later changes or partially undoing a rename'),
   siblingsFlag,
   ifRevFlag,
   ...applyFlags,
 ];
 
 export const command = defineCommand({
-  sentence: 'Put keys back as they were, unless somebody changes them meanwhile.',
+  sentence: 'Revert keys to an earlier state, failing if they are modified concurrently.',
   examples: [
     'mokv revert cfg/a',
     'mokv revert cfg/a --to 48213',
@@ -48,10 +48,10 @@ export const command = defineCommand({
     'mokv revert --undo 48214',
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
-  notes: `By default it undoes the last change of the key, or the last command under the prefix.
-It changes only the keys that you name, and skips locks and keys with a lease or TTL.
-Stderr reports what it leaves out.`,
-  arguments: [argument('[key]', 'key to put back')],
+  notes: `By default, undoes the last change to the key, or the last command under the prefix.
+Only the selected keys are changed. Locks and keys with a lease or TTL are skipped
+and reported on stderr.`,
+  arguments: [argument('[key]', 'key to revert')],
   flags,
   connection: 'transfer',
   schema: revertSchema,
@@ -73,14 +73,14 @@ async function revert(run: Run<typeof flags>, argument: string | undefined): Pro
   const { plan, reversal } = prepared;
   await applyPlan(withOptions(run, { ...options, note: options.note ?? reversal.what }), plan, {
     question: `Revert ${count(plan.changes.length, 'key')}?`,
-    // The same command line would undo whatever was changed last, such as the completed part of this revert.
+    // Pin the revision: rerunning the original command would undo the latest change, which may be part of this revert.
     retryHint: `retry with: ${commandFor('revert', scope, reversal.flags)}${options.force ? ' --force' : ''}`,
     explain: () => printExplanation(run, prepared),
     details: detailsOf(prepared),
   });
 }
 
-/** Plans the revert, and rejects if it could change more or less than the user expects. */
+/** Plans the revert, and throws if it could change more or less than the user expects. */
 async function prepare(
   cluster: Cluster,
   scope: Scope,
@@ -111,9 +111,9 @@ async function prepare(
     const keys = samplesText(changedSince);
     throw new MokvError(
       'CONDITION_FAILED',
-      `to ${reversal.what} would discard later changes of ${keys}`,
+      `cannot ${reversal.what} without discarding later changes to ${keys}`,
       {
-        hint: "'mokv history KEY' shows them; undo those first, or discard them with --force",
+        hint: "review the changes with 'mokv history KEY' and undo them first, or discard them with --force",
       },
     );
   }
@@ -122,7 +122,7 @@ async function prepare(
 }
 
 async function checkReadable({ client, call }: Cluster, { range }: Scope): Promise<void> {
-  const hint = 'name a key, or a --prefix that you can read in full';
+  const hint = 'specify a key, or a --prefix that you have full read access to';
   await peek(client, range, {
     ...call,
     ...rejectIfRestricted(range, 'the revert could be incomplete', hint),
@@ -138,11 +138,13 @@ async function checkLastRevision(
   const last =
     steps[0]?.now?.modRevision ?? (await new RevisionLog(cluster, scope.range).last())?.revision;
   if (last === expected) return;
-  const message = `the last change of ${subjectOf(scope)} was not at revision ${expected}`;
-  throw new MokvError('CONDITION_FAILED', message, { hint: "'mokv history KEY' shows it" });
+  const message = `the last change to ${subjectOf(scope)} was not at revision ${expected}`;
+  throw new MokvError('CONDITION_FAILED', message, {
+    hint: "run 'mokv history KEY' to see the last change",
+  });
 }
 
-/** The tree that a prefix without a separator names, if it exists now or the revert restores it. */
+/** Resolves a prefix with no trailing separator to a tree that exists now or that the revert restores. */
 async function existingTrees(
   { client, call }: Cluster,
   prefix: string,
@@ -162,18 +164,18 @@ function scopeOf(key: string | undefined, options: OptionsOf<typeof flags>): Sco
   const { prefix, to, force, ifRev } = options;
   if (force && to !== undefined) {
     throw new MokvError('USAGE', '--force cannot be used with --to', {
-      hint: '-y answers the question',
+      hint: 'use -y to skip the confirmation prompt',
     });
   }
   if (prefix === undefined && key !== undefined) return { key, range: onlyKey(checkKey(key)) };
-  if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev is for one key');
-  // An empty variable in a script must not put the whole store back.
+  if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev requires a single key');
+  // An unset variable in a script must not revert the entire store.
   if ((prefix === true ? key : prefix) === '') {
-    throw new MokvError('USAGE', 'the prefix is empty', { hint: 'as in --prefix cfg/' });
+    throw new MokvError('USAGE', 'the prefix is empty', { hint: 'example: --prefix cfg/' });
   }
   if (prefix !== undefined || options.undo !== undefined)
     return { range: selectionOf(key, options).range };
   throw new MokvError('USAGE', 'missing argument: KEY', {
-    hint: 'name a key, or use --prefix or --undo',
+    hint: 'specify a key, or use --prefix or --undo',
   });
 }

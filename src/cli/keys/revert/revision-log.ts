@@ -13,14 +13,14 @@ export interface Cluster {
   readonly call: CallOptions;
 }
 
-/** What one revision changed in a range. */
+/** The changes that one revision made within a range. */
 export interface Revision {
   readonly revision: number;
   readonly author: Author | undefined;
   readonly changes: readonly KeyChange[];
 }
 
-/** The known changes of a range from a revision on, oldest first, with the items that they replaced. */
+/** Iterates over a range's available history from a given revision, oldest first, including previous values. */
 export class RevisionLog implements AsyncIterable<Revision> {
   /** Changes before this revision may be missing. The public fields are set once the iteration has begun. */
   completeFrom = 1;
@@ -64,7 +64,9 @@ export class RevisionLog implements AsyncIterable<Revision> {
   }
 }
 
-/** Identifies the command that made a change. It includes the user, so that nobody can join another's changeset. */
+/**
+ * Returns an ID for the command that made a change. It includes the user, so one user can't add to another's changeset.
+ */
 export function actionOf({ revision, author }: Pick<KeyChange, 'revision' | 'author'>): string {
   return author?.changeset ? `${author.changeset} ${author.user}` : `${revision}`;
 }

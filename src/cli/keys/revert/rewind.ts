@@ -6,7 +6,7 @@ import { accountForLeases } from './past-leases.ts';
 import { type Destination, type Reversal, type Scope, subjectOf } from './reversal.ts';
 import { type Cluster, RevisionLog } from './revision-log.ts';
 
-/** The reversal for --to. Rejects with COMPACTED unless the past of every key is known. */
+/** Resolves `revert --to`. Throws COMPACTED unless every key's state at the target is still available. */
 export async function rewind(cluster: Cluster, scope: Scope, past: Past): Promise<Reversal> {
   const { client, call } = cluster;
   const read = await readAsOf(client, scope.range, past, call);
@@ -19,7 +19,7 @@ export async function rewind(cluster: Cluster, scope: Scope, past: Past): Promis
   if (steps.length === 0) {
     throw new MokvError(
       'NOT_FOUND',
-      `${subjectOf(scope)} exists neither now nor at revision ${revision}`,
+      `cannot find ${subjectOf(scope)}, either now or at revision ${revision}`,
     );
   }
   const target = { revision, isTime: typeof past !== 'number' };
@@ -32,7 +32,10 @@ export async function rewind(cluster: Cluster, scope: Scope, past: Past): Promis
   };
 }
 
-/** The revision may have changed only other keys, which may be hidden or forgotten. */
+/**
+ * Finds the target revision's timestamp. Falls back to a neighboring revision if the target's changes are hidden or
+ * compacted.
+ */
 async function destinationOf(
   cluster: Cluster,
   range: KeyRange,

@@ -13,22 +13,24 @@ import { haveOneValue, isPermanent, type StepBack } from './revert-plan.ts';
 import { actionOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
 
 const limits = {
-  /** The default --timeout of a transfer: no two parts of one command are further apart. */
+  /** Maximum gap between two transactions of one command; equals the default --timeout for bulk commands. */
   partGapMs: 30_000,
 } as const;
 
 export const undoFlags = [
-  flag('--undo <n>', 'undo what revision n has changed', parseWholeNumber).conflicts('to'),
+  flag('--undo <n>', 'undo the changes made in revision n', parseWholeNumber).conflicts('to'),
   flag('--whole', 'also undo the other revisions of the same command').conflicts('to'),
 ];
 
-/** A revision of the action that is undone. */
+/** One revision of the command to undo, from which its other revisions are found. */
 interface Anchor {
   readonly anchor: Revision | undefined;
   readonly warnings: readonly Warning[];
 }
 
-/** The reversal of the revision that --undo names, or else of the last change. Rejects if part of it is forgotten. */
+/**
+ * Resolves the undo of the --undo revision, or of the last change by default. Throws if any part has been compacted.
+ */
 export async function undo(
   cluster: Cluster,
   scope: Scope,
@@ -40,7 +42,7 @@ export async function undo(
   const [first] = undone;
   if (first === undefined) throw await noChange(cluster, scope, options.undo);
   const last = undone.at(-1) ?? first;
-  // A key that a restore has brought looks like one that was created then.
+  // A key restored from a snapshot looks newly created, so verify that its earlier state is available.
   if (!(scope.key && first.changes[0]?.previous))
     await checkKnown(cluster, scope, first.revision, last.revision);
   const isOne = first === last;
@@ -73,7 +75,10 @@ async function findAnchor(
   return { anchor: isPart ? other : undefined, warnings: [] };
 }
 
-/** Locks and heartbeats under a prefix change constantly, and are not what the user wants to undo. */
+/**
+ * Finds the last change to a permanent key. Locks and heartbeats change constantly and aren't what the user wants to
+ * undo.
+ */
 async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anchor> {
   let anchor: Revision | undefined;
   let seriesStart = 0;
@@ -96,7 +101,10 @@ async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anch
   return { anchor, warnings };
 }
 
-/** Older versions and etcd clients write no changesets. They send a large action in full transactions, or in one batch. */
+/**
+ * Guesses whether two revisions belong to one command. Older versions and etcd clients don't write changesets, but send
+ * large changes as full-size transactions or a single batch.
+ */
 function seemsToContinue(
   { author: earlier, changes }: Revision,
   { author: later }: Revision,
@@ -112,12 +120,12 @@ function seriesWarning(scope: Scope, start: number, last: number): Warning {
     message: `revision ${last} may be only the last part of a command that began at revision ${start} or earlier`,
     hint:
       start > 1
-        ? `to undo those too: ${commandFor('revert', scope, `--to ${start - 1}`)}`
+        ? `to also undo the earlier parts: ${commandFor('revert', scope, `--to ${start - 1}`)}`
         : undefined,
   };
 }
 
-/** A rename that is run again after an interruption rewrites the keys that its first run created. */
+/** Warns if the undone command looks like a resumed rename, which rewrites the keys created by the interrupted run. */
 function resumedRenameWarning(scope: Scope, undone: readonly Revision[]): Warning[] {
   const changes = undone.flatMap((one) => one.changes);
   const deletions = changes.filter(({ type }) => type === 'delete');
@@ -131,8 +139,8 @@ function resumedRenameWarning(scope: Scope, undone: readonly Revision[]): Warnin
   if (earlier === undefined || 2 * deletions.length !== changes.length) return [];
   return [
     {
-      message: `this may have resumed an interrupted rename at revision ${earlier}, which is not undone`,
-      hint: `to undo that afterwards: ${commandFor('revert', scope, `--undo ${earlier} --whole`)}`,
+      message: `the command may have resumed an interrupted rename at revision ${earlier}, which will not be undone`,
+      hint: `to undo the earlier rename afterward: ${commandFor('revert', scope, `--undo ${earlier} --whole`)}`,
     },
   ];
 }
@@ -151,24 +159,25 @@ async function revisionsOf(
   for await (const revision of log)
     if (actionOf(revision) === actionOf(anchor)) parts.push(revision);
   if (log.completeFrom <= from) {
-    // Retained versions may have lost a whole part.
+    // An entire revision of the changeset may be missing from the retained versions.
     await checkKnown(cluster, scope, from, from - 1);
     return parts;
   }
   const rest = commandFor('revert', scope, `--to ${log.completeFrom - 1}`);
   throw new MokvError(
     'COMPACTED',
-    `the command of revision ${anchor.revision} began at revision ${from}, but changes before revision ${log.completeFrom} are forgotten`,
+    `revision ${anchor.revision} is part of a command that began at revision ${from}, ` +
+      `but changes before revision ${log.completeFrom} have been compacted`,
     {
       hint: isNamed(scope)
-        ? `to undo the part that is known, and all later changes: ${rest}`
+        ? `to undo the available part and all later changes: ${rest}`
         : nameKeysHint,
     },
   );
 }
 
 const nameKeysHint =
-  "name a key or a --prefix that retains its versions: 'mokv retention list' shows them";
+  "specify a key or --prefix covered by a retention rule; see 'mokv retention list'";
 
 function isNamed({ key, range }: Scope): boolean {
   return Boolean(key ?? range.prefix);
@@ -180,14 +189,17 @@ async function noChange(
   revision: number | undefined,
 ): Promise<MokvError> {
   if (revision) await checkKnown(cluster, scope, revision, revision);
-  const message = `no revertible change of ${subjectOf(scope)} is known${revision ? ` at revision ${revision}` : ''}`;
+  const message = `no revertible change found for ${subjectOf(scope)}${revision ? ` at revision ${revision}` : ''}`;
   const hint = scope.key?.endsWith('/')
-    ? `for the keys under it: ${commandFor('revert', { range: { prefix: scope.key }, folder: scope.folder })}`
-    : `to see what is known and what is forgotten: ${commandFor('history', scope, isNamed(scope) ? '' : "--match '*'")}`;
+    ? `to revert all keys under this prefix: ${commandFor('revert', { range: { prefix: scope.key }, folder: scope.folder })}`
+    : `to see the available history: ${commandFor('history', scope, isNamed(scope) ? '' : "--match '*'")}`;
   return new MokvError('NOT_FOUND', message, { hint });
 }
 
-/** Retained versions may have only part of a revision. It is complete if the range can be read before and after it. */
+/**
+ * Verifies that the revisions are complete by reading the range before and after them. Retained versions may cover only
+ * part of a revision.
+ */
 async function checkKnown(
   { client, call }: Cluster,
   scope: Scope,
@@ -195,17 +207,19 @@ async function checkKnown(
   last: number,
 ): Promise<void> {
   try {
-    // Revision 0 stands for the present.
+    // Revision 0 reads the current state.
     for (const revision of new Set([last, first - 1]))
       await client.count(scope.range, { ...call, revision, kept: true });
   } catch (error) {
     if (!hasCode(error, 'COMPACTED') || scope.key) throw error;
     if (scope.range.prefix)
       throw reworded(error, {
-        hint: [error.hint, 'a narrower --prefix may still be known'].filter(Boolean).join('; '),
+        hint: [error.hint, 'history may still be available for a narrower --prefix']
+          .filter(Boolean)
+          .join('; '),
       });
     throw reworded(error, {
-      message: `it is no longer known which keys revision ${first} has changed`,
+      message: `cannot determine which keys revision ${first} changed: it has been compacted`,
       hint: nameKeysHint,
     });
   }
@@ -245,7 +259,10 @@ async function stepsOf(
   });
 }
 
-/** A retained change lacks its previous item if a transaction wrote the key twice, such as by a delete and a set. */
+/**
+ * Reads previous values from retained versions. A retained change has no `previous` if its transaction wrote the key
+ * twice, e.g. a delete followed by a set.
+ */
 async function retainedItems(
   cluster: Cluster,
   { range }: Scope,

@@ -15,7 +15,7 @@ import { givesVariables, type RunOptions } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
 import { type Variables, variablesOf } from './variables.ts';
 
-/** Which of the two differ from before. */
+/** Which outputs changed since the last delivery. */
 export interface Changed {
   variables: boolean;
   files: boolean;
@@ -23,16 +23,16 @@ export interface Changed {
 
 interface DeliverOptions {
   readonly signal: AbortSignal;
-  /** Skips --validate, for keys that have passed it before. */
+  /** Skips --validate for keys that have already passed it. */
   readonly isValidated?: boolean;
-  /** Called after --validate, if anything is about to change. A rejection leaves everything as it is. */
+  /** Called after --validate if anything is about to change. If it throws, nothing is changed. */
   readonly beforeChange?: () => Promise<void>;
 }
 
-/** Turns keys into variables and files: into all that the flags ask for, or into none. */
+/** Renders keys to environment variables and files. Either all requested outputs are updated or none are. */
 export class Delivery {
   variables: Variables = {};
-  /** The number of deliveries that have changed something. */
+  /** Number of deliveries that changed an output. */
   changeCount = 0;
   readonly pendingReload: PendingReload | undefined;
   readonly #run: Run<RunOptions>;
@@ -54,7 +54,7 @@ export class Delivery {
     );
   }
 
-  /** Changes nothing. Throws for keys that cannot be delivered. */
+  /** Dry run of `deliver`. Throws if the keys can't be rendered. */
   async wouldChange(entries: readonly Entry[]): Promise<boolean> {
     const { changed } = await this.#prepare(entries);
     const isDirectoryOutdated =
@@ -99,8 +99,8 @@ export class Delivery {
     const { options } = this.#run;
     if (entries.length === 0 && !options.allowEmpty) {
       const prefixes = (options.prefix ?? []).map(quoted).join(' or ');
-      throw new MokvError('NOT_FOUND', `there are no keys under ${prefixes}`, {
-        hint: 'if that is right, add --allow-empty',
+      throw new MokvError('NOT_FOUND', `no keys found under ${prefixes}`, {
+        hint: 'if this is expected, add --allow-empty',
       });
     }
     const variables = givesVariables(options) ? this.#variablesOf(entries) : {};
@@ -134,7 +134,9 @@ export class Delivery {
     const found = variablesOf(entries, this.#run.options, variablesOfChild({}));
     const { variables, shadowed, renamed } = found;
     if (shadowed.length > 0)
-      this.#shadowedNotes.tell(`inherited variables win over their keys: ${shadowed.join(', ')}`);
+      this.#shadowedNotes.tell(
+        `inherited environment variables take precedence over keys: ${shadowed.join(', ')}`,
+      );
     if (renamed !== undefined) this.#renamedNotes.tell(renamed, keepNamesHint);
     return variables;
   }

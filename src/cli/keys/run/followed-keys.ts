@@ -14,7 +14,7 @@ import { Notes } from './notes.ts';
 import type { RunOptions } from './run-options.ts';
 
 const limits = {
-  /** A burst that never pauses is cut after so many times --settle. */
+  /** Maximum debounce delay under continuous changes, as a multiple of --settle. */
   settlesMax: 10,
   watchAgainMs: 5000,
 } as const;
@@ -26,17 +26,17 @@ export interface Entry {
   readonly value: Buffer;
 }
 
-/** What one prefix holds, including the keys that a later prefix overrides. */
+/** The contents of one prefix, including keys overridden by a later prefix. */
 export interface Section {
   readonly prefix: string;
   readonly keys: ReadonlySet<string>;
-  /** Of the keys and their values. */
+  /** Hash of the keys and values. */
   readonly digest: string;
-  /** The user may read only a part of the prefix. */
+  /** True if the user can read only part of the prefix. */
   readonly isRestricted: boolean;
 }
 
-/** The keys of all prefixes at one revision, in the order of their names. */
+/** The merged keys of all prefixes at one revision, sorted by name. */
 export interface Keys {
   readonly revision: number;
   readonly entries: readonly Entry[];
@@ -44,24 +44,24 @@ export interface Keys {
   readonly sections?: readonly Section[];
 }
 
-/** The prefixes to read as they were at an earlier revision. */
+/** Prefixes to read at an earlier revision. */
 interface Past {
   readonly prefixes: readonly string[];
   readonly revision: number;
 }
 
-export function refusedKey(key: string, why: string, hint = 'rename or delete it'): MokvError {
+export function refusedKey(key: string, why: string, hint = 'rename or delete the key'): MokvError {
   return new MokvError('INVALID_ARGUMENT', `the key ${quoted(key)} ${why}`, { hint });
 }
 
-/** Waits, and returns early at the signal. */
+/** Sleeps for `ms`, returning early if the signal aborts. */
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return delay(ms, undefined, { signal }).catch(() => undefined);
 }
 
 /**
- * Reads the prefixes, and tells when they have changed. The watches only say when to read: those of several prefixes
- * are never known to be at the same revision.
+ * Reads the prefixes and detects changes to them. Watches only trigger a new read, because separate watches aren't
+ * guaranteed to be at the same revision.
  */
 export class FollowedKeys {
   readonly #run: Run<RunOptions>;
@@ -85,7 +85,7 @@ export class FollowedKeys {
     );
   }
 
-  /** The read is linearizable, so a cluster without a leader gives an error, and never fewer keys. */
+  /** The read is linearizable, so a leaderless cluster returns an error rather than an incomplete set of keys. */
   async read(signal: AbortSignal, past?: Past): Promise<Keys> {
     const { timeout } = this.#run.options;
     this.#readRevision = Math.max(this.#readRevision, this.#changedRevision);
@@ -104,18 +104,18 @@ export class FollowedKeys {
     return { revision: past?.revision ?? revision, entries: sorted, sections };
   }
 
-  /** Watches until the signal. No failure ends it: a right that was taken away may be given back. */
+  /** Watches until the signal aborts. All errors are retried, since even a revoked permission may be granted again. */
   watch(signal: AbortSignal): void {
     signal.addEventListener('abort', () => this.#wake?.(), { once: true });
     for (const prefix of this.#prefixes) void this.#watch(prefix, signal);
   }
 
-  /** Also treats a change under this prefix as a reason to read, while `isRelevant` holds. */
+  /** Also triggers a read on changes under `prefix`, as long as `isRelevant` returns true. */
   watchAlso(prefix: string, isRelevant: () => boolean, signal: AbortSignal): void {
     void this.#watch(prefix, signal, isRelevant);
   }
 
-  /** Resolves after a burst of changes that no read has seen, after `retryMs` without any, or at the signal. */
+  /** Resolves when a burst of new changes has settled, after `retryMs` without changes, or on abort. */
   async nextBurst(signal: AbortSignal, retryMs: number | undefined): Promise<void> {
     if (this.#changedRevision <= this.#readRevision && !signal.aborted) {
       const { promise, resolve } = Promise.withResolvers<void>();
@@ -141,12 +141,12 @@ export class FollowedKeys {
     const read = { revision, signal, patienceMs: this.#run.options.timeout, onRestricted };
     const entries: Entry[] = [];
     const hash = createHash('sha256');
-    // At revision 0 nothing was ever written, and a read would be one of the present.
+    // The store is empty at revision 0, and passing 0 would read the current state instead.
     for await (const item of revision === 0 ? [] : this.#client.rangeAll({ prefix }, read)) {
       if (item.type !== 'item') continue;
       const { key, rawKey, value } = item;
-      if (rawKey) throw refusedKey(key, 'is not UTF-8', "delete it through etcd's API");
-      // Consul marks a folder with such a key, and its exports have them.
+      if (rawKey) throw refusedKey(key, 'is not UTF-8', 'delete the key with an etcd client');
+      // Skip the empty folder markers found in Consul exports.
       if (key.endsWith('/') && value.length === 0) continue;
       entries.push({ key, name: key.slice(prefix.length), value: Buffer.from(value) });
       hash.update(JSON.stringify([key, value.length])).update(value);
@@ -170,7 +170,7 @@ export class FollowedKeys {
           if (isRelevant()) this.#take(message);
         }
       } catch (error) {
-        if (!signal.aborted) notes.failed(`cannot follow ${quoted(prefix)}, trying again`, error);
+        if (!signal.aborted) notes.failed(`cannot watch ${quoted(prefix)}, retrying`, error);
       }
       await pause(limits.watchAgainMs, signal);
     }

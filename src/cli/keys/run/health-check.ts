@@ -8,9 +8,9 @@ import type { Variables } from './variables.ts';
 const limits = { outputCharsMax: 200 } as const;
 
 export interface CheckFailure {
-  /** The same for each repetition of a failure. */
+  /** Stable across repeats of the same failure, for deduplication. */
   readonly summary: string;
-  /** The summary, and the last line that the command printed. */
+  /** The summary plus the last line of the command's output. */
   readonly message: string;
 }
 

@@ -5,11 +5,11 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { orFailure } from '../../errors.ts';
 import type { Keys, Section } from './followed-keys.ts';
 
-const hint = 'if that is intended, restart mokv run, or give it --allow-empty';
+const hint = 'if this is intended, restart mokv run or pass --allow-empty';
 
 /**
- * Throws if going from `before` to `after` would take a part of its configuration from a running service: all keys of a
- * prefix, or keys that still exist but may no longer be read. Lower prefixes or built-in defaults would silently fill in.
+ * Throws if an update would remove part of a running service's configuration: all keys under a prefix, or keys that are
+ * no longer readable. The service would otherwise silently fall back to earlier prefixes or built-in defaults.
  */
 export async function checkNoSectionIsLost(
   client: KvClient,
@@ -27,7 +27,7 @@ export async function checkNoSectionIsLost(
       throw new MokvError('PERMISSION_DENIED', message, { hint });
     }
     if (lost.length > 0 && isEmpty(section)) {
-      const message = `there are no keys under ${quoted(section.prefix)} any more`;
+      const message = `no keys remain under ${quoted(section.prefix)}`;
       throw new MokvError('NOT_FOUND', message, { hint });
     }
   }

@@ -3,7 +3,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { unreachableCodes } from '../../errors.ts';
 import { messageLines } from '../../output/output.ts';
 
-/** Tells on stderr how one matter stands. A state that lasts is told once, however often it is found. */
+/** Prints status messages to stderr, suppressing consecutive repeats of the same state. */
 export class Notes {
   readonly #context: CommandContext;
   #last: string | undefined;
@@ -20,12 +20,12 @@ export class Notes {
   failed(consequence: string, error: unknown): void {
     const message = `${consequence}: ${messageOf(error)}`;
     if (!(error instanceof MokvError)) this.tell(message);
-    // The words for a cluster that is away differ from one attempt to the next.
+    // Connection errors vary between attempts, so deduplicate them by `consequence` alone.
     else
       this.tell(message, error.hint, unreachableCodes.includes(error.code) ? consequence : message);
   }
 
-  /** For `catch`: reports the error, unless the work was canceled. */
+  /** Returns a `catch` handler that reports the error unless the signal has aborted. */
   onFailure(consequence: string, signal: AbortSignal): (error: unknown) => void {
     return (error) => {
       if (!signal.aborted) this.failed(consequence, error);

@@ -9,7 +9,7 @@ import type { Keys } from '../followed-keys.ts';
 import type { RunOptions } from '../run-options.ts';
 import { readOutput, replaceFilled } from './output-files.ts';
 
-/** How the file begins. A mistyped path must not cost the user another file. */
+/** Identifies a cache file, so a mistyped path never overwrites an unrelated file. */
 const beginning = '{"mokv_run_cache":';
 
 interface Content {
@@ -18,10 +18,10 @@ interface Content {
   readonly keys: readonly (readonly [key: string, name: string, base64: string])[];
 }
 
-/** The last keys that were accepted, for a start while the cluster is away. */
+/** Caches the last accepted keys so the program can start while the cluster is unreachable. */
 export class CacheFile {
   readonly #path: string;
-  /** The cluster and the prefixes: the keys of staging must not start a program of production. */
+  /** Identifies the cluster and prefixes, so a staging cache is never used to start a production program. */
   readonly #source: object;
 
   private constructor(path: string, source: object) {
@@ -50,19 +50,20 @@ export class CacheFile {
     ]);
   }
 
-  /** Without a copy that can be trusted, it throws the failure of the cluster, and says why. */
+  /** Loads the cached keys. If the cache is unusable, rethrows `failure` with a hint explaining why. */
   async load(failure: MokvError): Promise<Keys> {
     const unusable = (why: string): MokvError =>
-      reworded(failure, { hint: `the copy in ${this.#path} ${why}` });
+      reworded(failure, { hint: `the cache file ${this.#path} ${why}` });
     const file = await readCache(this.#path);
-    if (file === undefined) throw unusable('is made by the first start that reaches the cluster');
+    if (file === undefined)
+      throw unusable('will be created by the first run that reaches the cluster');
     if (file.stats.uid !== process.getuid?.() || (file.stats.mode & 0o022) !== 0) {
-      throw unusable('is not used, because another user can write it');
+      throw unusable('was ignored because another user can write to it');
     }
     const copy = parsed(file.bytes);
-    if (copy === undefined) throw unusable('is damaged');
+    if (copy === undefined) throw unusable('is corrupt');
     if (isDeepStrictEqual(copy.source, this.#source)) return copy;
-    throw unusable('is of other prefixes or other endpoints');
+    throw unusable('was written for different prefixes or endpoints');
   }
 }
 
@@ -75,7 +76,7 @@ async function readCache(path: string): Promise<SmallFile | undefined> {
 function checkCache(file: SmallFile | undefined, path: string): void {
   if (!file || beginning.startsWith(file.bytes.toString('utf8', 0, beginning.length))) return;
   throw new MokvError('USAGE', `${path} was not written by --cache`, {
-    hint: 'name another file, or remove it',
+    hint: 'remove the file or choose a different path',
   });
 }
 

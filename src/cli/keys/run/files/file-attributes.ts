@@ -5,7 +5,10 @@ import type { FileHandle } from 'node:fs/promises';
 
 const limits = { timeoutMs: 10_000 } as const;
 
-/** Tools get the copy as a descriptor, because anyone who can write to the directory could swap its path for a link. */
+/**
+ * Pass the copy to tools by file descriptor, because anyone with write access to the directory could replace its path
+ * with a symlink.
+ */
 const copyPath = '/proc/self/fd/3';
 
 /**
@@ -32,7 +35,8 @@ export async function copyAttributes(
     await runTool('cp', ['--attributes-only', '--preserve=mode,xattr', path, copyPath], copy);
     return ignoresAcl || (await hasAcl(path, copy)) === (await hasAcl(copyPath, copy));
   } catch {
-    // With a mode such as 644, an unnoticed mask would give the group nothing that everyone does not already have.
+    // The ACL is unknown. That is safe with a mode such as 644, where the group bits (a possible ACL mask) grant no
+    // more than everyone has.
     return ((mode >> 3) & ~mode & 0o007) === 0;
   }
 }
@@ -45,7 +49,7 @@ async function hasAcl(path: string, copy: FileHandle): Promise<boolean> {
 /** Resolves with the tool's stdout, and rejects if it is missing or fails. */
 async function runTool(tool: string, args: readonly string[], copy: FileHandle): Promise<string> {
   const child = spawn(tool, args, { stdio: ['ignore', 'pipe', 'ignore', copy.fd] });
-  // The timer of spawn's own option keeps the process alive if the tool is missing.
+  // Avoid spawn's `timeout` option: its timer keeps the process alive if the tool is missing.
   const timer = setTimeout(() => child.kill('SIGKILL'), limits.timeoutMs);
   let output = '';
   child.stdout?.on('data', (chunk: Buffer) => {

@@ -1,10 +1,10 @@
 import { readlink, realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 
-/** The same limit as in Linux. */
+/** Matches the Linux limit on symlink resolution. */
 const limits = { linksMax: 40 } as const;
 
-/** Like realpath, but the file need not exist. It leaves errors to the read or write that follows. */
+/** Like realpath, but the file need not exist. Errors are left for the subsequent read or write to report. */
 export async function followLinks(target: string): Promise<string> {
   let path = absolutePath(target);
   for (let links = 0; links <= limits.linksMax && !path.endsWith('/'); links += 1) {
@@ -18,7 +18,7 @@ export async function followLinks(target: string): Promise<string> {
   return path;
 }
 
-/** Unlike `resolve`, it keeps `..`, whose meaning depends on the links before it. */
+/** Unlike `resolve`, this preserves `..`, whose meaning depends on any preceding symlinks. */
 export function absolutePath(path: string, directory?: string): string {
   return isAbsolute(path) ? path : `${directory ?? process.cwd()}/${path}`;
 }

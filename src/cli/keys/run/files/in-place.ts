@@ -40,7 +40,8 @@ async function openForWriting(path: string): Promise<FileHandle> {
   } catch (error) {
     if (errnoCodeOf(error) !== 'EACCES') throw error;
   }
-  // The owner can replace a file with a mode such as 440 by a rename, so that must work here too.
+  // Temporarily add write permission. An owner can replace a read-only file by renaming, so in-place writes must work
+  // too.
   const reader = await open(path, flags | constants.O_RDONLY);
   try {
     const { mode } = await reader.stat();
@@ -60,13 +61,13 @@ async function restrict(handle: FileHandle, stats: Stats, file: OutputFile): Pro
   } catch (error) {
     if (errnoCodeOf(error) !== 'EPERM') throw error;
     throw reworded(fileErrorOf(error, 'set the permissions of', file.path), {
-      hint: `make this user its owner: chown ${user} ${file.path}`,
+      hint: `change the file's owner: chown ${user} ${file.path}`,
     });
   }
 }
 
 async function overwrite(handle: FileHandle, bytes: Buffer, mode: number): Promise<void> {
-  // Truncating last means that readers never see an empty file, and the old blocks remain for an undo on a full disk.
+  // Truncate last, so readers never see an empty file and the old blocks stay allocated for a rollback on a full disk.
   for (let offset = 0; offset < bytes.length; ) {
     offset += (await handle.write(bytes, offset, bytes.length - offset, offset)).bytesWritten;
   }

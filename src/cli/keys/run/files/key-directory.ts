@@ -19,23 +19,24 @@ import { type Entry, refusedKey } from '../followed-keys.ts';
 
 const limits = {
   nameBytesMax: 255,
-  /** Syncs that wait together share a write of the disk. */
+  /** Number of files to fsync concurrently, which lets them share a disk flush. */
   openFilesMax: 64,
 } as const;
 
-const directoryHint = 'give --dir a new or empty directory';
+const directoryHint = 'use a new or empty directory for --dir';
 
 const current = '..data';
 const versionPrefix = '..mokv-';
 
 /**
- * A file for each key, laid out as Kubernetes lays out a ConfigMap: each name in the directory is a link through
- * `..data`, which is a link to one version. So one rename changes all files, also where the directory is a mount point.
+ * Writes one file per key, using the layout of a Kubernetes ConfigMap volume: each entry is a symlink through `..data`,
+ * which points to the current version. A single rename then updates all files atomically, even if the directory is a
+ * mount point.
  */
 export class KeyDirectory {
   readonly #path: string;
   readonly #mode: number;
-  /** Whoever may read the files may enter the folders. */
+  /** Grants directory access to everyone who can read the files. */
   readonly #folderMode: number;
 
   constructor(path: string, mode = privateMode) {
@@ -44,7 +45,10 @@ export class KeyDirectory {
     this.#folderMode = 0o700 | (mode & 0o044) | ((mode & 0o044) >> 2);
   }
 
-  /** Shows these keys, unless `accept` rejects. It gets a folder that has them, and whether they differ from before. */
+  /**
+   * Publishes the entries unless `accept` throws. `accept` receives a directory with the new files and whether they
+   * changed.
+   */
   async update(
     entries: readonly Entry[],
     accept: (folder: string, isChanged: boolean) => Promise<void>,
@@ -79,14 +83,17 @@ export class KeyDirectory {
     return readlink(this.#at(name)).catch(() => undefined);
   }
 
-  /** Throws if the keys would be put among, or in the place of, the files of somebody else. */
+  /**
+   * Returns the symlinks that mokv created. Throws if the directory is used for other files or a key would overwrite
+   * one.
+   */
   async #ownLinks(entries: readonly Entry[]): Promise<Set<string>> {
     await mkdir(dirname(this.#path), { recursive: true });
     if (await mkdir(this.#path, { recursive: true })) await chmod(this.#path, this.#folderMode);
     const names = new Set(await readdir(this.#path));
     const isOurs = [...names].some((name) => name.startsWith(versionPrefix));
     if (!isOurs && [...names].some((name) => name !== 'lost+found')) {
-      throw new MokvError('USAGE', `${this.#path} has other files`, {
+      throw new MokvError('USAGE', `${this.#path} contains files not created by mokv`, {
         hint: directoryHint,
       });
     }
@@ -98,8 +105,8 @@ export class KeyDirectory {
     if (blocked === undefined) return links;
     throw refusedKey(
       blocked.key,
-      `would replace ${this.#at(topOf(blocked))}, which mokv has not made`,
-      'move that away',
+      `would overwrite ${this.#at(topOf(blocked))}, which mokv did not create`,
+      'move the existing file elsewhere',
     );
   }
 
@@ -130,7 +137,7 @@ export class KeyDirectory {
       const some = entries.slice(first, first + limits.openFilesMax);
       await Promise.all(some.map(({ name }) => syncPath(join(version, name))));
     }
-    // The version itself is private until all below it has its mode.
+    // Set the version directory's mode last, so it stays private until all of its contents have their final modes.
     for (const folder of [...folders, '.']) {
       await chmod(join(version, folder), this.#folderMode);
       // Some file systems cannot sync a directory.
@@ -138,13 +145,16 @@ export class KeyDirectory {
     }
   }
 
-  /** A link that leads nowhere is a missing file to its reader, so new and deleted keys change with the rename too. */
+  /**
+   * Switches `..data` to the new version. Dangling symlinks look like missing files, so additions and deletions are
+   * atomic too.
+   */
   async #show(
     version: string,
     tops: ReadonlySet<string>,
     links: ReadonlySet<string>,
   ): Promise<void> {
-    // A reader may be in the middle of the version before.
+    // Keep the previous version, since a reader may still be using it.
     const kept = [version, await this.#targetOf(current)];
     for (const name of tops)
       if (!links.has(name)) await symlink(join(current, name), this.#at(name));
@@ -154,7 +164,8 @@ export class KeyDirectory {
       const isOld = name.startsWith(versionPrefix)
         ? !kept.includes(name)
         : links.has(name) && !tops.has(name);
-      // The change is made, and the program must hear of it. The next one tries again.
+      // Ignore cleanup errors: the update succeeded, so the program must be notified. The next update retries the
+      // cleanup.
       if (isOld) await rm(this.#at(name), { recursive: true }).catch(() => undefined);
     }
   }
@@ -164,19 +175,19 @@ function topOf({ name }: Entry): string {
   return name.replace(/\/.*/s, '');
 }
 
-/** Returns the folders that the files need, parents first. Throws for a key that is no path within the directory. */
+/** Returns the directories to create, parents first. Throws if a key isn't a valid path inside the output directory. */
 function foldersOf(entries: readonly Entry[]): Set<string> {
   const folders = new Set<string>();
   for (const { key, name } of entries) {
     const parts = name.split('/');
     if (name.startsWith('/') || parts.includes('..'))
-      throw refusedKey(key, 'would leave the directory');
+      throw refusedKey(key, 'would escape the output directory');
     if (name.startsWith('..') || !parts.every(isFileName))
-      throw refusedKey(key, 'cannot be the name of a file');
+      throw refusedKey(key, 'is not a valid file name');
     for (let end = 1; end < parts.length; end += 1) folders.add(parts.slice(0, end).join('/'));
   }
   const both = entries.find(({ name }) => folders.has(name));
-  if (both) throw refusedKey(both.key, 'would be both a file and a folder');
+  if (both) throw refusedKey(both.key, 'would be both a file and a directory');
   return folders;
 }
 

@@ -17,7 +17,7 @@ const limits = { bytesMax: 256 * 1024 * 1024 } as const;
 
 export interface TemplateFile {
   readonly fill: (entries: readonly Entry[]) => Promise<string>;
-  /** Absolute, with links not yet resolved. Undefined: the result is printed. */
+  /** Absolute output path with symlinks unresolved, or undefined to print to stdout. */
   readonly target: string | undefined;
 }
 
@@ -39,7 +39,7 @@ export async function fillFiles(
     // The check at startup does not cover a link that was retargeted since.
     if (files.some((file) => file.path === path)) {
       throw new MokvError('USAGE', `two templates write to ${path}`, {
-        hint: 'give each template an OUT of its own',
+        hint: 'use a different OUT for each template',
       });
     }
     const oldMode = old && old.stats.mode & 0o777;
@@ -90,7 +90,7 @@ async function moveInto(file: OutputFile, stagedPath: string): Promise<void> {
   try {
     await rename(stagedPath, file.path);
   } catch (error) {
-    // Without /proc, this is the first sign of a mount point.
+    // Without /proc, a mount point is only detected when the rename fails with EBUSY.
     if (errnoCodeOf(error) === 'EBUSY' && file.old) return writeInPlace([file]);
     throw writeErrorOf(error, file.path);
   }

@@ -6,11 +6,11 @@ import { sha256Of } from '../../../../shared/sha256.ts';
 import type { RunOptions } from '../run-options.ts';
 
 /**
- * An empty file that exists from just before the files are replaced until --reload has succeeded. Without it, the run
- * after a failed reload or a crash would find the files current, and leave the daemon on the old ones.
+ * A marker file that exists from just before the outputs are replaced until --reload succeeds. Without it, the next run
+ * after a failed reload or crash would find the files up to date and never reload the daemon.
  */
 export class PendingReload {
-  /** Next to the output. The second is for an output whose directory is read-only. */
+  /** The marker path next to the output, and a fallback in case that directory is read-only. */
   readonly #paths: readonly [string, string];
 
   private constructor(path: string) {
@@ -18,7 +18,7 @@ export class PendingReload {
     this.#paths = [path, join(tmpdir(), `mokv-reload-pending-${id.slice(0, 16)}`)];
   }
 
-  /** `output` is that of the first template. Undefined if there is nothing to reload. */
+  /** `output` is the first template's output path. Returns undefined if there is nothing to reload. */
   static of({ reload, dir }: RunOptions, output: string | undefined): PendingReload | undefined {
     if (reload === undefined) return undefined;
     if (dir !== undefined) return new PendingReload(resolve(dir, '..reload-pending'));
@@ -49,7 +49,7 @@ export class PendingReload {
       try {
         rmSync(path);
       } catch {
-        // If it exists and cannot be removed, the next run merely reloads again.
+        // A marker that can't be removed only causes an extra reload on the next run.
       }
     }
   }

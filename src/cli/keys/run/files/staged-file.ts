@@ -27,7 +27,7 @@ export interface OutputFile {
   readonly bytes: Buffer;
   readonly mode: number;
   readonly old: SmallFile | undefined;
-  /** The file belongs to the current user, and inherits nothing from the old one. */
+  /** If true, the file is owned by the current user and inherits no attributes from the old file. */
   readonly isPrivate?: boolean;
 }
 
@@ -38,8 +38,8 @@ export interface StagedFile {
 }
 
 /**
- * Writes the new content to a closed, hidden file whose name ends with the output's name. Returns undefined if the
- * output must be written in place and nothing needs a copy.
+ * Writes the new content to a hidden file whose name ends with the output's name, and closes it. Returns undefined if
+ * the output must be written in place and no copy is needed for validation.
  */
 export async function stageFile(
   file: OutputFile,
