@@ -21,11 +21,11 @@ import { etcdMethod } from './method.ts';
 const { SortOrder, SortTarget } = pb.RangeRequest;
 
 const limits = {
-  /** The seconds of the lease for a caller who names none, as in etcd. */
+  /** Lease TTL in seconds when the request has no lease, as in etcd. */
   ttl: 60,
   /**
-   * The transactions of one user's contenders that are under way; others wait. Thousands may wake or leave together,
-   * and what goes beyond `writes-per-user-max` would be refused.
+   * Maximum concurrent lock transactions per user; the rest are queued. Thousands of waiters may wake or disconnect
+   * together, and writes beyond `writes-per-user-max` would be rejected.
    */
   transactionsMax: 512,
 } as const;
@@ -63,7 +63,7 @@ export const lockMethods = {
   ),
 };
 
-/** The services Lock and Election, for clients that do not have these recipes themselves. */
+/** Implements etcd's Lock and Election services, for clients that have no client-side implementation. */
 export function lockRpcs(context: EtcdContext): Rpc[] {
   const rules = usesKeys('lock');
   const queue = serialQueue();
@@ -132,13 +132,14 @@ type Place = election.ILeaderKey | null | undefined;
 interface Answer {
   readonly header: pb.IResponseHeader;
   readonly succeeded: boolean;
-  /** The first key of the last operation, if that is a range. */
+  /** The first key returned by the last operation, if it was a range. */
   readonly kv: mvccpb.IKeyValue | null;
 }
 
 /**
- * The recipe of etcd's Go client, so that both take the same locks: everybody puts the key NAME/LEASE, and the oldest
- * key wins. All that it does is calls of the service KV in the name of its caller, with their rights and records.
+ * Implements the lock recipe from etcd's Go client, so that the two interoperate: each contender puts the key
+ * NAME/LEASE, and the oldest key wins. Uses ordinary KV calls on the caller's behalf, so permissions and auditing
+ * apply.
  */
 class Contender {
   readonly #context: EtcdContext;
@@ -170,7 +171,7 @@ class Contender {
     try {
       return { header: await this.#untilFirst(leader), leader };
     } catch (error) {
-      // If this fails, too, the key ends with its lease.
+      // Best effort: if cleanup fails, the key is deleted when its lease expires.
       await Promise.allSettled([this.transact(withdrawalOf(leader, kv?.modRevision ?? 0))]);
       throw error;
     }
@@ -182,7 +183,7 @@ class Contender {
     });
   }
 
-  /** Sends the oldest key whenever it is another one, or has another value. */
+  /** Sends the current leader (the oldest key) whenever the leader or its value changes. */
   async observe(name: Uint8Array, stream: ResponseStream<election.ILeaderResponse>): Promise<void> {
     using _watch = this.#context.store.clients.addWatch(this.#call.user);
     void stream.whenCancelled();
@@ -198,7 +199,7 @@ class Contender {
     }
   }
 
-  /** Does the operation if the key has kept its place. */
+  /** Runs the operation only if the contender's key still exists with the same create revision. */
   ifQueued(place: Place, operation: pb.IRequestOp): Promise<Answer> {
     if (!place) throw recipeError('"leader" field must be provided');
     const { key = null, rev: createRevision = null } = place;
@@ -217,7 +218,7 @@ class Contender {
     return { header: member.header(header?.revision ?? 0), succeeded, kv };
   }
 
-  /** Waits only for the key just before its own, so that a release wakes one contender. */
+  /** Watches only the preceding key in the queue, so that a release wakes a single contender. */
   async #untilFirst(place: election.LeaderKey): Promise<pb.IResponseHeader> {
     const before = {
       ...byAge(place.name),
@@ -226,7 +227,7 @@ class Contender {
     };
     for (;;) {
       const { header, succeeded, kv } = await this.ifQueued(place, { requestRange: before });
-      if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
+      if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the client canceled the request');
       if (!succeeded) throw recipeError('mutex: session is expired');
       if (!kv?.key) return header;
       await this.#untilChanged(rangeOfKey(byteStringOf(kv.key)), header);
@@ -234,8 +235,8 @@ class Contender {
   }
 
   /**
-   * Resolves when the keys may have changed after the revision of the header, or the caller has left. Rejects with what
-   * `check` throws meanwhile.
+   * Resolves when the range may have changed since the header's revision, or when the call is canceled. Rejects if the
+   * periodic `check` throws.
    */
   async #untilChanged(
     range: KeyRange,
@@ -255,8 +256,8 @@ class Contender {
 }
 
 /**
- * Deletes the key that a failed call has written at this revision, unless another call with the same lease counts on
- * it: a later one, or an earlier one that may have got the lock.
+ * Builds a transaction that deletes the key that a failed call wrote at `modRevision`. The key is kept if another call
+ * with the same lease depends on it: a later call, or an earlier one that may hold the lock.
  */
 function withdrawalOf({ name, key, rev }: election.LeaderKey, modRevision: number): pb.ITxnRequest {
   const { CompareResult, CompareTarget } = pb.Compare;
@@ -278,7 +279,7 @@ function queueOf(name: Uint8Array): KeyRange {
   return rangeOfPrefix(byteStringOf(Buffer.concat([name, Buffer.from('/')])));
 }
 
-/** Asks for the key at one end of the queue. */
+/** Builds a request for the oldest or newest key in the lock queue. The caller sets the sort order. */
 function byAge(name: Uint8Array): pb.IRangeRequest {
   const { start, end = start } = queueOf(name);
   return { key: bytesOf(start), rangeEnd: bytesOf(end), sortTarget: SortTarget.CREATE, limit: 1 };

@@ -39,7 +39,9 @@ export interface MaintenanceContext extends ClusterContext {
 
 const { AlarmAction } = pb.AlarmRequest;
 
-/** etcd's service Maintenance. Applications ask for status and alarms to see whether a server is fit. */
+/**
+ * Implements etcd's Maintenance service. Status and Alarm are open to ordinary users, who use them as health checks.
+ */
 export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
   const observes = { type: 'cluster', actions: ['observe', 'admin'] } as const;
   const administration = {
@@ -83,15 +85,15 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
       onLeader: true,
       handle: ({ targetID }, call) => moveLeader(context, targetID, call),
     }),
-    // The store is in memory, and the log frees its space by itself.
+    // Defragment is a no-op: the store is in memory, and the log reclaims space automatically.
     unary({ ...administration, method: maintenanceMethods.defragment, handle: () => ({}) }),
     unary({ ...administration, method: maintenanceMethods.downgrade, handle: refuseDowngrade }),
   ];
 }
 
 /**
- * The members of etcd's alarm CORRUPT: those whose contents differ from the majority's. As in etcd, 0 stands for a
- * difference without a majority.
+ * Member IDs for etcd's CORRUPT alarm: the members that diverged from the majority. As in etcd, ID 0 means that no
+ * majority agrees.
  */
 export function corruptMembers({ alarms }: Pick<MaintenanceContext, 'alarms'>): bigint[] {
   return alarms.raised
@@ -117,7 +119,7 @@ async function status(context: MaintenanceContext, call: ServedCall): Promise<pb
     errors.push(`memberID:${memberID} alarm:${pb.AlarmType[alarm]}`);
   }
   const { raft, appliedIndex, storeBytes } = node.status();
-  // etcdctl divides by the size, which is never 0 in etcd.
+  // Never report 0, because etcdctl divides by the size.
   const dbSize = Math.max(storeBytes, 1);
   return {
     header: member.header(),
@@ -136,7 +138,7 @@ async function status(context: MaintenanceContext, call: ServedCall): Promise<pb
   };
 }
 
-/** An alarm is not stored. It is there for as long as its cause. */
+/** Alarms are not stored. They are derived from the current state and clear when the cause is fixed. */
 async function alarm(
   context: MaintenanceContext,
   { action, alarm: type }: pb.AlarmRequest,
@@ -151,22 +153,22 @@ async function alarm(
     throw permissionDenied(authorization.policy, user, 'admin', clusterObject);
   }
   if (action !== AlarmAction.DEACTIVATE) {
-    throw new MokvError('UNIMPLEMENTED', 'an alarm of mokv cannot be raised by hand', {
-      hint: "to stop writes, take the right to them away with 'mokv acl'",
+    throw new MokvError('UNIMPLEMENTED', 'mokv does not support raising alarms manually', {
+      hint: "to block writes, revoke write permissions with 'mokv acl'",
     });
   }
   if (alarms.length === 0) return { header };
   if (alarms.some((one) => one.alarm === pb.AlarmType.CORRUPT)) {
-    throw new MokvError('CONDITION_FAILED', 'the contents of the nodes still differ', {
-      hint: "'mokv doctor' tells what fixes it; then the alarm ends by itself",
+    throw new MokvError('CONDITION_FAILED', 'data still differs between nodes', {
+      hint: "run 'mokv doctor' for the fix; the alarm then clears automatically",
     });
   }
   throw new MokvError('CONDITION_FAILED', 'the store is still full', {
-    hint: `${node.quota.remedy}; then the alarm ends by itself`,
+    hint: `${node.quota.remedy}; the alarm then clears automatically`,
   });
 }
 
-/** A revision below 1 stands for the present one. */
+/** A revision below 1 means the current revision. */
 async function hashAt(
   { node, member, store }: MaintenanceContext,
   revision: number,
@@ -186,7 +188,7 @@ async function hashAt(
   };
 }
 
-/** Covers the keys of one revision, and not their past, so that it does not depend on compactions. */
+/** Hashes the keys at one revision without their history, so compaction does not affect the result. */
 async function hashOf(
   view: StoreView,
   { pacer, views }: MaintenanceContext['node'],
@@ -200,7 +202,7 @@ async function hashOf(
     hash = crc32(`${numbers} ${key}${stringOf(value)}`, hash);
     if (slices.isOver()) await slices.next();
     held.throwIfCancelled();
-    if (call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
+    if (call.cancelled) throw new MokvError('CANCELLED', 'the client canceled the request');
   }
   return hash;
 }
@@ -220,7 +222,7 @@ async function moveLeader(
 }
 
 function refuseDowngrade(): never {
-  throw new MokvError('UNIMPLEMENTED', 'mokv has no older version of etcd to go back to', {
-    hint: "for an older mokv, restore a backup of 'mokv snapshot save' into a new cluster",
+  throw new MokvError('UNIMPLEMENTED', 'mokv does not support the etcd downgrade API', {
+    hint: "to downgrade mokv, restore a backup from 'mokv snapshot save' into a new cluster",
   });
 }

@@ -16,18 +16,20 @@ import type { StoreService } from '../store/store-service.ts';
 import { etcdMethod } from './method.ts';
 
 const limits = {
-  /** How long a call waits for a new cluster to reach the version that it needs. */
+  /** How long a call waits for a new cluster to reach the cluster version that the etcd API requires. */
   versionMs: 2000,
 } as const;
 
-/** Any call makes the leader ready. This one does nothing else, and every user may make it. */
+/**
+ * Followers call this method to trigger `ready` on the leader, because it has no other effect and any user may call it.
+ */
 export const timeToLiveMethod = etcdMethod(
   '/etcdserverpb.Lease/LeaseTimeToLive',
   pb.LeaseTimeToLiveRequest,
   pb.LeaseTimeToLiveResponse,
 );
 
-/** What the services of etcd's API share. */
+/** Dependencies shared by the etcd API services. */
 export interface EtcdContext {
   readonly node: LocalNode;
   readonly store: StoreService;
@@ -37,17 +39,17 @@ export interface EtcdContext {
   readonly users?: ClusterUsers | undefined;
 }
 
-/** etcd knows a member by a number, and mokv by its name. */
+/** Derives a numeric etcd member ID from a mokv node name. */
 export function memberIdOf(name: string): bigint {
   return BigInt(`0x${sha256Of(name).slice(0, 16)}`);
 }
 
-/** This node as the clients of etcd see it. */
+/** This node as seen by etcd clients. */
 export class Member {
   readonly id: bigint;
   readonly #context: Omit<EtcdContext, 'member'>;
   #clusterId: bigint | undefined;
-  /** The highest revision in a response that this node has passed on for the leader. */
+  /** The highest revision in any response relayed from the leader. */
   #relayedRevision = 0;
 
   constructor(context: Omit<EtcdContext, 'member'>) {
@@ -55,18 +57,21 @@ export class Member {
     this.#context = context;
   }
 
-  /** Whether the store has the rules of etcd, and has left revision 0, which to its clients means "none". */
+  /**
+   * Whether the cluster version supports the etcd API and the store is past revision 0, which etcd clients treat as
+   * unset.
+   */
   get isReady(): boolean {
     const { revision, clusterVersion } = this.#context.node;
     return revision > 0 && clusterVersion >= clusterVersions.etcd;
   }
 
-  /** Whether this node has passed on a response that is newer than its store. */
+  /** Whether this node has relayed a response with a revision that it has not applied yet. */
   get lacksRelayed(): boolean {
     return this.#relayedRevision > this.#context.node.revision;
   }
 
-  /** Brings about `isReady`. Rejects without a leader, and while a member runs an older program. */
+  /** Ensures that `isReady` is true. Rejects if there is no leader or a member runs an older mokv version. */
   async ready({ identity }: ServedCall): Promise<void> {
     const { node, leaderCalls, store } = this.#context;
     if (!this.isReady) await store.reads.barrier();
@@ -77,22 +82,24 @@ export class Member {
     await store.reads.barrier();
   }
 
-  /** Prepares a serializable read, which asks for this revision unless it is 0. */
+  /** Prepares a serializable read at `revision`, or at the latest revision if it is 0. */
   async serializable(revision: number): Promise<Consistency> {
     if (revision > this.#context.node.revision) return {};
-    // A member of etcd has applied the writes that it has answered.
+    // Match etcd, where a member has always applied the writes that it acknowledged.
     if (this.lacksRelayed) await this.catchUp();
     return { isStale: true };
   }
 
-  /** Waits for all acknowledged writes if a leader can be reached. Without one, the store stays as it is. */
+  /**
+   * Waits until all acknowledged writes are applied locally. Best effort: resolves anyway if no leader is reachable.
+   */
   async catchUp(): Promise<void> {
     await Promise.allSettled([this.#context.store.reads.barrier()]);
   }
 
   /**
-   * The revision that is the present to a watcher: it has every write that was acknowledged before the call. A node that
-   * is out of touch answers at once, like a member of etcd, and counts only the writes that it has answered itself.
+   * Returns the current revision for a watcher, covering every write acknowledged before the call. A stale node
+   * responds immediately, as an etcd member does, and covers only the writes that it acknowledged itself.
    */
   async presentRevision(): Promise<number> {
     const { node, store } = this.#context;
@@ -101,7 +108,7 @@ export class Member {
     return Math.max(node.revision, relayed);
   }
 
-  /** @throws NO_LEADER if the caller requires a leader, and this node has none or is out of touch with it. */
+  /** @throws NO_LEADER if the caller requires a leader and this node has none or is stale. */
   checkLeader(call: ServedCall): void {
     const { leader, currency } = this.#context.node;
     call.checkLeader();
@@ -111,12 +118,14 @@ export class Member {
   header(revision: number = this.#context.node.revision): pb.IResponseHeader {
     const { clusterId: digits = '0', term } = this.#context.node;
     const clusterId = this.#clusterId ?? BigInt(`0x${digits}`);
-    // Until then the id may be one that a bootstrapping node has proposed.
+    // Cache the ID only once ready. Before that it may be just a bootstrapping node's proposal.
     if (this.isReady) this.#clusterId = clusterId;
     return { clusterId, memberId: this.id, revision, raftTerm: term };
   }
 
-  /** Puts the header of this member on a response of the leader. It is the first field of every response. */
+  /**
+   * Replaces the header in the leader's response with this member's. The header is the first field of every response.
+   */
   readonly relay = (response: Buffer): MessageParts => {
     const reader = StrictReader.over(response).skip(1);
     const { revision } = pb.ResponseHeader.decode(reader, reader.uint32());
@@ -125,7 +134,7 @@ export class Member {
     return [head, response.subarray(reader.pos)];
   };
 
-  /** A leader that is alone raises the version only for a command that needs it. */
+  /** Waits for the cluster version to support the etcd API. A single-node cluster upgrades on demand instead. */
   async #untilUpgraded(): Promise<void> {
     const { node } = this.#context;
     if (node.status().raft.configuration.servers.length === 1) return;
@@ -136,8 +145,8 @@ export class Member {
       )
     )
       return;
-    throw new MokvError('CONDITION_FAILED', "not every member of the cluster can take etcd's API", {
-      hint: "run this version of mokv on all members, 'mokv status' shows theirs",
+    throw new MokvError('CONDITION_FAILED', 'not all cluster members support the etcd API', {
+      hint: "upgrade all members to this mokv version; check their versions with 'mokv status'",
     });
   }
 }

@@ -5,15 +5,15 @@ import type { Dialect } from '../grpc/transport-call.ts';
 import { etcdError, translate } from './errors.ts';
 
 export const messageLimits = {
-  /** etcd's default of `--max-request-bytes`, with room for a value of that size. */
+  /** etcd's default `--max-request-bytes`, plus overhead so that a value of that size fits. */
   requestBytesMax: 1536 * 1024 + 8 * 1024,
-  /** A range is one message, however many keys it has. */
+  /** Large because a Range response is a single message, regardless of the number of keys. */
   responseBytesMax: 256 * 1024 * 1024,
 } as const;
 
 const dialect: Dialect = { responseBytesMax: messageLimits.responseBytesMax, translate };
 
-/** A method of etcd's API. Its handler may answer with a message that is encoded already. */
+/** Defines an etcd API method. Its handler may return a pre-encoded response. */
 export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
   path: string,
   request: MessageType<RequestShape, Request>,
@@ -34,5 +34,5 @@ export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
   };
 }
 
-/** The release of etcd whose API is served. Clients choose paths and features by it. */
+/** The etcd version reported to clients, which use it to select URL paths and features. */
 export const etcdVersion = '3.7.0';

@@ -17,13 +17,12 @@ import { operationsOf } from '../../kv/transaction.ts';
 import { checkKeySize } from '../store/store-limits.ts';
 import { etcdError } from './errors.ts';
 
-// Checks the requests of the service KV as etcd does, and makes the operations of the store of them. All functions
-// here throw INVALID_ARGUMENT.
+// Validates KV requests as etcd does and converts them to store operations. Invalid requests throw INVALID_ARGUMENT.
 
 const limits = {
-  /** How deep transactions may be nested. It is well below what the decoder of the log takes. */
+  /** Maximum transaction nesting depth, well below the log decoder's limit. */
   depthMax: 32,
-  /** Comparisons and operations of a transaction, the nested ones too. */
+  /** Maximum comparisons and operations per transaction, including nested ones. */
   partsMax: 4096,
 } as const;
 
@@ -81,20 +80,20 @@ export function transactionOf(request: pb.ITxnRequest): Transaction {
   return transaction;
 }
 
-/** The id of a lease if a number holds it exactly, and else its alias. */
+/** Returns the lease ID as a number if it is a non-negative safe integer, and otherwise as a string alias. */
 export function leaseNameOf(id: bigint): number | string {
   return id >= 0n && id <= Number.MAX_SAFE_INTEGER ? Number(id) : `${id}`;
 }
 
-/** An empty end means the key alone, and a byte 0 all keys from it on. */
+/** As in etcd, an empty `rangeEnd` selects only `key`, and "\0" selects all keys >= `key`. */
 export function keysOf(key: ByteString, rangeEnd: Bytes): KeyRange {
   if (!rangeEnd?.length) return rangeOfKey(key);
-  // No key is so long that the rest would matter.
+  // Truncating is safe: bytes beyond the maximum key length cannot affect the range.
   const end = byteStringOf(rangeEnd.subarray(0, sizes.keyBytesMax + 1));
   return { start: key, end: end === '\0' ? undefined : end };
 }
 
-/** The nearest number that the log holds. No revision or version is beyond it. */
+/** Clamps a number to the range that the log can store, which covers every revision and version. */
 export function exact(number: number): number {
   return Math.min(Math.max(number, 0), Number.MAX_SAFE_INTEGER);
 }
@@ -105,7 +104,9 @@ export function keyOf(key: Bytes): ByteString {
   return byteStringOf(key);
 }
 
-/** A nested transaction may have as much as the longest list around it leaves of `listMax`. */
+/**
+ * Converts a transaction recursively. The limit for a nested transaction is `listMax` minus its parent's longest list.
+ */
 function nested(request: pb.ITxnRequest, listMax: number, depth: number): Transaction {
   const [compare, success, failure] = [
     request.compare ?? [],
@@ -136,7 +137,7 @@ const relations: Readonly<Record<number, number>> = {
   [CompareResult.NOT_EQUAL]: Relation.NOT_EQUAL,
 };
 
-/** The comparisons of the store that all hold when this one does. */
+/** Converts an etcd comparison to an equivalent list of store comparisons, all of which must hold. */
 function comparesOf(compare: pb.ICompare): Compare[] {
   const key = keyOf(compare.key);
   const range = keysOf(key, compare.rangeEnd);
@@ -146,7 +147,7 @@ function comparesOf(compare: pb.ICompare): Compare[] {
   const ofNumber = (target: 'version' | 'createRevision' | 'modRevision'): Compare[] => {
     const number = compare[target] ?? 0;
     if (number >= 0) return [{ key, end, relation, [target]: exact(number) }];
-    // The numbers of a key are above every negative one, and none is below 0.
+    // Versions and revisions are never negative, so this comparison is always true or always false.
     const holds = relation === Relation.GREATER || relation === Relation.NOT_EQUAL;
     return holds ? [] : [{ key, end, relation: Relation.LESS, version: 0 }];
   };
@@ -161,7 +162,7 @@ function comparesOf(compare: pb.ICompare): Compare[] {
       return [{ key, end, relation, lease: `${compare.lease ?? 0}` }];
     case CompareTarget.VALUE: {
       const ofValue = { key, end, relation, value: compare.value ?? noBytes };
-      // To etcd the value of an absent key is not even unequal to another.
+      // In etcd, a value comparison on a missing key is always false, even with NOT_EQUAL.
       const exists = { key, end, relation: Relation.GREATER, version: 0 };
       return relation === Relation.NOT_EQUAL ? [exists, ofValue] : [ofValue];
     }
@@ -175,7 +176,10 @@ interface Writes {
   readonly deleted: KeyRange[];
 }
 
-/** What an operation may write. @throws if a key that it sets could be written by it once more. */
+/**
+ * Collects the keys that an operation may set or delete.
+ * @throws if a key could be set twice, or both set and deleted.
+ */
 function writesOf(operation: TransactionOperation): Writes {
   switch (operation.type) {
     case 'set':
@@ -218,7 +222,7 @@ function tooManyOperations(): MokvError {
 }
 
 function unknownComparison(): MokvError {
-  return new MokvError('INVALID_ARGUMENT', 'a comparison with an unknown target or result');
+  return new MokvError('INVALID_ARGUMENT', 'unknown comparison target or result');
 }
 
 function invalid(text: string): MokvError {

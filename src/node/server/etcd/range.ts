@@ -6,26 +6,24 @@ import type { Slices } from '../../pacer/pacer.ts';
 const { SortOrder, SortTarget } = pb.RangeRequest;
 
 const limits = {
-  /** A sorted range with a limit is cut down to it whenever it has twice as many keys, and so many more. */
+  /** The sort buffer is trimmed to the request's limit whenever it exceeds twice that limit plus this many entries. */
   unsortedMax: 1024,
-  /** The memory of an entry until it is sorted, without a copy of its value. */
+  /** Memory per entry in the sort buffer, excluding any copy of its value. */
   heldEntryBytes: 96,
 } as const;
 
-/** Is told how many entries are held for sorting, and their memory. */
+/** Called at each yield with the sort buffer's entry count and size. */
 type Paused = (entries: number, bytes: number) => Promise<void> | undefined;
 
 export interface Selection {
   readonly entries: ItemRange;
-  /** Whether the limit has left some out. */
+  /** Whether the limit truncated the result. */
   readonly more: boolean;
-  /** The keys of the whole range, whatever filters and limit leave of it. */
+  /** Number of keys in the range before filters and limit are applied. */
   readonly count: number;
 }
 
-/**
- * Filters, sorts and limits the entries of a range. If it has to look at them, it pauses for other calls.
- */
+/** Filters, sorts and limits a range. If that requires a scan, yields periodically to other calls. */
 export function select(
   request: pb.IRangeRequest,
   range: ItemRange,
@@ -86,13 +84,13 @@ function passes(request: pb.IRangeRequest, { modRevision, createRevision }: Item
   );
 }
 
-/** An entry of a range, with what it is sorted by. Those that tie stay in the order of the range. */
+/** A range entry and its sort key. Ties keep their original order. */
 interface Held {
   readonly position: number;
   readonly target: number | StoredBytes;
 }
 
-/** A long value is shared with the store, and a short one is copied. */
+/** Only short values (strings) are copied. Long values are shared with the store and not counted. */
 function bytesOf({ target }: Held): number {
   return limits.heldEntryBytes + (typeof target === 'string' ? target.length : 0);
 }

@@ -11,17 +11,21 @@ import type { Reservation } from '../memory/memory-queue.ts';
 import { messageLimits } from './method.ts';
 
 const limits = {
-  /** The parts of a huge response are joined once for JSON, whose text is then streamed. */
+  /** For JSON, a huge response is copied only once, to join its parts. The JSON text is streamed. */
   hugeCopiesMax: 2,
-  /** A response of up to this share of the node's memory may exceed what the pool lends. It covers the limit of 0.3.0. */
+  /**
+   * A response up to this fraction of the node's memory may exceed the pool limit, so that responses allowed in 0.3.0
+   * still fit.
+   */
   overdraftShare: 1 / 5,
 } as const;
 
 type Call = Pick<ServedCall, 'memory' | 'cancelled' | 'responseCopies'>;
 
 /**
- * The memory of a response whose size is only known once it is built. It reserves the largest response of one queue, and
- * if it outgrows that, all of the next. So no two wait for each other with half of what they need.
+ * Reserves memory for a response whose size is unknown until it is built. Starts with the maximum size of a large
+ * response and, if that is exceeded, reserves the entire huge-response queue. Reserving the maximum up front keeps two
+ * partially built responses from deadlocking.
  */
 export class ResponseRoom implements Disposable {
   /** The trees that the response is read from. */
@@ -33,21 +37,24 @@ export class ResponseRoom implements Disposable {
   #large: Reservation | undefined;
   #huge: Reservation | undefined;
 
-  /** `fix` says how the caller can get a smaller response. */
+  /** `fix` is an error hint on how to request a smaller response. */
   constructor(call: Call, { views, fix = readLess }: { views?: PinnedViews; fix?: string } = {}) {
     this.#fix = fix;
     this.#views = views;
     this.#call = call;
   }
 
-  /** Returns a promise if the response must wait before it grows. @throws RESOURCE_EXHAUSTED, or rejects with it */
+  /**
+   * Adds `bytes` to the response. Returns a promise if it must wait for memory. Throws or rejects with
+   * RESOURCE_EXHAUSTED.
+   */
   grow(bytes: number): Promise<void> | undefined {
     this.#bytes += bytes;
     if (this.#bytes > messageLimits.responseBytesMax) throw tooLarge();
     return this.#bytes > pacing.smallBytesMax ? this.expect(0) : this.#call.memory.roomFor(bytes);
   }
 
-  /** Like `grow`, for bytes that are only needed to build the response, such as those of a sort. */
+  /** Like `grow`, for temporary memory such as a sort buffer. */
   expect(bytes: number): Promise<void> | undefined {
     const { memory, responseCopies } = this.#call;
     const allBytes = this.#bytes + bytes;
@@ -68,7 +75,7 @@ export class ResponseRoom implements Disposable {
     releaseSoon(last);
   }
 
-  /** Only one huge response grows at a time, and it may use all that the pool has left for calls. */
+  /** Only one huge response is built at a time, and it may use all of the pool's remaining memory for calls. */
   #reserveHuge(bytes: number): Promise<void> | undefined {
     const { memory } = this.#call;
     const { pool, queues } = memory.node;
@@ -83,21 +90,24 @@ export class ResponseRoom implements Disposable {
     );
     if (bytes > bytesMax && !this.#fitsProcess(bytes)) {
       queues.hugeResponses.rejections += 1;
-      const message = `the response needs more than the ${formatBytes(Math.max(bytesMax, huge.bytes))} of memory that are free`;
+      const message = `the response needs more than the ${formatBytes(Math.max(bytesMax, huge.bytes))} of memory available`;
       throw overloaded(message, `${this.#fix}, or raise memory-max`);
     }
     huge.resize(bytes);
     return undefined;
   }
 
-  /** The pool assumes the worst case, so the process often has more. The encoded parts are resident already. */
+  /**
+   * Checks actual headroom, which often exceeds the pool's worst-case estimate. Parts already encoded are resident and
+   * not counted again.
+   */
   #fitsProcess(bytes: number): boolean {
     const { processBytes, promisedBytes } = this.#call.memory.node.pool;
     if (this.#bytes > limits.overdraftShare * processBytes) return false;
     return bytes - this.#bytes + promisedBytes <= measureHeadroom(processBytes);
   }
 
-  /** What the response is made of stays alive meanwhile. */
+  /** Waits for the reservation, accounting for the source trees as pinned in the meantime. */
   async #wait(reservation: Reservation): Promise<void> {
     const ended = Promise.withResolvers<never>();
     using _view =
@@ -105,13 +115,13 @@ export class ResponseRoom implements Disposable {
         ? undefined
         : this.#views?.read(this.sources, { cancel: ended.reject });
     await Promise.race([reservation.turn, ended.promise]);
-    if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
+    if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the client canceled the request');
   }
 }
 
-const readLess = 'read in pages with a limit';
+const readLess = 'set a limit to paginate';
 
 function tooLarge(): MokvError {
-  const message = `the answer is larger than ${messageLimits.responseBytesMax} bytes`;
+  const message = `the response is larger than ${messageLimits.responseBytesMax} bytes`;
   return new MokvError('RESOURCE_EXHAUSTED', message, { hint: readLess });
 }

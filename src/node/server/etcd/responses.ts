@@ -10,13 +10,13 @@ import { encodeKeyValues, keyValueOf } from './key-values.ts';
 import { select } from './range.ts';
 import type { ResponseRoom } from './response-room.ts';
 
-// A response may have a million keys, so it is encoded in parts, with pauses for other calls. Protobuf reads messages
-// that follow each other as one. The gateway needs the keys in one run, with no other field between them.
+// A response can hold a million keys, so it is encoded in parts, yielding to other calls in between. Protobuf decodes
+// concatenated messages as one. The gateway requires the keys to be contiguous, with no other field between them.
 
 const limits = {
   /** A part is complete when it has reached this size. */
   partBytesMin: 256 * 1024,
-  /** What a key takes in a message beside its bytes and those of its value, about. */
+  /** Approximate encoding overhead per entry, excluding the key and value. */
   entryBytes: 32,
 } as const;
 
@@ -38,7 +38,7 @@ const streamedRangeTag = 0x0a;
 
 export type Result = Extract<TransactionResult, { type: keyof typeof tags }>;
 
-/** The entries from a position on that make one part, and the size of what the request wants of them. */
+/** Returns the next part, starting at `from`, and its estimated encoded size. */
 export function partAt(
   entries: ItemRange,
   from: number,
@@ -54,7 +54,7 @@ export function partAt(
   return { part: entries.slice(from, to), bytes };
 }
 
-/** A RangeStreamResponse with these keys, and with the other fields of a range. */
+/** Encodes a RangeStreamResponse with the part's keys and the fields in `rest`. */
 export function streamedPart(
   { part, bytes }: ReturnType<typeof partAt>,
   request: pb.IRangeRequest,
@@ -70,12 +70,12 @@ export function streamedPart(
   return Buffer.concat([head.finish(), ...fields]);
 }
 
-/** Encodes the response to one call of the service KV. */
+/** Encodes the response to one KV call. */
 export class ResponseEncoder {
   readonly #room: ResponseRoom | undefined;
   readonly #slices: Slices;
 
-  /** @param room is undefined if the response has waited for its memory already */
+  /** @param room undefined if the caller has already waited for memory */
   constructor(room: ResponseRoom | undefined, pacer: Pacer) {
     this.#slices = pacer.slices('call');
     this.#room = room;
@@ -140,11 +140,9 @@ export class ResponseEncoder {
         result.type === 'touch' ||
         result.type === 'notFound'
       ) {
-        throw new InvariantViolation(
-          'a transaction answers each operation with a result of its kind',
-        );
+        throw new InvariantViolation('a transaction result does not match its operation');
       }
-      // In etcd the header of an operation has only the revision, and that of a nested transaction nothing.
+      // As in etcd, an operation's header contains only the revision, and a nested transaction's header is empty.
       const response = await this.encode(
         operation,
         result,
@@ -174,7 +172,7 @@ export class ResponseEncoder {
   }
 }
 
-/** What stands before the response to an operation of a transaction, which has so many bytes. */
+/** Encodes the tags and lengths that precede an operation's response of size `bytes` in a TxnResponse. */
 function headOfOperation(tag: number, bytes: number): Buffer {
   const fieldBytes = lengthDelimitedBytes(bytes);
   const writer = new FieldWriter(lengthDelimitedBytes(fieldBytes) - bytes);

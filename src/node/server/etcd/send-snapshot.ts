@@ -9,12 +9,12 @@ import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdVersion } from './method.ts';
 
-/** etcd's client takes a file only if it has whole sectors and then a SHA-256. */
+/** The etcd client accepts a snapshot only if it consists of whole sectors followed by a SHA-256. */
 const sectorBytes = 512;
 
 /**
- * Sends the file that `mokv snapshot save` writes, with its head padded. The keys are encoded twice, because the head
- * depends on their size, and they are too many to keep.
+ * Streams a file in the `mokv snapshot save` format, with the header padded for sector alignment. The keys are encoded
+ * twice, because the padding depends on their total size and they are too large to buffer.
  */
 export async function sendSnapshot(
   { node, store }: EtcdContext,
@@ -55,7 +55,7 @@ export async function sendSnapshot(
   stream.write({ blob, version: etcdVersion }, blob.length);
 }
 
-/** Empties the view. */
+/** Measures the view's encoded size, draining the view in the process. */
 async function encodedBytes(
   { views, pacer }: EtcdContext['node'],
   view: StoreView,

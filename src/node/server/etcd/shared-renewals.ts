@@ -1,7 +1,7 @@
 /**
- * The renewals of one stream. clientv3 asks again every half second until it is answered, so a slow cluster would get
- * ever more work. Requests that come while their lease is being renewed share the next renewal. The one under way will
- * not do: its time began before they were sent.
+ * Coalesces lease renewals on one stream. clientv3 retries every 500 ms until it gets a response, which would pile work
+ * onto a slow cluster. Requests that arrive during a renewal share the next one. They cannot share the renewal in
+ * flight, because its TTL started before they were sent.
  */
 export class SharedRenewals {
   readonly #renew: (id: bigint) => Promise<number>;

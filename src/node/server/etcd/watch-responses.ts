@@ -9,8 +9,8 @@ import { ResponseRoom } from './response-room.ts';
 const { FilterType } = pb.WatchCreateRequest;
 
 /**
- * Returns what encodes a batch for a watch with this request: a WatchResponse that has only events, or no bytes if the
- * filters leave none. Such pieces can be joined to a larger response.
+ * Creates a watch's batch encoder. The output is a WatchResponse with only events (empty if all are filtered out), so
+ * outputs can be concatenated into a larger response.
  */
 export function eventEncoder({
   prevKv,
@@ -28,7 +28,10 @@ export function eventEncoder({
   return (batch) => batch.encoded(name, encode);
 }
 
-/** A response has whole revisions. This one waits for the rest of its last, and the other watches of its stream for it. */
+/**
+ * Buffers a response until its last revision is complete, because a revision cannot be split across responses. Other
+ * watches on the stream are blocked until then.
+ */
 export class UnfinishedResponse implements Disposable {
   readonly watchId: bigint;
   readonly pieces: Buffer[] = [];
@@ -45,11 +48,11 @@ export class UnfinishedResponse implements Disposable {
 
   add(piece: Buffer): void {
     this.pieces.push(piece);
-    // The pieces are copied into the response.
+    // Counted twice because the pieces are copied into the response.
     this.#bytes += 2 * piece.length;
   }
 
-  /** What a watch of the stream must wait for before its next batch. */
+  /** Returns a promise if the given watch must wait before sending its next batch. */
   room(watchId: bigint): Promise<void> | undefined {
     return watchId === this.watchId ? this.#memory.expect(this.#bytes) : this.#done.promise;
   }
@@ -60,7 +63,7 @@ export class UnfinishedResponse implements Disposable {
   }
 }
 
-/** Each fragment is no larger than a request may be, unless its only event is. */
+/** Groups pieces into fragments within the request size limit. Only a single oversized event can exceed it. */
 export function fragmentsOf(pieces: readonly Buffer[]): Buffer[][] {
   const fragments: Buffer[][] = [];
   let bytes = Number.POSITIVE_INFINITY;

@@ -17,15 +17,15 @@ import { keyOf, keysOf } from './operations.ts';
 import { eventEncoder, fragmentsOf, UnfinishedResponse } from './watch-responses.ts';
 
 const limits = {
-  /** How often a stream looks at the leader and the policy. */
+  /** How often a stream rechecks the leader and the policy. */
   tickMs: 1000,
-  /** A watch that asks for progress learns it when it has had no event for so long. */
+  /** A watch with progress_notify gets a notification after this many ticks without events. */
   progressTicks: 5,
-  /** The pause of a node that has no leader to become ready with. */
+  /** Retry delay while the node waits for a leader in order to become ready. */
   retryMs: 100,
 } as const;
 
-/** The id in a response that is for all watches of the stream, or for one that was refused. */
+/** The watch ID used in stream-wide responses and for rejected watches. */
 const noWatch = -1n;
 
 export const watchMethod = {
@@ -34,7 +34,7 @@ export const watchMethod = {
   responseStream: true,
 };
 
-/** The service etcdserverpb.Watch. */
+/** Implements etcdserverpb.Watch. */
 export function watchRpc(context: EtcdContext): Rpc {
   return bidiStream({
     method: watchMethod,
@@ -51,11 +51,13 @@ interface OpenWatch {
   readonly permit: WatchPermit;
   readonly encode: (batch: EventBatch) => Buffer;
   quietTicks: number;
-  /** The revision from which the client would go on at another node. */
+  /** The revision from which the client would resume on another node. */
   knownRevision: number;
 }
 
-/** The watches of one call. An error of the call would end them all, so one that cannot go on is cancelled alone. */
+/**
+ * The watches on one stream. A failed watch is canceled individually, because a stream error would terminate them all.
+ */
 class WatchStream {
   readonly #context: EtcdContext;
   readonly #call: ServedCall;
@@ -74,7 +76,7 @@ class WatchStream {
     this.#stream = stream;
   }
 
-  /** Resolves when the caller leaves, or has sent its last request and has no watch left. */
+  /** Resolves when the client cancels, or has half-closed the stream and has no watches left. */
   async run(requests: AsyncIterable<pb.WatchRequest>): Promise<void> {
     this.#context.member.checkLeader(this.#call);
     const timer = setInterval(() => this.#tick(), limits.tickMs).unref();
@@ -91,7 +93,7 @@ class WatchStream {
 
   async #serve(requests: AsyncIterable<pb.WatchRequest>): Promise<void> {
     const { member, node } = this.#context;
-    // The clients of etcd give a watch up when it hears of no leader, even if they did not require one.
+    // Retry here, because etcd clients abandon a watch on a "no leader" error even if they did not require a leader.
     while (!(member.isReady || this.#isEnded)) {
       await member
         .ready(this.#call)
@@ -148,7 +150,7 @@ class WatchStream {
           this.#unfinished ? this.#unfinished.room(open.id) : this.#stream.room(bytes),
         isStalled: () => this.#stream.isStalled(),
         send: (batch) => this.#deliver(open, batch),
-        // The stream looks at the node for all of its watches, and also while it has none.
+        // No per-watch check: `#tick` checks the node for the whole stream, even when it has no watches.
         look: () => {},
         end: (reason) => this.#watchEnded(open, reason),
       }),
@@ -216,12 +218,12 @@ class WatchStream {
     this.#open.delete(open.id);
   }
 
-  /** Some clients close a stream only by sending no more. */
+  /** Some clients only half-close the stream and never cancel it. */
   #endIfDone(): void {
     if (this.#hasAllRequests && this.#open.size === 0) this.#ended.resolve();
   }
 
-  /** A request for progress is answered when no events are due any more. */
+  /** Responds to a pending progress request once all outstanding events have been sent. */
   #payProgress(): void {
     if (!this.#owesProgress) return;
     for (const { watch } of this.#open.values()) if (watch.isDue) return;
@@ -230,17 +232,20 @@ class WatchStream {
     this.#sendProgress();
   }
 
-  /** Says that all watches have every event up to the present revision, if that is so. */
+  /** Sends a stream-wide progress notification if every watch has caught up to the current revision. */
   #sendProgress(): void {
     const all = [...this.#open.values()];
     if (all.length > 0 && all.every(({ watch }) => watch.isAtPresent))
       this.#send({ watchId: noWatch });
   }
 
-  /** Progress that nobody asked for is a lesser surprise than a watch that is compacted at the next node. */
+  /**
+   * Sends unsolicited progress before the stream is aborted, so that the client does not resume from a compacted
+   * revision on another node.
+   */
   #handOver(): void {
     const { node, store } = this.#context;
-    // A leader that stops has just handed over, and may not know the next one yet.
+    // Do not require a known leader: a stopping node has just transferred leadership and may not know its successor.
     if (node.currency.isOutOfTouch || node.isOutvoted) return;
     if (
       [...this.#open.values()].some(({ knownRevision }) =>
@@ -253,7 +258,7 @@ class WatchStream {
   #tick(): void {
     const { member, store } = this.#context;
     try {
-      // The hub tells its watches, at less cost.
+      // Only needed without watches. The hub ends open watches itself, which is cheaper.
       const end = this.#open.size === 0 ? store.watchHub.endOfWatches() : undefined;
       if (end !== undefined) throw end;
       member.checkLeader(this.#call);
@@ -279,7 +284,7 @@ class WatchStream {
     }
   }
 
-  /** Cancels the watch if its user has lost the right to it. */
+  /** Cancels the watch if the user's permission was revoked. */
   #recheck({ id, permit }: OpenWatch): void {
     try {
       permit.right.check();

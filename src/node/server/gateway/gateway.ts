@@ -24,7 +24,7 @@ import { probeForm, probeMethodAt } from './probes.ts';
 import type { RequestBody } from './request-body.ts';
 import { routes } from './routes.ts';
 
-/** Serves /v1/keys, and etcd's API as JSON. It makes a call of each request, which then goes the way of all calls. */
+/** Serves /v1/keys and etcd's JSON API. Each HTTP request is converted to a call and dispatched like a gRPC call. */
 export class Gateway {
   readonly #server: Pick<CallServer, 'open' | 'pacer'>;
   #etcdForms: ReadonlyMap<string, HttpForm> | undefined;
@@ -40,7 +40,8 @@ export class Gateway {
       const head = {
         ...exchange.head,
         path: form.method,
-        // At its deadline a write may still be applied, and /v1/keys would report a sure failure.
+        // No deadline for /v1/keys: it would report a timeout as a definite failure, but the write may still be
+        // applied.
         timeout: isForKeys(exchange.head) ? undefined : exchange.head.timeout,
         encoding: undefined,
         clusterId: undefined,
@@ -54,7 +55,7 @@ export class Gateway {
     }
   }
 
-  /** The reply is a refusal. */
+  /** Routes the request. Returns an error reply if it is rejected. */
   #formOf(head: RequestHead, connection: Connection): HttpForm | Reply {
     const { method, path: target = '' } = head;
     const refusal = refusalOfPage(head);
@@ -83,21 +84,21 @@ function isForKeys({ path = '' }: RequestHead): boolean {
   return path.startsWith('/v1/');
 }
 
-/** A browser lets any web page call any address, with the certificate of its user or at a node without TLS. */
+/** CSRF protection: any web page can make a browser call this node, using the user's client certificate or no TLS. */
 function refusalOfPage(head: RequestHead): MokvError | undefined {
-  // The GET of an image or a script has no Origin.
+  // Check Sec-Fetch-Site too, because image and script requests have no Origin header.
   const { origin, 'sec-fetch-site': site = 'none' } = head.headers;
   if (origin === undefined && (site === 'none' || !isForKeys(head))) return undefined;
   const header = origin === undefined ? 'Sec-Fetch-Site' : 'Origin';
   return new MokvError(
     'PERMISSION_DENIED',
-    `requests of web pages are refused; send none with the header ${header}`,
+    `requests from web pages are not allowed; remove the ${header} header`,
   );
 }
 
 /**
- * A site can point its own name at this machine (DNS rebinding). Without TLS its pages could then read keys, and only
- * that name tells their GET from one of curl.
+ * DNS rebinding protection: without TLS, a site that points its domain at this machine could read keys. Only the Host
+ * header distinguishes its requests from curl's.
  */
 function refusalOfHost(
   { authority = '' }: RequestHead,
@@ -108,8 +109,8 @@ function refusalOfHost(
   if (!host.includes('.') || isIPv4(host) || host.endsWith('.localhost')) return undefined;
   return new MokvError(
     'PERMISSION_DENIED',
-    `without TLS, a local request for ${quoted(host)} may be that of a web page`,
-    { hint: 'ask for localhost or 127.0.0.1' },
+    `host ${quoted(host)} is not allowed for local requests without TLS (DNS rebinding protection)`,
+    { hint: 'use localhost or 127.0.0.1' },
   );
 }
 
@@ -125,7 +126,7 @@ function etcdForms(): Map<string, HttpForm> {
 
 function jsonForm(name: string, method: protobuf.Method | undefined): HttpForm {
   const { resolvedRequestType: request, resolvedResponseType: response } = method ?? {};
-  invariant(!!method && !!request && !!response, 'the .proto files describe every route');
+  invariant(!!method && !!request && !!response, 'every route must be defined in the .proto files');
   const { requestStream = false, responseStream = false } = method;
   return {
     method: name,

@@ -8,44 +8,50 @@ import { errorOf, type RequestReader } from '../grpc/request-reader.ts';
 import type { RequestBody } from './request-body.ts';
 
 const limits = {
-  /** A smaller response is one chunk of HTTP/1.1, because some clients take each chunk of a watch for a message. */
+  /**
+   * Streamed responses up to this size are sent as one HTTP/1.1 chunk, because some watch clients treat each chunk as a
+   * message.
+   */
   chunkBytes: 8 * 1024 * 1024,
-  /** The chunks of a single response are smaller, so that its reader shows progress. */
+  /** Unary responses use smaller chunks, so that stall detection can see the client's progress. */
   singleChunkBytes: 256 * 1024,
-  /** Text becomes bytes at this length. A string of a million pieces would hold up the node when it is read. */
+  /** Text is flushed to a buffer at this length. Flattening a string of a million pieces would block the event loop. */
   textChars: 16 * 1024,
-  /** The longest silence of a stream with keep-alives. httpx has a default read timeout of 5 s. */
+  /** Keep-alive interval for idle streams. Must be below httpx's default read timeout of 5 s. */
   keepAliveMs: 3000,
 } as const;
 
-/** A response, or one of a stream. */
+/** An HTTP response, or one message of a streamed response. */
 export interface Reply {
   readonly status: number;
-  /** Those of the first reply of a stream count, as does its status. */
+  /** In a stream, only the first reply's status and headers are sent. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Iterable<string> | Buffer;
-  /** It ends a stream that the method would go on with. */
+  /** Ends the stream after this reply, even if the handler has more to send. */
   readonly isLast?: boolean;
 }
 
-/** How a method looks in HTTP. */
+/** Maps an RPC method to HTTP requests and responses. */
 export interface HttpForm {
-  /** The name under which the server has the method. */
+  /** The path under which the method is registered. */
   readonly method: string;
   readonly responseStream: boolean;
-  /** What this and `requestOf` throw passes the gate, like a request of gRPC that cannot be read. */
+  /**
+   * Splits the body into requests. Errors from this and `requestOf` go through the interceptor, like gRPC decoding
+   * errors.
+   */
   partsOf(body: RequestBody): AsyncIterable<Buffer>;
   requestOf(part: Buffer): Uint8Array;
   replyOf(response: Buffer): Reply;
-  /** Undefined breaks the response off, so that nobody takes its beginning for the whole. */
+  /** Return undefined to abort the response, so that the client cannot mistake a partial body for a complete one. */
   replyOfFailure(failure: CallStatus): Reply | undefined;
-  /** What to send after a silence, even before the first response. */
+  /** The reply to send when the stream is idle, possibly before the first response. */
   keepAlive?(): Reply | undefined;
 }
 
-/** Carries a call in an HTTP request and its response, so that the server treats it like one of gRPC. */
+/** Adapts an HTTP request and response to `CallStream`, so that the server handles it like a gRPC call. */
 export class HttpCall implements CallStream {
-  /** The message, and its JSON as text and as bytes. */
+  /** Memory multiplier for a response: the protobuf message, plus its JSON as both text and bytes. */
   readonly responseCopies = 4;
   readonly #exchange: HttpExchange;
   readonly #body: RequestBody;
@@ -121,11 +127,11 @@ export class HttpCall implements CallStream {
     this.#queue(reply);
     if (!reply.isLast) return;
     this.sendEnd(undefined);
-    // The method is in the middle of its write. It then sees a caller that has left.
+    // Deferred because the handler is still inside its write. It then sees the call as canceled.
     queueMicrotask(() => this.#reader?.aborted());
   }
 
-  /** Skipped while replies are unsent, so that nothing piles up for a caller that does not read. */
+  /** Skipped while replies are pending, so that keep-alives do not pile up for a stalled client. */
   #sendKeepAlive(): void {
     const reply = this.#unsentReplies === 0 && this.#form.keepAlive?.();
     if (reply) this.#queue(reply);
@@ -139,7 +145,7 @@ export class HttpCall implements CallStream {
   }
 
   async #passRequests(reader: RequestReader): Promise<void> {
-    await undefined; // a call that is refused at its headers does not ask for its body
+    await undefined; // yield first, so that a call rejected on its headers never requests the body
     const slices = this.#pacer.slices('call');
     for await (const part of this.#form.partsOf(this.#body)) {
       const frame = frameOf(this.#form.requestOf(part));
@@ -227,7 +233,7 @@ export function etcdFailureReply(
   return jsonReply(httpStatuses[code] ?? 500, [responseStream ? `{"error":${error}}\n` : error]);
 }
 
-/** As google.rpc.Code maps them. */
+/** The HTTP mapping defined by google.rpc.Code. */
 const httpStatuses: Readonly<Record<number, number>> = {
   [statusCodes.CANCELLED]: 499,
   [statusCodes.INVALID_ARGUMENT]: 400,

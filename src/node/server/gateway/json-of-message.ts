@@ -6,9 +6,8 @@ import { InvariantViolation, invariant } from '../../../shared/invariant.ts';
 const { Enum, Type } = protobuf;
 
 /**
- * Yields a response of this server in protobuf's JSON mapping, as etcd has it: the names of the .proto file, integers
- * of 64 bits as strings, and no field that has its default. It goes from bytes to text piece by piece, because a range
- * may have millions of keys.
+ * Converts an encoded response to protobuf JSON as etcd does: original field names, 64-bit integers as strings, and
+ * default values omitted. The output is streamed, because a range can have millions of keys.
  */
 export function jsonOfMessage(type: protobuf.Type, message: Buffer): Iterable<string> {
   return objectOf(type, StrictReader.over(message), message.length);
@@ -26,8 +25,8 @@ function* objectOf(type: protobuf.Type, reader: StrictReader, end: number): Iter
       continue;
     }
     if (field !== last) {
-      // Readers of JSON would drop the first of two equal names without a word.
-      invariant(!written.includes(field), 'the elements of a list follow each other');
+      // JSON parsers would silently drop the first of two duplicate fields.
+      invariant(!written.includes(field), 'the elements of a repeated field must be contiguous');
       written.push(field);
     }
     text += between(last, field);
@@ -47,12 +46,12 @@ function* objectOf(type: protobuf.Type, reader: StrictReader, end: number): Iter
   yield `${text}${last?.repeated ? ']' : ''}}`;
 }
 
-/** Zero, false and an empty string are all one byte 0. */
+/** Zero, false and the empty string are all encoded as a single 0 byte. */
 function isDefault({ repeated, resolvedType }: protobuf.Field, reader: StrictReader): boolean {
   return reader.buf[reader.pos] === 0 && !repeated && !(resolvedType instanceof Type);
 }
 
-/** What stands before a value. */
+/** Returns the punctuation and field name that precede the next value. */
 function between(last: protobuf.Field | undefined, next: protobuf.Field): string {
   if (last === next) return ',';
   const name = `"${next.name}":${next.repeated ? '[' : ''}`;
@@ -78,6 +77,6 @@ function scalarOf({ type, resolvedType }: protobuf.Field, reader: StrictReader):
     case 'uint32':
       return JSON.stringify(reader[type]());
     default:
-      throw new InvariantViolation(`no response of etcd has a field of the type ${type}`);
+      throw new InvariantViolation(`unsupported field type in an etcd response: ${type}`);
   }
 }

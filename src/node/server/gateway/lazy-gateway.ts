@@ -4,7 +4,7 @@ import type { ServeHttp } from '../grpc/call-server.ts';
 import type { Gateway } from './gateway.ts';
 import { RequestBody } from './request-body.ts';
 
-/** Loads the gateway for its first request: most nodes never need it. */
+/** Loads the gateway on first use, since most nodes never need it. */
 export function lazyGateway(log: Logger): ServeHttp {
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
   let loaded: Promise<Gateway> | undefined;
@@ -14,7 +14,7 @@ export function lazyGateway(log: Logger): ServeHttp {
     loaded.then(
       (gateway) => gateway.serve(exchange, body, connection),
       (error: unknown) => {
-        // The files of the program may have been replaced while it runs. The node goes on without the gateway.
+        // The installed files may have been replaced since startup. Keep running without the gateway.
         warn({ reason: messageOf(error) }, 'the JSON gateway cannot be loaded: restart the node');
         body.drop();
         exchange.sendHead(500, {});

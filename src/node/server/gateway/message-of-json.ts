@@ -6,9 +6,10 @@ import { malformed } from './object-splitter.ts';
 const { Enum, Type, util } = protobuf;
 
 /**
- * Encodes a request that is given in protobuf's JSON mapping. As in etcd, a field may have its own name or that in
- * camel case, an integer may be a string, and unknown fields and names of enum values are ignored. The conversion of
- * protobufjs would take anything, and make an empty key of a wrong one. @throws INVALID_ARGUMENT
+ * Encodes a protobuf JSON request. As in etcd, field names may be original or camelCase, integers may be strings, and
+ * unknown fields and enum names are ignored. Avoids protobufjs's converter, which does no validation and would turn an
+ * invalid key into an empty one.
+ * @throws INVALID_ARGUMENT
  */
 export function messageOfJson(type: protobuf.Type, json: Buffer): Uint8Array {
   return type.encode(fieldsOf(type, parse(json.toString()))).finish();
@@ -18,11 +19,11 @@ function parse(text: string): object {
   try {
     return Object(parseExactJson(text, exactInteger));
   } catch (error) {
-    throw malformed('it is not JSON', error);
+    throw malformed('invalid JSON', error);
   }
 }
 
-/** Clients send the id of a lease as a number, too, which has more bits than one of JavaScript. */
+/** Preserves large integers, because some clients send 64-bit lease IDs as JSON numbers. */
 function exactInteger(source: string): bigint | undefined {
   return Number.isSafeInteger(Number(source)) ? undefined : integerOf(source);
 }
@@ -34,7 +35,7 @@ function fieldsOf(type: protobuf.Type, json: object): Record<string, unknown> {
     const field = fieldNamed(type, name);
     if (field === undefined || value === null) continue;
     const place = field.partOf ?? field;
-    if (given.has(place)) throw malformed(`${name} is a second value for ${place.name}`);
+    if (given.has(place)) throw malformed(`${name} is a duplicate value for ${place.name}`);
     given.add(place);
     fields[field.name] = field.repeated ? listOf(field, value) : elementOf(field, value);
   }
@@ -74,22 +75,22 @@ interface Scalar {
   read(json: unknown): unknown;
 }
 
-/** The types that etcd's requests have. */
+/** The scalar types used in etcd requests. */
 const scalars: Readonly<Record<string, Scalar>> = {
   bool: {
     expected: 'true or false',
     read: (json) => (typeof json === 'boolean' ? json : undefined),
   },
   string: { expected: 'a string', read: (json) => (typeof json === 'string' ? json : undefined) },
-  bytes: { expected: 'a string in base64', read: bytesOf },
-  int64: { expected: 'an integer of 64 bits', read: (json) => longIn(BigInt.asIntN, json) },
+  bytes: { expected: 'a base64 string', read: bytesOf },
+  int64: { expected: 'a 64-bit integer', read: (json) => longIn(BigInt.asIntN, json) },
   uint64: {
-    expected: 'an unsigned integer of 64 bits',
+    expected: 'an unsigned 64-bit integer',
     read: (json) => longIn(BigInt.asUintN, json),
   },
 };
 
-/** Takes both alphabets, with or without padding, and the line breaks of the program base64. */
+/** Accepts standard and URL-safe base64, with or without padding, and with line breaks as written by base64(1). */
 function bytesOf(json: unknown): Buffer | undefined {
   if (typeof json !== 'string') return undefined;
   const text = json.replaceAll(/[\r\n]/g, '');
@@ -102,7 +103,7 @@ function longIn(wrap: typeof BigInt.asIntN, json: unknown): object | undefined {
   return integer !== undefined && wrap(64, integer) === integer ? longOf(integer) : undefined;
 }
 
-/** Takes every form of a JSON number whose value is whole, such as 1.5e3. */
+/** Accepts any JSON number with an integer value, such as 1.5e3. */
 function integerOf(json: unknown): bigint | undefined {
   if (typeof json === 'object') return undefined;
   const form = /^(-?(?:0|[1-9]\d{0,40}))(?:\.(\d{1,40}))?(?:e([+-]?\d{1,2}))?$/i;

@@ -2,9 +2,9 @@ import { MokvError } from '../../../shared/errors.ts';
 import { JsonScanner } from '../../../shared/formats/json-scanner.ts';
 
 const limits = {
-  /** The largest request of etcd's API has 2 MiB in base64. */
+  /** The largest etcd request is 2 MiB when base64-encoded. */
   objectBytesMax: 4 * 1024 * 1024,
-  /** Fields and elements of one object. With these two, parsing it holds up nobody for long. */
+  /** Limits on an object's fields and elements and on its depth, which bound how long parsing blocks the event loop. */
   partsMax: 50_000,
   depthMax: 512,
   /** Bytes are scanned as text in chunks of this size, so a large body is never held twice. */
@@ -16,7 +16,7 @@ export const { objectBytesMax } = limits;
 const openBrace = 0x7b;
 const whitespace: ReadonlySet<number | undefined> = new Set(Buffer.from(' \t\r\n'));
 
-/** Cuts bytes that arrive in pieces of any size into JSON objects. It finds their ends, and does not check the rest. */
+/** Splits a byte stream into JSON objects. Only finds object boundaries; it does not validate the JSON. */
 export class ObjectSplitter {
   #bytes = Buffer.alloc(0);
   #start = 0;
@@ -27,7 +27,7 @@ export class ObjectSplitter {
   #strings = 0;
   #openString = '';
 
-  /** How many bytes have arrived and were not taken. */
+  /** Bytes received but not yet consumed. */
   get heldBytes(): number {
     return this.#end - this.#start;
   }
@@ -43,7 +43,10 @@ export class ObjectSplitter {
     this.#end += piece.copy(this.#bytes, this.#end);
   }
 
-  /** The next object, when it is complete. @throws INVALID_ARGUMENT */
+  /**
+   * Returns the next complete object, if any.
+   * @throws INVALID_ARGUMENT
+   */
   take(): Buffer | undefined {
     while (this.#scanned < this.#end) {
       if (this.#depth === 0) this.#betweenObjects();
@@ -52,7 +55,7 @@ export class ObjectSplitter {
     return undefined;
   }
 
-  /** All that is held, whatever it is. */
+  /** Returns all buffered bytes without parsing them. */
   takeRaw(): Buffer {
     this.#scanned = this.#end;
     return this.#cut();
@@ -60,7 +63,7 @@ export class ObjectSplitter {
 
   /** @throws INVALID_ARGUMENT when an object is incomplete. */
   end(): void {
-    if (this.#depth > 0) throw malformed('its JSON ends early');
+    if (this.#depth > 0) throw malformed('unexpected end of JSON input');
   }
 
   /** Returns whether the object ends in the next chunk. */
@@ -68,7 +71,7 @@ export class ObjectSplitter {
     const end = Math.min(this.#scanned + limits.chunkBytes, this.#end);
     const text = this.#openString + this.#bytes.toString('latin1', this.#scanned, end);
     const scanner = new JsonScanner(text, /["{}[\],]/g);
-    if (this.#openString) scanner.next(); // it was counted with an earlier chunk
+    if (this.#openString) scanner.next(); // already counted in an earlier chunk
     while (this.#depth > 0 && scanner.next()) this.#count(scanner.mark);
     this.#openString = scanner.openString;
     this.#scanned = this.#depth > 0 ? end : end - text.length + scanner.end;
@@ -80,7 +83,7 @@ export class ObjectSplitter {
     this.#scanned += 1;
     if (whitespace.has(byte)) this.#start = this.#scanned;
     else if (byte === openBrace) this.#depth = 1;
-    else throw malformed('it is no JSON object');
+    else throw malformed('expected a JSON object');
   }
 
   #count(mark: string): void {
@@ -88,12 +91,13 @@ export class ObjectSplitter {
     if (opens) this.#depth += 1;
     if (opens || mark === ',') this.#parts += 1;
     if (mark === '}' || mark === ']') this.#depth -= 1;
-    if (this.#parts > limits.partsMax) throw malformed(`it has more than ${limits.partsMax} parts`);
+    if (this.#parts > limits.partsMax)
+      throw malformed(`more than ${limits.partsMax} fields and elements`);
     if (mark === '"') this.#strings += 1;
-    // A part has at most two strings. Millions of them in a row would block the event loop.
-    if (this.#strings > 2 * (limits.partsMax + 1)) throw malformed('it is not JSON');
+    // Valid JSON has at most two strings per field. Scanning millions in a row would block the event loop.
+    if (this.#strings > 2 * (limits.partsMax + 1)) throw malformed('invalid JSON');
     if (this.#depth > limits.depthMax)
-      throw malformed(`it has more than ${limits.depthMax} levels`);
+      throw malformed(`nested more than ${limits.depthMax} levels deep`);
   }
 
   #cut(): Buffer {
@@ -101,7 +105,7 @@ export class ObjectSplitter {
     this.#start = this.#scanned;
     this.#parts = 0;
     this.#strings = 0;
-    if (this.heldBytes === 0) this.#bytes = Buffer.alloc(0); // a stream may be idle for days
+    if (this.heldBytes === 0) this.#bytes = Buffer.alloc(0); // free the buffer: streams can idle for days
     return object;
   }
 }

@@ -13,11 +13,11 @@ import { etcdFailureReply, type HttpForm, jsonReply, type Reply, textReply } fro
 export interface ProbeOptions extends Pick<MaintenanceContext, 'node' | 'store' | 'alarms'> {
   readonly readiness: Pick<Readiness, 'state'>;
   readonly metrics: Pick<Metrics, 'registry'>;
-  /** Why the node has failed, in one line; undefined while it works. */
+  /** A one-line reason if the node has failed; undefined if it is healthy. */
   failure(): string | undefined;
 }
 
-/** Gives the reason of its failure. */
+/** A health check. Returns the failure reason, or undefined if it passes. */
 type Check = (options: ProbeOptions) => Promise<string | undefined> | string | undefined;
 type Checks = Readonly<Record<string, Check>>;
 
@@ -34,7 +34,7 @@ const readyChecks: Checks = {
   non_learner: ({ node }) =>
     serverOfMember(node, memberIdOf(node.id))?.suffrage === 'voter'
       ? undefined
-      : 'the node has no vote',
+      : 'the node is not a voter',
 };
 
 const probes: Readonly<
@@ -42,7 +42,7 @@ const probes: Readonly<
 > = {
   version,
   health,
-  // `etcdctl check datascale` reads the memory of the process from it.
+  // `etcdctl check datascale` reads the process's memory usage from this endpoint.
   metrics: async ({ metrics }) =>
     textReply(200, await Registry.merge([processMetrics(), metrics.registry]).metrics()),
   livez: (options, url) => runChecks(liveChecks, options, url),
@@ -50,8 +50,8 @@ const probes: Readonly<
 };
 
 /**
- * etcd's pages for load balancers and clients. They are methods, so that they pass the gate: the request is the path
- * with its query, and the response a reply.
+ * etcd's HTTP endpoints for health, version and metrics. They are registered as methods so that they go through the
+ * interceptor: the request is the path and query, and the response is a `Reply`.
  */
 export function probeRpcs(options: ProbeOptions): Rpc[] {
   return Object.entries(probes).map(([name, probe]) =>
@@ -109,19 +109,19 @@ async function illnessOf(
   return failure && `RANGE ERROR:${failure}`;
 }
 
-/** The nodes of the majority stay healthy, or a load balancer would take them out together with the damaged one. */
+/** Nodes in the majority report healthy, so that a load balancer removes only the corrupt node. */
 function mayBeCorrupt(options: ProbeOptions): boolean {
   return corruptMembers(options).some((id) => id === 0n || id === memberIdOf(options.node.id));
 }
 
-/** A node that is behind says so at once. Its read could wait for long. */
+/** Tries a linearizable read. Fails fast on a node that is behind, where the read could block for a long time. */
 function failureToRead({ node, store }: ProbeOptions): Promise<string | undefined> | string {
   const { raft } = node.status();
   if (raft.lagMs !== undefined && !raft.isCurrent) return `behind: ${lagText(raft)}`;
   return store.reads.barrier().then(() => undefined, messageOf);
 }
 
-/** The path may name one check, and the query exclude some. */
+/** Runs the health checks. The URL path can select a single check, and `?exclude` can skip some. */
 async function runChecks(checks: Checks, options: ProbeOptions, url: URL): Promise<Reply> {
   const [, , only] = url.pathname.split('/');
   if (only !== undefined && !Object.hasOwn(checks, only))

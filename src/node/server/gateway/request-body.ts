@@ -7,23 +7,23 @@ import type { Transfer } from '../memory/stall-detector.ts';
 import { ObjectSplitter, objectBytesMax } from './object-splitter.ts';
 
 const limits = {
-  /** The time for the whole body of a single request, and in a stream for each request from its first byte on. */
+  /** Timeout for receiving a unary request's body, or each streamed request, measured from its first byte. */
   arrivalMs: 60_000,
-  /** An object that has its memory is asked for so much in advance. */
+  /** Read-ahead size once an object's memory is reserved. */
   aheadBytes: 64 * 1024,
 } as const;
 
-/** The body of a request, or the JSON objects in it. The caller can send no faster than they are taken. */
+/** Reads a request body, raw or as JSON objects, with backpressure. */
 export class RequestBody implements StreamReader, Transfer {
   movedBytes = 0;
-  /** Is called when the caller leaves before the response is complete. */
+  /** Called if the client disconnects before the response is complete. */
   callerLeft: (() => void) | undefined;
   readonly #exchange: HttpExchange;
   readonly #memory: ConnectionMemory;
   /** Undefined once the rest of the body is dropped. */
   #objects: ObjectSplitter | undefined = new ObjectSplitter();
   #unreadBytes = 0;
-  /** The memory of the object that is arriving, and what has arrived before its turn. */
+  /** The reservation for the incoming object, and the backlog received before that reservation was granted. */
   #reservation: Reservation | undefined;
   #backlog: Reservation | undefined;
   #bytesMax: number = objectBytesMax;
@@ -66,7 +66,7 @@ export class RequestBody implements StreamReader, Transfer {
     this.#bytesMax = Math.min(this.#bytesMax, bytesMax);
   }
 
-  /** Hands over the memory of the object that was yielded last. */
+  /** Transfers the last yielded object's memory reservation to the caller. */
   takeReservation(): Reservation | undefined {
     const reservation = this.#reservation?.dependOn(undefined);
     this.#reservation = undefined;
@@ -74,7 +74,7 @@ export class RequestBody implements StreamReader, Transfer {
     return reservation;
   }
 
-  /** Drops what has arrived and what is still to come. Whoever waits for it gets no more. */
+  /** Discards buffered and future data, and ends any pending read. */
   drop(): void {
     this.#objects = undefined;
     this.takeReservation()?.[Symbol.dispose]();
@@ -82,7 +82,10 @@ export class RequestBody implements StreamReader, Transfer {
     this.#wake?.();
   }
 
-  /** Yields the first object when the whole body is there. As in etcd, the rest is ignored, and nothing is `{}`. */
+  /**
+   * Yields the first object once the whole body has arrived. As in etcd, trailing data is ignored and an empty body
+   * means `{}`.
+   */
   async *only(): AsyncGenerator<Buffer, void, void> {
     const objects = await this.#whole();
     if (objects === undefined) return;
@@ -91,7 +94,7 @@ export class RequestBody implements StreamReader, Transfer {
     yield object ?? Buffer.from('{}');
   }
 
-  /** Yields the whole body as it is. */
+  /** Yields the whole body unparsed. */
   async *raw(bytesMax: number): AsyncGenerator<Buffer, void, void> {
     this.limitTo(bytesMax);
     this.#checkSize(Number(this.#exchange.head.contentLength ?? 0));
@@ -99,7 +102,7 @@ export class RequestBody implements StreamReader, Transfer {
     if (objects !== undefined) yield objects.takeRaw();
   }
 
-  /** Yields each object as soon as it is there. */
+  /** Yields each object as soon as it is complete. */
   async *each(): AsyncGenerator<Buffer, void, void> {
     let dueMs: number | undefined;
     while (this.#objects !== undefined) {
@@ -117,7 +120,7 @@ export class RequestBody implements StreamReader, Transfer {
     }
   }
 
-  /** Undefined if the body was dropped. */
+  /** Waits for the whole body. Resolves with undefined if it was dropped. */
   async #whole(): Promise<ObjectSplitter | undefined> {
     const dueMs = performance.now() + limits.arrivalMs;
     while (this.#objects !== undefined && !this.#hasEnded) await this.#more(this.#objects, dueMs);
@@ -131,7 +134,7 @@ export class RequestBody implements StreamReader, Transfer {
     if (bytes <= this.#bytesMax) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `the body of the request is larger than ${this.#bytesMax} bytes`,
+      `the request body is larger than ${this.#bytesMax} bytes`,
       { metadata: { reason: 'too-large' } },
     );
   }
@@ -153,7 +156,10 @@ export class RequestBody implements StreamReader, Transfer {
     clearTimeout(timer);
   }
 
-  /** Without a content length, the largest size is reserved. @throws RESOURCE_EXHAUSTED */
+  /**
+   * Reserves memory before reading more. Without a Content-Length, reserves the maximum size.
+   * @throws RESOURCE_EXHAUSTED
+   */
   #askInTurn(heldBytes: number): void {
     const bytes = Math.min(
       Number(this.#exchange.head.contentLength) || this.#bytesMax,

@@ -1,4 +1,4 @@
-/** For each service, the paths below /v3/ at which etcd has its methods. */
+/** Maps etcd's HTTP paths under /v3/ to method names, by service. */
 export const routes: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'etcdserverpb.KV': {
     'kv/range': 'Range',

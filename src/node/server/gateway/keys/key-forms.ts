@@ -22,20 +22,20 @@ const verbs = new Map([
   ['DELETE', { method: kvService.delete, translate: deleteForm }],
 ]);
 
-/** Translates a request below /v1/ into a call of mokv's own API (proto/openapi.yaml). The reply is a refusal. */
+/** Maps a /v1/ request (proto/openapi.yaml) to a mokv API call. Returns an error reply if no route matches. */
 export function keysForm(head: RequestHead): HttpForm | Reply {
   const { method = '', path = '' } = head;
   const route = routeOf(path);
   if (route === undefined) {
-    const hint = `a key is at ${keysPath}KEY, and a list at ${keysPath}PREFIX?prefix`;
-    return errorReply(new MokvError('NOT_FOUND', 'the API has no such path', { hint }));
+    const hint = `use ${keysPath}KEY for a key, or ${keysPath}PREFIX?prefix to list keys`;
+    return errorReply(new MokvError('NOT_FOUND', 'unknown API path', { hint }));
   }
   const verb = verbs.get(method);
   if (verb === undefined || !route.methods.includes(method)) return wrongMethodReply(method, route);
   try {
     return verb.translate(new Target(path, route), head);
   } catch (error) {
-    // It still becomes a call, so that its caller is authenticated first, and the log has it.
+    // Dispatch the invalid request anyway, so that it is authenticated first and appears in the access log.
     const refuse = (): never => {
       throw error;
     };
@@ -45,7 +45,7 @@ export function keysForm(head: RequestHead): HttpForm | Reply {
 
 function wrongMethodReply(method: string, { methods }: Route): Reply {
   const [subject, hint] = methods.includes('PUT')
-    ? ['a key', 'write with PUT, as by curl -X PUT']
+    ? ['a key', 'use PUT to write a key, e.g. curl -X PUT']
     : ['this path', 'use GET'];
   const { headers, ...rest } = errorReply(
     new MokvError('INVALID_ARGUMENT', `${subject} has no method ${quoted(method)}`, { hint }),
@@ -58,7 +58,7 @@ function readForm(target: Target, head: RequestHead): HttpForm {
   const isPrefix = read === 'list' || target.flag('prefix');
   if (target.key === '' && !isPrefix) {
     throw new MokvError('INVALID_ARGUMENT', 'the key is empty', {
-      hint: `${keysPath}?prefix stands for all keys`,
+      hint: `use ${keysPath}?prefix to select all keys`,
     });
   }
   const kind = read ?? (target.flag('watch') ? 'watch' : isPrefix ? 'list' : 'get');
@@ -66,7 +66,8 @@ function readForm(target: Target, head: RequestHead): HttpForm {
   const state = {
     revision: target.number('rev') ?? 0,
     consistency: target.flag('stale') ? api.Consistency.CONSISTENCY_STALE : null,
-    // The kept versions have no leased keys, so the later pages of a present list must not fall back on them.
+    // Use retained versions only with an explicit `rev`. They exclude leased keys, so later pages of a normal list
+    // would be incomplete.
     kept: target.text('rev') !== undefined,
   };
   if (kind === 'list') return listForm(target, state);
@@ -95,11 +96,11 @@ function readForm(target: Target, head: RequestHead): HttpForm {
 function putForm(target: Target, head: RequestHead): HttpForm {
   target.checkFor('put');
   const { 'content-encoding': encoding = 'identity', 'content-range': range } = head.headers;
-  if (range !== undefined) throw invalid('a value is written whole: send no Content-Range');
+  if (range !== undefined) throw invalid('Content-Range is not supported: send the whole value');
   if (encoding !== 'identity') {
     throw new MokvError(
       'INVALID_ARGUMENT',
-      'a value is stored as it is sent: send no Content-Encoding',
+      'Content-Encoding is not supported: values are stored exactly as sent',
       { metadata: { reason: 'encoding' } },
     );
   }
@@ -115,7 +116,7 @@ function ttlMsOf(text: string | undefined): number {
   if (text === undefined) return 0;
   const ms = millisecondsOf(text);
   if (ms >= 1 && ms <= Number.MAX_SAFE_INTEGER) return Math.round(ms);
-  throw invalid(`ttl is ${quoted(text)}, and must be a duration such as 30s, 10m, 1h or 30d`);
+  throw invalid(`invalid ttl ${quoted(text)}: expected a duration such as 30s, 10m, 1h or 30d`);
 }
 
 function deleteForm(target: Target, head: RequestHead): HttpForm {
@@ -160,7 +161,7 @@ function writeForm(
   );
 }
 
-/** The draft that defines the header puts its value in quotes, and most clients do not. */
+/** Quotes around Idempotency-Key are optional: the IETF draft requires them, but most clients omit them. */
 function requestIdIn({ headers: { 'idempotency-key': id } }: RequestHead): api.IRequestId | null {
   if (id === undefined) return null;
   return requestIdOf(
@@ -172,8 +173,8 @@ function requestIdIn({ headers: { 'idempotency-key': id } }: RequestHead): api.I
 
 function failedReply(revision: number): Reply {
   return errorReply(
-    new MokvError('CONDITION_FAILED', 'the condition does not hold', {
-      hint: 'nothing was written; read the key, decide again',
+    new MokvError('CONDITION_FAILED', 'precondition failed', {
+      hint: 'nothing was written; read the key again before retrying',
       metadata: { revision: `${revision}` },
     }),
   );

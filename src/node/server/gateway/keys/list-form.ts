@@ -8,14 +8,17 @@ import type { Target } from './target.ts';
 
 const limits = { pageKeysDefault: 1000 } as const;
 
-/** Where a page begins. A range cannot start at a key that is not UTF-8, so those after `start` are counted. */
+/**
+ * The start of a page. A range cannot start at a non-UTF-8 key, so `skipped` counts such keys already returned after
+ * `start`.
+ */
 interface Place {
   readonly revision: number;
   readonly start: string;
   readonly skipped: number;
 }
 
-/** A page of the keys with a prefix, as one JSON object. It is written as the messages of Range come. */
+/** Lists one page of keys under a prefix as a JSON object, streamed as the Range messages arrive. */
 export function listForm(target: Target, state: mokv.v1.IRangeRequest): HttpForm {
   target.checkFor('list');
   const keysOnly = target.flag('keys_only');
@@ -72,7 +75,7 @@ function pageOf({ revision, skipped, start }: Place): string {
 function placeOf(page: string): Place {
   const [, revision, skipped, start] = /^(\d{1,15})\.(\d{1,15})\.([\w-]*)$/.exec(page) ?? [];
   if (start === undefined)
-    throw invalid(`page is ${quoted(page)}, and must be the "next" of the page before`);
+    throw invalid(`invalid page ${quoted(page)}: expected the "next" value from the previous page`);
   return {
     revision: Number(revision),
     skipped: Number(skipped),

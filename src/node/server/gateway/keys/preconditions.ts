@@ -3,7 +3,9 @@ import { MokvError } from '../../../../shared/errors.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import type { RequestHead } from '../../grpc/http-exchange.ts';
 
-/** The key must be at one of these revisions, or at none of them. An absent key is at revision 0. */
+/**
+ * Requires the key's revision to be in `revisions` if `isAmong`, and not in it otherwise. A missing key has revision 0.
+ */
 export interface Precondition {
   readonly isAmong: boolean;
   readonly revisions: readonly number[];
@@ -35,7 +37,10 @@ export function both(one: Precondition, other: Precondition): Precondition {
   return { ...one, revisions: [...one.revisions, ...other.revisions] };
 }
 
-/** The condition of a single write: null if it needs none, and undefined if only a transaction can check it. */
+/**
+ * Converts a precondition to a write condition. Returns null if none is needed, or undefined if it requires a
+ * transaction.
+ */
 export function conditionOf({
   isAmong,
   revisions,
@@ -47,7 +52,7 @@ export function conditionOf({
   return isAmong ? { revision } : undefined;
 }
 
-/** All comparisons of a transaction must hold, so "one of these" is the failure of "none of these". */
+/** Transactions can only AND comparisons, so "any of these revisions" uses the failure branch of "none of them". */
 export function transactionOf(
   { isAmong, revisions }: Precondition,
   key: string,
@@ -58,12 +63,14 @@ export function transactionOf(
   return isAmong ? { compares, failure: [write] } : { compares, success: [write] };
 }
 
-/** A number counts without its quotes, too, which a shell easily takes away. Other tags match no key. */
+/**
+ * Parses an ETag list. Accepts unquoted numbers, because shells often strip the quotes. Non-numeric tags never match.
+ */
 function revisionsIn(list: string, header: 'If-Match' | 'If-None-Match'): number[] {
   const tags = [...list.matchAll(/[ \t,]*(?:(W\/)?"([^"]*)"|(\d+))[ \t]*(?:,[ \t,]*|$)/gy)];
   if (tags.length === 0 || tags.map(([text]) => text).join('') !== list) {
-    throw new MokvError('INVALID_ARGUMENT', `${header} is ${quoted(list)}, which is no ETag`, {
-      hint: 'give a revision such as "12", a list of them, or *',
+    throw new MokvError('INVALID_ARGUMENT', `invalid ${header} ${quoted(list)}: expected an ETag`, {
+      hint: 'use a revision such as "12", a list of revisions, or *',
     });
   }
   return tags.flatMap(([, weak, inQuotes, tag = inQuotes ?? '']) =>

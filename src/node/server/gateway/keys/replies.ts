@@ -7,7 +7,10 @@ import { limits } from '../../../../shared/keys/size-limits.ts';
 import { jsonText } from '../../../../shared/text/quoted.ts';
 import type { HttpForm, Reply } from '../http-call.ts';
 
-/** Whoever writes a value must not get a browser to run it, another site to load it, or a cache to keep it. */
+/**
+ * Stored values are untrusted. These headers stop browsers from executing them, other sites from loading them, and
+ * caches from storing them.
+ */
 const guards = {
   'cache-control': 'no-store',
   'content-security-policy': "sandbox; default-src 'none'; frame-ancestors 'none'",
@@ -15,7 +18,7 @@ const guards = {
   'x-content-type-options': 'nosniff',
 } as const;
 
-/** Only 504 and 500 leave open whether a write was applied, as they do when a proxy sends them. */
+/** Only 504 and 500 mean that a write's outcome is unknown, matching their meaning when a proxy returns them. */
 const statusOfCode: Partial<Record<ErrorCode, number>> = {
   INVALID_ARGUMENT: 400,
   UNAUTHENTICATED: 401,
@@ -45,7 +48,7 @@ const headersOfStatus: Readonly<Record<number, Reply['headers']>> = {
   503: { 'retry-after': '1' },
 };
 
-/** The form of one request for a method of mokv's API. */
+/** Binds one HTTP request to a mokv API method. */
 export function formOf<Request, Response>(
   method: Method<Request, unknown, never, Response>,
   requestOf: (body: Buffer) => Request,

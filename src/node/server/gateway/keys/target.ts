@@ -29,13 +29,16 @@ export interface Route {
   readonly methods: readonly string[];
   /** The query parameter that holds the key. Without one, the key is the rest of the path. */
   readonly keyParameter?: string;
-  /** The only kind of GET that it serves. Without one, the flags `prefix` and `watch` decide. */
+  /** The kind of read that GET performs on this route. If unset, the `prefix` and `watch` flags decide. */
   readonly read?: 'get' | 'list' | 'watch';
 }
 
 const keyMethods = ['GET', 'HEAD', 'PUT', 'DELETE'];
 
-/** For generated clients: each has one response type, and no library or proxy normalizes a key in the query. */
+/**
+ * Routes for generated clients. Each has a single response type and takes the key in the query string, where libraries
+ * and proxies do not normalize it.
+ */
 const queryRoutes = new Map<string, Route>([
   ['/v1/value', { methods: keyMethods, keyParameter: 'key', read: 'get' }],
   ['/v1/list', { methods: ['GET'], keyParameter: 'prefix', read: 'list' }],
@@ -47,7 +50,10 @@ export function routeOf(target: string): Route | undefined {
   return queryRoutes.get(cutAt('?', target)[0]);
 }
 
-/** The key and the query of a request. `URL` would resolve the dots in a key. Everything throws INVALID_ARGUMENT. */
+/**
+ * A request's key and query parameters. Avoids `URL`, which would resolve dot segments in the key. Invalid input throws
+ * INVALID_ARGUMENT.
+ */
 export class Target {
   readonly key: string;
   readonly route: Route;
@@ -58,7 +64,7 @@ export class Target {
     const [path, query] = cutAt('?', target);
     for (const pair of query.replaceAll('+', ' ').split('&').filter(Boolean)) {
       const [name = '', value = ''] = cutAt('=', pair).map(decoded);
-      if (this.#query.has(name)) throw invalid(`the parameter ${quoted(name)} is given twice`);
+      if (this.#query.has(name)) throw invalid(`duplicate parameter ${quoted(name)}`);
       this.#query.set(name, value);
     }
     if (route.keyParameter === undefined) this.key = decoded(path.slice(keysPath.length));
@@ -68,17 +74,21 @@ export class Target {
     }
   }
 
-  /** A misspelled `ttl` must not create a key that never expires. */
+  /** Rejects unknown parameters, so that a misspelled `ttl` does not create a key that never expires. */
   checkFor(kind: Kind): void {
     const known: readonly string[] = parameters[kind];
     const all: readonly string[] = Object.values(parameters).flat();
     for (const [name, value] of this.#query) {
-      // Libraries spell out the flags that are off. Released versions ignore "false" for any known parameter.
+      // Client libraries send disabled flags explicitly. Released versions also ignore "false" for any known parameter.
       const isOff = flags.includes(name) ? booleanOf(value) === false : value === 'false';
       if (known.includes(name) || (isOff && all.includes(name))) continue;
-      throw new MokvError('INVALID_ARGUMENT', `a ${kind} has no parameter ${quoted(name)}`, {
-        hint: this.#parameterHint(kind),
-      });
+      throw new MokvError(
+        'INVALID_ARGUMENT',
+        `unknown parameter ${quoted(name)} for a ${kind} request`,
+        {
+          hint: this.#parameterHint(kind),
+        },
+      );
     }
   }
 
@@ -90,26 +100,30 @@ export class Target {
     const text = this.text(name) ?? 'false';
     const value = booleanOf(text);
     if (value !== undefined) return value;
-    throw new MokvError('INVALID_ARGUMENT', `${name} is ${quoted(text)}, neither true nor false`, {
-      hint: `it needs no value, as in ${keysPath}app/?${name}`,
-    });
+    throw new MokvError(
+      'INVALID_ARGUMENT',
+      `invalid ${name} ${quoted(text)}: expected true or false`,
+      {
+        hint: `the value is optional, e.g. ${keysPath}app/?${name}`,
+      },
+    );
   }
 
   number(name: Parameter): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
     if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
-    throw invalid(`${name} is ${quoted(text)}, and must be a whole number from 1`);
+    throw invalid(`invalid ${name} ${quoted(text)}: expected a positive integer`);
   }
 
   #parameterHint(kind: Kind): string {
     const { keyParameter } = this.route;
     if (keyParameter !== undefined) {
       const names = [...new Set([keyParameter, ...parameters[kind]])];
-      return `it takes ${names.filter((name) => name !== 'watch').join(', ')}; write a & in a key as %26`;
+      return `valid parameters: ${names.filter((name) => name !== 'watch').join(', ')}; encode & in a key as %26`;
     }
-    const others = kind === 'get' ? '; ?prefix lists keys, and ?watch follows them' : '';
-    return `it takes ${parameters[kind].join(', ')}${others}; write a ? in a key as %3F`;
+    const others = kind === 'get' ? '; use ?prefix to list keys or ?watch to watch them' : '';
+    return `valid parameters: ${parameters[kind].join(', ')}${others}; encode ? in a key as %3F`;
   }
 }
 
@@ -124,7 +138,7 @@ function cutAt(separator: string, text: string): [string, string] {
   return at === -1 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
 }
 
-/** Bytes that were sent without an escape have arrived as latin1. */
+/** Percent-decodes as UTF-8. Unescaped non-ASCII bytes arrive as Latin-1, so they are escaped first. */
 function decoded(text: string): string {
   try {
     return decodeURIComponent(
@@ -136,7 +150,7 @@ function decoded(text: string): string {
 }
 
 function notText(text: string, cause: unknown): MokvError {
-  const hint = "write a % as %25; only etcd's API can name a key that is not UTF-8";
+  const hint = 'encode % as %25; non-UTF-8 keys are only accessible through the etcd API';
   return new MokvError('INVALID_ARGUMENT', `${quoted(text)} is not percent-encoded UTF-8`, {
     hint,
     cause,

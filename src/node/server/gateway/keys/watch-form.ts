@@ -9,9 +9,7 @@ import type { HttpForm, Reply } from '../http-call.ts';
 import { errorJson, errorReply, formOf, itemFields, reply } from './replies.ts';
 import type { Target } from './target.ts';
 
-/** nginx would hold the events back without the second. */
-
-/** The changes of a key or a prefix as server-sent events. */
+/** Streams changes to a key or prefix as server-sent events. */
 export function watchForm(target: Target, head: RequestHead): HttpForm {
   target.checkFor('watch');
   const { key } = target;
@@ -27,8 +25,8 @@ export function watchForm(target: Target, head: RequestHead): HttpForm {
 }
 
 /**
- * The id of the last event of a revision is that revision. The others add their key, because a count would skip the
- * wrong events after the rights of the user have changed.
+ * Formats watch responses as server-sent events. The last event in a revision uses the revision as its ID. Earlier ones
+ * append their key rather than an index, which would resume at the wrong event if the user's permissions changed.
  */
 class EventStream {
   readonly fromRevision: number = 0;
@@ -36,9 +34,9 @@ class EventStream {
   readonly #isOnce: boolean;
   /** An EventSource needs progress events, and never reconnects after a status other than 200. */
   readonly #isEventSource: boolean;
-  /** The last id that was sent. */
+  /** The last event ID sent. */
   #lastId: string | undefined;
-  /** The id inside the first revision up to which the caller has the events, until it has come by. */
+  /** When resuming mid-revision, the ID of the client's last event. Events are skipped up to and including it. */
   #skipsTo: string | undefined;
   #hasBegun = false;
   #isOver: boolean;
@@ -48,14 +46,14 @@ class EventStream {
     this.#isOnce = target.flag('once');
     this.#isOver = head.method === 'HEAD';
     this.#isEventSource = head.method === 'GET' && acceptsEventStream(head);
-    // A client that connects again repeats its URL, so the header wins.
+    // The header takes precedence, because a reconnecting client reuses its original URL.
     const id = head.headers['last-event-id'] || target.text('after');
     if (id === undefined) return;
     const [, revision, key] =
       /^(\d{1,15})$/.exec(id) ?? /^([1-9]\d{0,14})\.([\w-]+)$/.exec(id) ?? [];
     if (revision === undefined)
       throw invalid(
-        `a watch cannot begin after ${quoted(id)}: give a revision or the id of an event`,
+        `cannot resume the watch after ${quoted(id)}: expected a revision or an event ID`,
       );
     this.fromRevision = Number(revision) + (key ? 0 : 1);
     this.#skipsTo = key && id;
@@ -79,7 +77,7 @@ class EventStream {
     return isEvent ? this.#reply([errorEvent(error)]) : rejection;
   }
 
-  /** Before the watch opens, a keep-alive commits to status 200. Other callers wait for the real status. */
+  /** A keep-alive sent before the watch opens commits to status 200, so only EventSource clients get one that early. */
   keepAlive(): Reply | undefined {
     if (!this.#hasBegun && !this.#isEventSource) return undefined;
     this.#hasBegun = true;
@@ -87,20 +85,26 @@ class EventStream {
     return this.#reply([text]);
   }
 
-  /** Python's requests assumes Latin-1 without a charset. SSE libraries assume UTF-8, and some compare the whole type. */
+  /**
+   * Python's requests assumes Latin-1 without a charset, while SSE libraries assume UTF-8 and some require an exact
+   * content type. X-Accel-Buffering stops nginx from buffering the events.
+   */
   #reply(body: Reply['body']): Reply {
     const type = this.#isEventSource ? 'text/event-stream' : 'text/event-stream; charset=utf-8';
     return reply(200, { 'content-type': type, 'x-accel-buffering': 'no' }, body);
   }
 
-  /** Keeps the resume point of a quiet watch inside the history. */
+  /** Advances an idle watch's resume point, so that it does not fall behind compaction. */
   #progress(revision: number): string {
     if (this.#skipsTo && revision >= this.fromRevision) return this.#lostPlace();
     this.#lastId = this.#skipsTo ?? `${Math.max(revision, this.fromRevision - 1)}`;
     return this.#position(this.#lastId);
   }
 
-  /** npm's eventsource 3 and 4 ignore an id without data, while scripts take every data line for a change. */
+  /**
+   * Only EventSource clients get a data line. npm's eventsource 3 and 4 ignore an ID without data, but scripts treat
+   * every data line as a change.
+   */
   #position(id: string): string {
     const event = this.#isEventSource ? `event: progress\ndata: ${jsonText({ id })}\n` : '';
     return `: keep-alive\nid: ${id}\n${event}\n`;
@@ -129,13 +133,13 @@ class EventStream {
     return `id: ${this.#lastId}\ndata: ${jsonText(fields)}\n\n`;
   }
 
-  /** With the id, a client that connects again gets the whole revision. */
+  /** Reports a missing resume point. The event ID makes a reconnecting client replay the whole revision. */
   #lostPlace(): string {
     this.#isOver = true;
     const before = this.fromRevision - 1;
     const error = new MokvError(
       'NOT_FOUND',
-      'the last event is not among those that this watch may read',
+      'cannot resume: the last event ID does not match any event visible to this watch',
       {
         hint: `resume after ${before}; some events may be repeated`,
       },
