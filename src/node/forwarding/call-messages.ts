@@ -3,10 +3,10 @@ import { StrictReader } from '../../api/strict-reader.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
 import type { CallEnding, ForwardedCall } from '../server/grpc/leader-calls.ts';
 
-/** A call as it arrives at the leader. */
+/** A forwarded call as received by the leader. */
 export interface ReceivedCall extends ForwardedCall {
   readonly id: number;
-  /** The cluster of the node that passes the call on. */
+  /** The forwarding node's cluster ID. */
   readonly clusterId: string | undefined;
 }
 
@@ -32,7 +32,7 @@ export function encodeCall(
   }).finish();
 }
 
-/** @throws for bytes that are no message */
+/** @throws if the message is malformed */
 export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedCall {
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
@@ -64,7 +64,7 @@ export function encodeEnding(id: number, ending: CallEnding): Uint8Array {
   }).finish();
 }
 
-/** @throws for bytes that are no message */
+/** @throws if the message is malformed */
 export function decodeEnding(bytes: Buffer): { readonly id: number; readonly ending: CallEnding } {
   const { id, code, details, trailers, response } = mokv.v1.ForwardedAnswer.decode(
     StrictReader.over(bytes),

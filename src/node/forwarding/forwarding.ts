@@ -25,12 +25,12 @@ import { lostLeader } from './leader-connection.ts';
 import { LeaderConnections, type LeaderConnectionsOptions } from './leader-connections.ts';
 import { serveCalls } from './served-connection.ts';
 
-/** Bounds the work of a call whose connection to the leader keeps breaking. */
+/** Limits how often a call is resent when the connection to the leader keeps breaking. */
 const resendsMax = 3;
 
 type Ending = Awaited<ReturnType<LeaderCalls['execute']>>;
 
-/** A call that one leader has not answered yet. */
+/** A call awaiting a response from a specific leader. */
 interface Attempt {
   readonly call: ForwardedCall;
   readonly leaderId: string;
@@ -43,8 +43,8 @@ export interface ForwardingOptions extends LeaderConnectionsOptions {
 }
 
 /**
- * Calls that only the leader can execute. Any node takes them. One that does not lead passes them on, and answers with
- * what the leader says. A call is passed on once at most: a node that gets one and does not lead refuses it.
+ * Routes calls that only the leader can execute. Any node accepts them; a follower forwards them and relays the
+ * leader's response. A call is forwarded at most one hop: a non-leader rejects a forwarded call.
  */
 export class Forwarding implements LeaderCalls {
   readonly #options: ForwardingOptions;
@@ -67,20 +67,20 @@ export class Forwarding implements LeaderCalls {
     });
   }
 
-  /** Must be called before the node takes connections. Of two methods with one path, the later one counts. */
+  /** Must be called before the node accepts connections. If two methods share a path, the last one wins. */
   start(rpcs: readonly Rpc[], gate: Gate): void {
     this.#own = new ForwardedCalls(rpcs, gate);
   }
 
-  /** Executes the calls of another node. The listener has checked its certificate. */
+  /** Serves calls forwarded by a peer. The listener has already verified the peer's certificate. */
   accept({ socket, peerId }: AdmittedConnection): void {
     const own = this.#own;
-    invariant(own !== undefined, 'a node takes connections after its start');
+    invariant(own !== undefined, 'forwarding is started before connections are accepted');
     const memory = own.memory.connect(`node ${peerId}`);
     socket.once('close', () => own.memory.disconnect(memory));
     serveCalls(socket, memory, (call, clusterId) => {
       if (peerId !== undefined && !this.#options.isMember(peerId)) {
-        const message = `${peerId} is no member of this cluster`;
+        const message = `${peerId} is not a member of this cluster`;
         return Promise.resolve(failureOf(new MokvError('UNAVAILABLE', message)));
       }
       return own.execute(call, clusterId, memory);
@@ -92,12 +92,15 @@ export class Forwarding implements LeaderCalls {
     return await (call.member ? this.#send(call.member, call) : this.#executeWithResends(call));
   }
 
-  /** Whether calls of this node's clients wait for a leader's response. */
+  /** Whether any client call on this node is awaiting a leader's response. */
   get hasOpenCalls(): boolean {
     return this.#attempts.size > 0;
   }
 
-  /** Stops waiting for former leaders, which may be frozen or cut off, wherever the new leader can take over. */
+  /**
+   * Abandons calls to former leaders, which may be frozen or partitioned, if the calls are safe to resend to the new
+   * leader.
+   */
   leaderChanged(): void {
     const leaderId = this.#options.node.leader?.id;
     if (leaderId === undefined) return;
@@ -132,7 +135,7 @@ export class Forwarding implements LeaderCalls {
     return safetyOf(call) !== 'never';
   }
 
-  /** Retries while there is no leader, or a former one rejects the call. */
+  /** Retries while there is no leader or a former leader rejects the call. */
   async #executeSoon(call: ForwardedCall): Promise<Ending> {
     const giveUpMs = endOfLeaderWait(call, this.#options.node);
     for (;;) {
@@ -166,7 +169,10 @@ export class Forwarding implements LeaderCalls {
     return ending === 'refused' ? { type: 'refused', error: notLeader(leader) } : ending;
   }
 
-  /** All calls that wait share one timer, and then take turns: thousands at once would hold the election up. */
+  /**
+   * Waits before a retry. All waiting calls share one timer and resume through the scheduler, because retrying
+   * thousands at the same time would delay the election.
+   */
   async #untilLater(): Promise<void> {
     this.#pause ??= delay(leaderWait.pauseMs).then(() => {
       this.#pause = undefined;

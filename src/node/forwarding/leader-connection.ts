@@ -7,11 +7,13 @@ import { decodeEnding, encodeCall } from './call-messages.ts';
 import { MessageSocket } from './message-socket.ts';
 
 const limits = {
-  /** So many looks in a row without a sign of life end a connection on which calls wait. */
+  /** A connection with pending calls is closed after this many consecutive checks with no incoming data. */
   silentLooksMax: 10,
 } as const;
 
-/** A call of no method, which every node refuses at once. Its answer shows that the connection works. */
+/**
+ * A liveness probe. Every node immediately rejects a call with an empty method, which proves that the connection works.
+ */
 const ping: ForwardedCall = {
   method: '',
   request: Buffer.alloc(0),
@@ -21,16 +23,16 @@ const ping: ForwardedCall = {
 };
 
 export interface LeaderConnectionOptions {
-  /** The name of the node at the other end. */
+  /** The remote node's name. */
   readonly peer: string;
-  /** Resolves with undefined if the program of the peer takes no calls. */
+  /** Resolves with undefined if the peer's version does not support forwarding. */
   readonly dial: (signal: AbortSignal) => Promise<Duplex | undefined>;
   readonly clusterId: () => string | undefined;
 }
 
 type End = (ending: CallEnding) => void;
 
-/** A connection on which another node executes calls for this one. It is never opened again. */
+/** A connection for forwarding calls to a peer. It does not reconnect once closed. */
 export class LeaderConnection {
   readonly #options: LeaderConnectionOptions;
   readonly #open = new Map<number, End>();
@@ -49,41 +51,47 @@ export class LeaderConnection {
     this.#dialled = this.#dial();
   }
 
-  /** Whether it is still being established, so that no call was sent on it. */
+  /** Whether the connection is still being established, in which case no call has been sent on it. */
   get isDialing(): boolean {
     return this.#isDialing;
   }
 
-  /** Whether a call on it would fail. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
 
-  /** Whether its certificates are outdated, so that further calls need another one. It closes after its last call. */
+  /**
+   * Whether the connection's certificates are outdated, so new calls need a new connection. A retired connection closes
+   * after its last call.
+   */
   get isRetired(): boolean {
     return this.#isRetired;
   }
 
-  /** Resolves with `refused` if the program of the peer takes no calls. */
+  /** Resolves with `refused` if the peer's version does not support forwarding. */
   async call(call: ForwardedCall): Promise<CallEnding | 'refused'> {
     const dialled = await this.#dialled;
     if (dialled !== 'open') return dialled;
-    if (call.isCancelled()) return failureOf(new MokvError('CANCELLED', 'the caller has left'));
+    if (call.isCancelled())
+      return failureOf(new MokvError('CANCELLED', 'the caller canceled the call'));
     return this.#send(call);
   }
 
-  /** To be called every second. A firewall may drop this connection without a word, while those of Raft work. */
+  /**
+   * Checks liveness; call once per second. A firewall may silently drop this connection while the Raft connections keep
+   * working.
+   */
   look(): void {
     if (this.#open.size === 0) {
-      if (this.#isRetired) this.close('it was replaced');
+      if (this.#isRetired) this.close('connection replaced');
       return;
     }
     this.#silentLooks += 1;
-    if (this.#silentLooks > limits.silentLooksMax) this.close('it answers nothing');
+    if (this.#silentLooks > limits.silentLooksMax) this.close('no response');
     else if (this.#silentLooks === 2) void this.#send(ping);
   }
 
-  /** Calls without an answer may have been executed. */
+  /** Fails pending calls with OUTCOME_UNKNOWN, since the peer may have executed them. */
   close(reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -99,7 +107,8 @@ export class LeaderConnection {
       this.#isClosed ||= socket === undefined;
       if (socket === undefined) return 'refused';
       this.#use(socket);
-      // The peer may refuse a connection after its handshake. Nobody could tell what became of a call on that one.
+      // Ping first: the peer may still reject the connection after the handshake, which would leave the outcome of a
+      // real call unknown.
       await this.#send(ping);
       this.#isDialing = false;
       return 'open';
@@ -119,9 +128,10 @@ export class LeaderConnection {
   }
 
   #use(socket: Duplex): void {
-    let reason = 'it was closed';
+    let reason = 'connection closed';
     this.#socket = socket;
-    // An answer that is too large for its caller must not cost the other calls their connection.
+    // No size limit here: a response that is too large for one caller must not close the connection shared by other
+    // calls.
     this.#messages = new MessageSocket(socket, Number.POSITIVE_INFINITY, (message) =>
       this.#ended(message),
     );
@@ -154,7 +164,10 @@ export class LeaderConnection {
 }
 
 export function lostLeader(peer: string, reason: string): CallEnding {
-  const message = `the connection to the leader ${peer} was lost (${reason}): the call may or may not be in effect`;
-  const details = { hint: 'read the key to find out', metadata: { reason: leaderLost } };
+  const message = `lost the connection to leader ${peer} (${reason}): the call may or may not have taken effect`;
+  const details = {
+    hint: 'read the key to check whether the write was applied',
+    metadata: { reason: leaderLost },
+  };
   return failureOf(new MokvError('OUTCOME_UNKNOWN', message, details));
 }

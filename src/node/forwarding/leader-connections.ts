@@ -6,26 +6,26 @@ import type { LocalNode } from '../server/local-node.ts';
 import { LeaderConnection } from './leader-connection.ts';
 
 const limits = {
-  /** For how long a leader whose program takes no calls is not asked again. */
+  /** How long to wait before redialing a leader whose version does not support forwarding. */
   refusedMs: 5000,
-  /** Calls that wait this long for a node that leads no longer are given up. It may be cut off. */
+  /** Calls to a former leader are abandoned after this long, since it may be partitioned. */
   formerLeaderMs: 5000,
   lookMs: 1000,
 } as const;
 
 export interface LeaderConnectionsOptions {
   readonly node: Pick<LocalNode, 'id' | 'leader' | 'clusterId' | 'electionTimeoutMs' | 'pacer'>;
-  /** Resolves with undefined if the program of the leader takes no calls. */
+  /** Resolves with undefined if the leader's version does not support forwarding. */
   dial(leader: Leader, signal: AbortSignal): Promise<Duplex | undefined>;
 }
 
 interface Used {
   readonly connection: LeaderConnection;
-  /** When the node was last seen to lead, by performance.now(). */
+  /** When the peer was last seen as leader, from performance.now(). */
   ledMs: number;
 }
 
-/** The connection to the leader, and those to former ones on which calls still wait. */
+/** Manages the connection to the leader, and connections to former leaders that still have pending calls. */
 export class LeaderConnections {
   readonly #options: LeaderConnectionsOptions;
   readonly #used = new Map<string, Used>();
@@ -37,13 +37,13 @@ export class LeaderConnections {
     this.#options = options;
   }
 
-  /** Resolves with `refused` if the program of the leader takes no calls. */
+  /** Resolves with `refused` if the leader's version does not support forwarding. */
   async call(leader: Leader, call: ForwardedCall): Promise<CallEnding | 'refused'> {
     if (this.#refusal?.leaderId === leader.id && performance.now() < this.#refusal.untilMs) {
       return 'refused';
     }
     const connection = this.#connectionTo(leader);
-    // A node may come to lead and hand over again between two looks.
+    // Refresh `ledMs` here too, because a node may gain and lose leadership between two periodic checks.
     this.#used.set(leader.id, { connection, ledMs: performance.now() });
     const ending = await connection.call(call);
     if (ending === 'refused') {
@@ -52,7 +52,9 @@ export class LeaderConnections {
     return ending;
   }
 
-  /** The calls that wait for these connections were never sent, so the new leader can get all of them. */
+  /**
+   * Cancels dials to other nodes. The calls waiting on them were never sent, so all can safely go to the new leader.
+   */
   cancelDialsExcept(leaderId: string): void {
     for (const [id, { connection }] of this.#used) {
       if (id !== leaderId && connection.isDialing) connection.close('it is no longer the leader');
@@ -89,7 +91,7 @@ export class LeaderConnections {
       used.connection.look();
       if (id === leaderId) used.ledMs = nowMs;
       else if (nowMs - used.ledMs > scaled(limits.formerLeaderMs, this.#options.node)) {
-        used.connection.close('it leads no longer');
+        used.connection.close('it is no longer the leader');
         this.#used.delete(id);
       }
     }

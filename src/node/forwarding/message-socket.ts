@@ -3,13 +3,16 @@ import { messageOf } from '../../shared/errors.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 import { FrameReader, framedParts } from '../server/grpc/message-frames.ts';
 
-/** Messages on a socket, framed as in gRPC. What is sent in one turn of the event loop leaves in one write. */
+/**
+ * Sends and receives gRPC-framed messages on a socket. Messages sent in the same event loop tick are batched into one
+ * write.
+ */
 export class MessageSocket {
   readonly #socket: Duplex;
   readonly #frames: FrameReader;
   #isCorked = false;
 
-  /** An error that `receive` throws closes the socket. */
+  /** Closes the socket if `receive` throws. */
   constructor(socket: Duplex, receivedBytesMax: number, receive: (message: Buffer) => void) {
     this.#socket = socket;
     this.#frames = new FrameReader(receivedBytesMax);
@@ -21,12 +24,12 @@ export class MessageSocket {
         }
       } catch (error) {
         if (error instanceof InvariantViolation) throw error;
-        socket.destroy(new Error(`a message is malformed: ${messageOf(error)}`));
+        socket.destroy(new Error(`malformed message: ${messageOf(error)}`));
       }
     });
   }
 
-  /** @param sent is called when the message has left, or never will */
+  /** @param sent called once the message has been flushed or dropped */
   send(message: Uint8Array, sent?: () => void): void {
     const socket = this.#socket;
     if (!socket.writable) {

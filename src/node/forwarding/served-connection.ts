@@ -5,17 +5,17 @@ import { decodeCall, encodeEnding, type ReceivedCall } from './call-messages.ts'
 import { MessageSocket } from './message-socket.ts';
 
 const limits = {
-  /** Calls of one connection under way. Above this, no more are read. */
+  /** Maximum in-flight calls per connection. Reading pauses at this limit. */
   openMax: 8192,
-  /** The largest request of gRPC, and what is sent with it. */
+  /** The maximum gRPC request size plus forwarding metadata. */
   callBytesMax: 5 * 1024 * 1024,
 } as const;
 
 type Execute = (call: ForwardedCall, clusterId: string | undefined) => Promise<CallEnding>;
 
-/** Executes the calls that another node passes on, until the connection closes. */
+/** Executes the calls forwarded by a peer until the connection closes. */
 export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Execute): void {
-  // A node with as much memory as this one sends no more, so its small calls are always read.
+  // A peer with the same memory budget never exceeds this limit, so its small calls are never blocked.
   const { requests, smallRequests } = memory.node.queues;
   const openBytesMax = requests.ceilingBytes + smallRequests.ceilingBytes;
   let open = 0;
@@ -48,6 +48,6 @@ export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Ex
     regulate();
   });
   socket.on('drain', regulate);
-  socket.on('error', () => {}); // its end shows in 'close'
+  socket.on('error', () => {}); // handled through 'close'
   socket.on('end', () => socket.destroy());
 }

@@ -11,7 +11,7 @@ import type { Endpoint } from './core/messages.ts';
 import { bytesOfIp } from './transport/ip-address.ts';
 
 const limits = {
-  /** The name of a container may be known some seconds after the container has started. */
+  /** A container's host name may not resolve until a few seconds after the container starts. */
   patienceMs: 30_000,
   pauseMs: 250,
 } as const;
@@ -24,7 +24,7 @@ interface Advertised {
 
 interface Resolver {
   resolve(host: string): Promise<readonly LookupAddress[]>;
-  /** The address at which other machines most likely reach one that listens at 0.0.0.0 or ::. */
+  /** Best guess at this machine's reachable address when bound to 0.0.0.0 or ::. */
   ownAddress(bound: string): string | undefined;
   readonly patienceMs: number;
 }
@@ -36,9 +36,8 @@ const system: Resolver = {
 };
 
 /**
- * The parts of the endpoint sent to other members that differ from the bound one. Gossip carries addresses and no
- * names, so that a name is looked up, again and again until it has an address. Rejects with UNAVAILABLE when it gets
- * none in time.
+ * Returns the parts of the advertised endpoint that differ from the bound endpoint. Gossip carries only IP addresses,
+ * so a host name is resolved, with retries. Rejects with UNAVAILABLE if it does not resolve in time.
  */
 export async function advertisedEndpoint(
   { bindAddress, advertisedAddress, log }: Advertised,
@@ -49,7 +48,7 @@ export async function advertisedEndpoint(
   if (host === bindAddress.host) return { port };
   if (isIP(host) !== 0) return endpointOf({ host, port });
   const found = await addressesOf(host, resolver, log);
-  // When the name has addresses of both families, the one that this node listens to counts.
+  // If the name has both IPv4 and IPv6 addresses, prefer the family this node listens on.
   const family = isEveryAddress(bindAddress.host) ? 4 : isIP(bindAddress.host);
   const [first] = found.toSorted(
     (a, b) => Number(b.family === family) - Number(a.family === family),
@@ -81,8 +80,8 @@ async function addressesOf(
 }
 
 function noAddress(host: string, cause: unknown): MokvError {
-  return new MokvError('UNAVAILABLE', `advertise-addr: the host name ${host} has no address`, {
-    hint: 'gossip tells the others an address: give one, or a name that this machine can resolve',
+  return new MokvError('UNAVAILABLE', `advertise-addr: cannot resolve host name ${host}`, {
+    hint: 'gossip advertises an IP address: specify one, or a host name that this machine can resolve',
     cause,
   });
 }
@@ -95,13 +94,13 @@ export function endpointOf({ host, port }: HostPort): Endpoint {
 }
 
 /**
- * All addresses of a host that can be reached from the bound address. Rejects with UNAVAILABLE when the host name is
- * unknown.
+ * Resolves a host to all its endpoints that are reachable from the bound address. Rejects with UNAVAILABLE if the
+ * lookup fails.
  */
 export async function endpointsOf({ host, port }: HostPort, bound: string): Promise<Endpoint[]> {
   const family = bound === '::' ? 0 : isIP(bound);
   const found = await lookup(host, { all: true, family }).catch((cause: unknown) => {
-    throw new MokvError('UNAVAILABLE', `the host name ${host} is unknown`, { cause });
+    throw new MokvError('UNAVAILABLE', `cannot resolve host name ${host}`, { cause });
   });
   return found.map(({ address }) => endpointOf({ host: address, port }));
 }

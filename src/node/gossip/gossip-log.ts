@@ -5,7 +5,7 @@ import type { GossipEvent, Member } from './core/output.ts';
 import type { GossipTransportEvent } from './transport/gossip-transport.ts';
 import { endpointText } from './transport/ip-address.ts';
 
-/** Writes the events of the pool to the log. Events that anybody can cause are written only now and then. */
+/** Logs pool events. Events that any remote host can trigger are rate-limited. */
 export class GossipLog {
   readonly #log: Logger;
   readonly #limiter = new EventLimiter();

@@ -41,28 +41,28 @@ import {
 import { packetOverheadBytes } from './transport/packet.ts';
 
 const limits = {
-  /** All steps of a leave take less (serf-wire §5). */
+  /** Timeout for leaving, longer than all leave steps combined (serf-wire §5). */
   leaveMs: 15_000,
 } as const;
 
 export interface GossipNodeOptions {
-  /** For UDP and TCP. Port 0 means any port that is free for both. */
+  /** Used for both UDP and TCP. Port 0 picks a port that is free for both. */
   readonly bindAddress: HostPort;
-  /** The address that is sent to the other members. By default it is the bound one. */
+  /** The address advertised to other members. Defaults to the bound address. */
   readonly advertisedAddress?: HostPort;
   readonly name: string;
   readonly tags: ReadonlyMap<string, string>;
-  /** The keys of an encrypted pool; undefined: plaintext. */
+  /** Path of the encryption key file, or undefined for plaintext gossip. */
   readonly keyFile: string | undefined;
-  /** Members to join. While this node is alone it tries them again and again. */
+  /** Members to join. Retried for as long as this node has no peers. */
   readonly seeds: readonly HostPort[];
-  /** The time for the answer to a probe, and for a suspect to object, follow it. By default it is that of a LAN. */
+  /** Also scales the probe and suspicion timeouts. Defaults to the LAN profile's interval. */
   readonly probeIntervalMs?: number;
-  /** The file that keeps the members for the next start, if there is to be one. */
+  /** Optional file that persists the member list across restarts. */
   readonly snapshotFile: string | undefined;
   readonly log: Logger;
   onEvent(event: GossipEvent): void;
-  /** An invariant is broken, and the node must stop. */
+  /** Called on an invariant violation. The node must stop. */
   onFailure(error: unknown): void;
 }
 
@@ -78,7 +78,7 @@ export async function startGossipNode(options: GossipNodeOptions): Promise<Gossi
   const opened = await openSnapshot(options);
   let sockets: GossipSockets | undefined;
   try {
-    // This may take long, and nobody would read from the sockets meanwhile.
+    // Resolve before binding: the lookup can be slow, and the sockets would go unread in the meantime.
     const advertised = await advertisedEndpoint(options);
     sockets = await bindGossipSockets(options.bindAddress);
     const endpoint = { ...endpointOf(sockets.address), ...advertised };
@@ -168,7 +168,7 @@ export class GossipNode {
       () => this.#react((now) => this.#gossip.tick(now)),
       clockLimits.tickIntervalMs,
     );
-    // The core has output already: this node's own join, and the first member of the snapshot to try.
+    // Flush the core's initial output: this node's own join event and the first rejoin attempt from the snapshot.
     queueMicrotask(() => this.#react(() => undefined));
     this.#endsOfSeeds = options.seeds.map((seed) => this.#follow(seed));
   }
@@ -186,19 +186,19 @@ export class GossipNode {
     return this.#transport.stats();
   }
 
-  /** The primary key's first. Empty if gossip is not encrypted. */
+  /** Key fingerprints, primary key first. Empty if gossip is not encrypted. */
   get keyFingerprints(): string[] {
     return this.#stored?.keyring.keys.map((key) => sha256Of(key).slice(0, 16)) ?? [];
   }
 
-  /** Round-trip time between two members in milliseconds; undefined when it cannot be known. */
+  /** Estimated round-trip time between two members in milliseconds, or undefined if unknown. */
   estimatedRttMs(from: string, to: string): number | undefined {
     return this.#gossip.estimatedRttMs(from, to);
   }
 
   /**
-   * Joins the member at this address. A `joined` or `joinFailed` event follows for each of the returned endpoints.
-   * Rejects with UNAVAILABLE when the host name is unknown.
+   * Joins the pool through this address. A `joined` or `joinFailed` event follows for each returned endpoint. Rejects
+   * with UNAVAILABLE if the host name does not resolve.
    */
   async join(seed: HostPort): Promise<readonly Endpoint[]> {
     const endpoints = await endpointsOf(seed, this.address.host);
@@ -212,54 +212,54 @@ export class GossipNode {
     this.#react((now) => this.#gossip.reconnect(endpoints, now));
   }
 
-  /** Replaces all tags but those of `setTag`. Throws INVALID_ARGUMENT when they need more than 512 bytes. */
+  /** Replaces all tags except those set with `setTag`. Throws INVALID_ARGUMENT if the encoded tags exceed 512 bytes. */
   setTags(tags: ReadonlyMap<string, string>): void {
     this.#input((now) => this.#gossip.setTags(new Map([...tags, ...this.#singleTags]), now));
     this.#tags = tags;
   }
 
-  /** Sets one tag, for a part of the node that knows nothing of the others. Sends nothing if it has this value. */
+  /** Sets one tag without affecting the others. Broadcasts nothing if the value is unchanged. */
   setTag(name: string, value: string): void {
     if (this.#singleTags.get(name) === value) return;
     this.#singleTags.set(name, value);
     this.setTags(this.#tags);
   }
 
-  /** Makes a failed member left. With `prune` it is also forgotten at once. */
+  /** Marks a failed member as left. With `prune`, also removes it immediately. */
   forceLeave(name: string, prune: boolean): void {
     this.#input((now) => this.#gossip.forceLeave(name, { prune }, now));
   }
 
-  /** Sends an event to all members, this one included. Throws INVALID_ARGUMENT when it is too long. */
+  /** Sends an event to all members, including this node. Throws INVALID_ARGUMENT if the event is too large. */
   userEvent(event: Omit<UserEvent, 'type' | 'ltime'>): void {
     this.#input((now) => this.#gossip.userEvent(event, now));
   }
 
-  /** Sends a query to the members. `onEvent` gets the answers, with the returned id. See startQuery. */
+  /** Sends a query to the members. Responses are passed to `onEvent` with the returned ID. See startQuery. */
   query(request: QueryRequest): number {
     return this.#input((now) => this.#gossip.query(request, now));
   }
 
-  /** Answers a `query` event, if that is still possible. */
+  /** Responds to a `query` event if the query is still open. */
   respond(queryId: number, payload: Uint8Array): 'sent' | 'tooLate' | 'tooLong' {
     return this.#input((now) => this.#gossip.respond(queryId, payload, now));
   }
 
-  /** Has all members change or list their keys. Resolves when all have answered or the time is over. */
+  /** Asks all members to change or list their keys. Resolves when all have responded or the query times out. */
   queryKeys(operation: KeyOperation, key: Uint8Array): Promise<KeyResponses> {
     const { alive } = this.#gossip.status().members;
-    // No answer can come in this turn of the event loop, because members answer key queries asynchronously.
+    // Subscribing after sending is safe: key queries are served asynchronously, so no response can arrive in this tick.
     const id = this.#input((now) => this.#gossip.queryKeys(operation, key, now));
     return this.#sentKeyQueries.responsesTo(id, alive);
   }
 
-  /** Leaves the pool for good. A node that only stops stays a member, and fails. */
+  /** Leaves the pool permanently. A node that stops without leaving remains a member and is marked failed. */
   async leave(): Promise<void> {
     this.#input((now) => this.#gossip.leave(now));
     await within(limits.leaveMs, this.#left.promise);
   }
 
-  /** Closes the sockets and the snapshot. The others see this node fail unless it has left. */
+  /** Closes the sockets and the snapshot. Peers mark this node failed unless it has left. */
   async stop(): Promise<void> {
     if (this.#isStopped) return;
     this.#input((now) => this.#gossip.stopping(now));
@@ -267,7 +267,7 @@ export class GossipNode {
     this.#ticking.close();
     for (const end of this.#endsOfSeeds) end();
     this.#sentKeyQueries.close();
-    // The last packets leave only after this turn of the event loop.
+    // Wait one event loop tick for the final packets to be sent.
     await setImmediate();
     await this.#transport.close();
     await this.#opened?.snapshot.close();
@@ -289,7 +289,7 @@ export class GossipNode {
     });
   }
 
-  /** For inputs of the network and the clock, whose errors nobody else would catch. */
+  /** Runs a network or timer input. Errors go to `onFailure`, since there is no caller to catch them. */
   #react(work: (now: number) => void): void {
     if (this.#isStopped) return;
     try {
@@ -299,7 +299,7 @@ export class GossipNode {
     }
   }
 
-  /** Gives an input to the core and carries out the output at once. */
+  /** Feeds an input to the core and immediately processes the output. */
   #input<T>(work: (now: number) => T): T {
     const result = work(performance.now());
     this.#carryOut(this.#gossip.takeOutput());
@@ -328,7 +328,7 @@ export class GossipNode {
   #report(event: GossipEvent): void {
     this.#log.gossipEvent(event);
     if (event.type === 'leaveFinished') this.#left.resolve();
-    // Two nodes with one name would refute each other without end, so that the loser of the vote stops (serf-wire
+    // The loser of the vote stops, because two nodes with the same name would refute each other forever (serf-wire
     // §6.7).
     if (event.type === 'nameLost') void this.stop();
     if (event.type === 'keyQuery') void this.#serveKeys(event);

@@ -9,18 +9,18 @@ import { Keyring } from './transport/keyring.ts';
 const limits = { fileBytesMax: 64 * 1024 } as const;
 
 /**
- * Reads the keys of the pool: one key in base64, as `mokv cert` writes it, or a JSON array of keys with the primary
- * first, as Serf writes it. Rejects with CONFIG when others may read the file or it holds anything else, and with
- * FILE_PERMISSION when it cannot be read.
+ * Reads the pool's keys: either a single base64 key (written by `mokv cert`) or a JSON array with the primary key first
+ * (Serf's format). Rejects with CONFIG if the file is malformed or readable by other users, and with FILE_PERMISSION if
+ * it cannot be read.
  */
 export async function readKeyFile(path: string): Promise<Keyring> {
   const bytes = await readSecretFile(path, limits.fileBytesMax);
   const [first, ...others] = keyTexts(decodeText(bytes, path), path).map((text) => {
     const key = keyOf(text);
-    if (key === undefined) throw malformedFile(path, 'a key is not base64');
+    if (key === undefined) throw malformedFile(path, 'a key is not valid base64');
     return key;
   });
-  if (first === undefined) throw malformedFile(path, 'it holds no key');
+  if (first === undefined) throw malformedFile(path, 'no keys found');
   try {
     return new Keyring([first, ...others]);
   } catch (cause) {
@@ -28,7 +28,7 @@ export async function readKeyFile(path: string): Promise<Keyring> {
   }
 }
 
-/** Writes all keys in Serf's form. Rejects with FILE_PERMISSION, CONFIG or DISK. */
+/** Writes all keys in Serf's format. Rejects with FILE_PERMISSION, CONFIG or DISK. */
 export async function writeKeyFile(path: string, keyring: Keyring): Promise<void> {
   const texts = keyring.keys.map((key) => Buffer.from(key).toString('base64'));
   const text = `${JSON.stringify(texts, undefined, 2)}\n`;
@@ -44,16 +44,16 @@ function keyOf(text: string): Buffer | undefined {
 function keyTexts(text: string, path: string): readonly string[] {
   const trimmed = text.trim();
   if (!trimmed.startsWith('[')) return trimmed === '' ? [] : [trimmed];
-  // The error of JSON.parse would quote the keys.
+  // Discard JSON.parse's error, which would leak the keys.
   const value = jsonOrNothing(trimmed);
   const isKeys = Array.isArray(value) && value.every((one) => typeof one === 'string');
-  if (!isKeys) throw malformedFile(path, 'it is no JSON array of keys');
+  if (!isKeys) throw malformedFile(path, 'expected a JSON array of keys');
   return value;
 }
 
 function malformedFile(path: string, what: string, cause?: unknown): MokvError {
-  return new MokvError('CONFIG', `${path} is no file of gossip keys: ${what}`, {
-    hint: 'copy the key file of another member: they understand nobody who has another key',
+  return new MokvError('CONFIG', `invalid gossip key file ${path}: ${what}`, {
+    hint: 'copy the key file from another member: all members must use the same key',
     cause,
   });
 }

@@ -4,13 +4,13 @@ import type { GossipEvent, KeyQuery } from './core/output.ts';
 import { writeKeyFile } from './key-file.ts';
 import { Keyring } from './transport/keyring.ts';
 
-/** The keys of an encrypted pool and the file that keeps them. */
+/** An encrypted pool's keyring and the file it is stored in. */
 export interface StoredKeyring {
   readonly path: string;
   readonly keyring: Keyring;
 }
 
-/** Carries out a key query of the pool (serf-wire §6.6). Resolves when the key file is written, or that has failed. */
+/** Executes a key query (serf-wire §6.6). Resolves after the key file write succeeds or fails. */
 export async function serveKeyQuery(
   query: KeyQuery,
   stored: StoredKeyring | undefined,
@@ -21,7 +21,7 @@ export async function serveKeyQuery(
     return { ...success, keys: keyring.keys.map(base64), primaryKey: base64(keyring.primary) };
   }
   try {
-    // The file comes first: a key that is only in memory would be lost at the next start.
+    // Write the file first, because a key held only in memory would be lost on restart.
     const next = new Keyring([keyring.primary, ...keyring.keys.slice(1)]);
     next[query.operation](query.key);
     if (textOf(next) !== textOf(keyring)) await writeKeyFile(path, next);
@@ -46,7 +46,7 @@ function refusal(message: string): KeyResponse {
 }
 
 function readOnly(path: string): string {
-  return `${path} is read-only for the node: change it where it comes from, such as a Secret, and restart the nodes one by one; it takes a list, ["PRIMARY", "OTHER"]`;
+  return `${path} is read-only: update its source (such as a Secret) and restart the nodes one at a time; the file accepts a list, ["PRIMARY", "OTHER"]`;
 }
 
 function textOf({ keys }: Keyring): string {
@@ -57,7 +57,7 @@ function base64(key: Uint8Array): string {
   return Buffer.from(key).toString('base64');
 }
 
-/** The answers of the members by their names. A member that did not answer in time is missing. */
+/** Responses by member name. Members that did not respond in time are omitted. */
 export type KeyResponses = ReadonlyMap<string, KeyResponse>;
 
 interface Pending {
@@ -66,11 +66,11 @@ interface Pending {
   resolve(responses: KeyResponses): void;
 }
 
-/** Collects the answers to the key queries that this node has sent. */
+/** Collects responses to the key queries sent by this node. */
 export class SentKeyQueries {
   readonly #pending = new Map<number, Pending>();
 
-  /** Resolves when so many members have answered the query with this id, or its time is over. */
+  /** Resolves once `members` responses to the query have arrived, or when it times out. */
   responsesTo(id: number, members: number): Promise<KeyResponses> {
     return new Promise((resolve) => {
       this.#pending.set(id, { members, responses: new Map(), resolve });
@@ -88,7 +88,7 @@ export class SentKeyQueries {
     resolve(responses);
   }
 
-  /** Ends all queries with the answers that have come so far. */
+  /** Resolves all pending queries with the responses received so far. */
   close(): void {
     for (const { responses, resolve } of this.#pending.values()) resolve(responses);
     this.#pending.clear();

@@ -6,7 +6,7 @@ import type { Endpoint } from './core/messages.ts';
 import { endpointText, ipOf } from './transport/ip-address.ts';
 
 const limits = {
-  /** The pause between two look-ups of a name while the node has found nobody. */
+  /** Interval between DNS lookups while the node has no peers. */
   aloneMs: 1000,
   joinedMs: 10_000,
 } as const;
@@ -15,17 +15,18 @@ export interface SeedOptions {
   /** The address on which this node's gossip listens. */
   readonly bound: HostPort;
   readonly log: Logger;
-  /** Rejects if the name has no address. */
+  /** Rejects if the name does not resolve. */
   resolve(seed: HostPort): Promise<readonly Endpoint[]>;
   isAlone(): boolean;
-  /** The gossip core remembers these, and tries them again by itself. */
+  /** The gossip core remembers the endpoints and retries them automatically. */
   join(endpoints: readonly Endpoint[]): void;
 }
 
 /**
- * Joins every address that a seed has or gets. A name is looked up for as long as the node runs: the addresses of a
- * headless service come one by one, and nodes that found only each other at first would stay a pool of their own.
- * @returns a function that ends this.
+ * Joins every address that a seed resolves to, now or later. A host name is re-resolved for the node's lifetime: a
+ * headless service's addresses appear one by one, so nodes that initially found only each other would otherwise remain
+ * a separate pool.
+ * @returns a function that stops the lookups
  */
 export function followSeed(seed: HostPort, options: SeedOptions): () => void {
   const { bound, log, resolve, isAlone, join } = options;
@@ -53,7 +54,7 @@ export function followSeed(seed: HostPort, options: SeedOptions): () => void {
   };
 }
 
-/** All nodes may have one list of seeds, in which Debian resolves the machine's own name to 127.0.1.1. */
+/** Detects this node's own entry in a shared seed list. Debian resolves the machine's own host name to 127.0.1.1. */
 function isOwnPort({ address, port }: Endpoint, bound: HostPort): boolean {
   return port === bound.port && ipOf(address) === debianOwnAddress && !isLoopback(bound.host);
 }

@@ -11,10 +11,13 @@ import { bytesOfIp, endpointText } from './transport/ip-address.ts';
 
 const limits = {
   flushMs: 500,
-  /** A file that is longer than this, and than twice what its members need, is rewritten (serf-wire §6.9). */
+  /**
+   * The file is compacted once it exceeds both this size and twice the estimated size of its member list (serf-wire
+   * §6.9).
+   */
   rewriteBytesMin: 128 * 1024,
   bytesPerMember: 128,
-  /** A longer file is no snapshot. */
+  /** Larger files are rejected as invalid. */
   readBytesMax: 64 * 1024 * 1024,
 } as const;
 
@@ -25,16 +28,16 @@ export interface OpenedSnapshot {
 
 interface SnapshotOptions {
   readonly path: string;
-  /** The name of this node, which does not join itself. */
+  /** This node's name, which is excluded from the members to rejoin. */
   readonly ownName: string;
-  /** The file could not be written. The next write replaces all of it. */
+  /** Called when a write fails. The next write rewrites the whole file. */
   onFailure(error: MokvError): void;
 }
 
 /**
- * Opens the file from which a node finds its pool again after a restart (serf-wire §6.9): members and clocks, appended
- * line by line. A node without it only has to join again, so that failed writes are reported and do not stop the node.
- * Rejects with CONFIG, FILE_PERMISSION or DISK when the file exists and cannot be read.
+ * Opens the append-only file of members and clocks that lets a node rejoin its pool after a restart (serf-wire §6.9).
+ * Write failures are reported but not fatal, since a node without the file only needs to join again. Rejects with
+ * CONFIG, FILE_PERMISSION or DISK if the file exists but cannot be read.
  */
 export async function openSerfSnapshot(options: SnapshotOptions): Promise<OpenedSnapshot> {
   const text = await textOf(options.path);
@@ -113,7 +116,7 @@ export class SerfSnapshot {
     this.#fileBytes = (this.#fileBytes ?? 0) + Buffer.byteLength(lines);
   }
 
-  /** Replaces the file with the lines that still matter. */
+  /** Compacts the file by rewriting it from the current state. */
   async #rewrite(): Promise<void> {
     await this.#file?.close();
     this.#file = undefined;
@@ -123,12 +126,15 @@ export class SerfSnapshot {
   }
 }
 
-/** Serf agents take such a line for a comment. */
+/** Serf agents treat lines with this key as comments. */
 const incarnationKey = '# incarnation';
 const clockTypes = ['clock', 'eventClock', 'queryClock'] as const;
 const clockKeys = { clock: 'clock', eventClock: 'event-clock', queryClock: 'query-clock' } as const;
 
-/** The line of a record. It is empty for a name with a line break, which could forge other lines. */
+/**
+ * Formats a record as a line. Returns an empty string if the name contains a line break, which could inject other
+ * records.
+ */
 function lineOf(record: SnapshotRecord): string {
   switch (record.type) {
     case 'alive':
@@ -174,19 +180,19 @@ class SnapshotState {
         this.#incarnation = record.incarnation;
         return;
       case 'leave':
-        // The incarnation stays, because the others remember it and this node must come back with a higher one.
+        // Keep the incarnation: peers remember it, so this node must rejoin with a higher one.
         this.#alive.clear();
         this.#clocks = { clock: 0, eventClock: 0, queryClock: 0 };
     }
   }
 
-  /** Applies a line of the file. A damaged or unknown line has no effect. */
+  /** Applies one line of the file. Corrupt or unknown lines are ignored. */
   replay(line: string): void {
     const record = recordOf(line);
     if (record !== undefined) this.apply(record);
   }
 
-  /** The fewest lines with the same effect. */
+  /** Returns the minimal records that reproduce the current state. */
   records(): SnapshotRecord[] {
     const members = [...this.#alive].map(
       ([name, endpoint]) => ({ type: 'alive', name, endpoint }) as const,
@@ -222,7 +228,7 @@ function recordOf(line: string): SnapshotRecord | undefined {
   return type && { type, ltime: number };
 }
 
-/** The last space ends the name, which may have spaces itself. */
+/** Splits at the last space, because the name may contain spaces. */
 function aliveOf(value: string): SnapshotRecord | undefined {
   const space = value.lastIndexOf(' ');
   const hostPort = parseHostPort(value.slice(space + 1));

@@ -1,22 +1,22 @@
 import type { GossipState, Timers } from './state.ts';
 
 export const limits = {
-  /** How often the owner calls tick, at least. */
+  /** Maximum interval between the owner's calls to tick. */
   tickIntervalMs: 50,
-  /** A longer time between two inputs means that the process stood still. */
+  /** A longer gap between two inputs means that the process stalled. */
   stallMs: 150,
 } as const;
 
 /**
- * Every input brings the time. When the time between two inputs is longer than the ticks explain, this process did
- * nothing meanwhile, because of a garbage collection, SIGSTOP or a suspended machine. Node then runs timers before it
- * reads what the others have sent. So that time does not count against other nodes (serf-wire §7.16):
+ * Advances the clock to an input's timestamp. A gap longer than the tick interval can explain means that this process
+ * stalled (garbage collection, SIGSTOP or a suspended machine). Node.js then runs timers before reading pending
+ * packets, so the stall must not count against other nodes (serf-wire §7.16):
  *
- *  - The running probe and all suspicions go on as if it had not passed.
- *  - After a whole probe interval the probe ends without a result, because its answer may be lost.
- *  - After half a probe timeout or more this node takes itself to be less healthy (Lifeguard §3).
+ *  - The deadlines of the current probe and of all suspicions are extended by the stall.
+ *  - A stall of a full probe interval abandons the probe, because its ack may have been lost.
+ *  - A stall of half a probe timeout or more worsens the local health score (Lifeguard §3).
  *
- * Time never goes back: an input with an older time counts as simultaneous with the newest one.
+ * The clock is monotonic: an input with an older timestamp is treated as simultaneous with the latest input.
  */
 export function advanceClock(state: GossipState, now: number): void {
   const passedMs = now - state.now;
@@ -24,7 +24,7 @@ export function advanceClock(state: GossipState, now: number): void {
   state.now = Math.max(state.now, now);
 }
 
-/** Returns whether a periodic rule is due, and sets its next time. Missed times are not made up for. */
+/** Returns whether a periodic task is due and, if so, schedules its next run. Missed runs are skipped. */
 export function isDue(state: GossipState, timer: keyof Timers, intervalMs: number): boolean {
   const at = state.timers[timer];
   if (state.now < at) return false;

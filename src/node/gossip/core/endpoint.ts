@@ -15,8 +15,8 @@ export function copyEndpoint({ address, port }: Endpoint): Endpoint {
 }
 
 /**
- * Copies bytes that are to be kept. A view of a packet would keep the whole packet in memory, and a copy by Buffer.from
- * 64 KiB of Node's shared pool.
+ * Copies bytes for long-term storage. A view would pin the whole packet in memory, and Buffer.from would pin 64 KiB of
+ * Node's shared pool.
  */
 export function copyBytes(bytes: Uint8Array): Uint8Array {
   const copy = Buffer.allocUnsafeSlow(bytes.length);
@@ -25,12 +25,13 @@ export function copyBytes(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * The address and port from a message, if they can be those of a single node: raw IPv4 or IPv6 (serf-wire §3), neither
- * unspecified nor multicast. The bytes stay as they are, because nodes compare them (serf-wire §7.1). Throws CORRUPT.
+ * Validates an address and port from a message. The address must be raw IPv4 or IPv6 (serf-wire §3), and neither
+ * unspecified nor multicast. It is not normalized, because nodes compare addresses byte by byte (serf-wire §7.1).
+ * Throws CORRUPT.
  */
 export function endpointOf(address: Uint8Array, port: number): Endpoint {
   const endpoint = { address, port };
-  if (!isReachable(endpoint)) throw malformed('an address that names no single machine and port');
+  if (!isReachable(endpoint)) throw malformed('invalid unicast address or port');
   return endpoint;
 }
 
@@ -46,7 +47,7 @@ function isUnicast(address: Uint8Array): boolean {
   return address[0] !== 0xff && !isZero(address);
 }
 
-/** Neither 0.0.0.0/8 nor multicast, reserved or broadcast (224.0.0.0 and above). */
+/** Excludes 0.0.0.0/8 and the multicast, reserved and broadcast ranges (224.0.0.0 and above). */
 function isUnicast4([first = 0]: Uint8Array): boolean {
   return first !== 0 && first < 224;
 }

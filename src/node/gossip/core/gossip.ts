@@ -46,9 +46,9 @@ import { sendUserEvent } from './serf/user-events.ts';
 import type { ClockName, GossipState } from './state.ts';
 
 /**
- * One node of a Serf pool, without clock, network or disk. Its owner calls the input methods when something happens,
- * and `tick` every `limits.tickIntervalMs` of clock.ts. After each call it carries out what `takeOutput` returns. Times
- * are monotonic milliseconds. Nothing that another node sends makes it throw.
+ * The state machine of one node in a Serf pool, with no clock, network or disk access. The owner calls the input
+ * methods as events occur, and `tick` every `limits.tickIntervalMs` (clock.ts). After each call, the owner performs the
+ * actions returned by `takeOutput`. Times are monotonic milliseconds. Never throws on input from peers.
  */
 export class Gossip {
   readonly #state: GossipState;
@@ -66,13 +66,13 @@ export class Gossip {
     runPeriodicRules(state);
   }
 
-  /** One message of a packet, without the layers that the transport takes off. */
+  /** Handles one message from a packet, after the transport has stripped the outer layers. */
   receive(from: Endpoint, message: Uint8Array, now: number): void {
     advanceClock(this.#state, now);
     onMessage(this.#state, from, message);
   }
 
-  /** Another node has begun a push/pull. The answer is what this node knew before (serf-wire §3.2). */
+  /** Handles a push/pull started by a peer. Responds with the local state from before the merge (serf-wire §3.2). */
   servePushPull(request: PushPull, now: number): PushPull {
     const state = this.#state;
     advanceClock(state, now);
@@ -81,13 +81,13 @@ export class Gossip {
     return reply;
   }
 
-  /** Another node pings on TCP. Without an answer the connection is closed: the ping is for another name. */
+  /** Handles a TCP ping. Returns undefined if it is addressed to another node, and the connection is then closed. */
   serveTcpPing({ node, seqNo }: Ping): AckResp | undefined {
     if (node !== '' && node !== this.#state.name) return undefined;
     return { type: 'ackResp', seqNo, payload: new Uint8Array() };
   }
 
-  /** The exchange with this id, which was in the output, has its answer. */
+  /** Handles the response to an exchange requested in an earlier output. */
   exchangeAnswered(id: number, reply: ExchangeAnswer, now: number): void {
     const state = this.#state;
     advanceClock(state, now);
@@ -99,11 +99,11 @@ export class Gossip {
     } else if (reply.type === 'pushPull') {
       onPushPullAnswer(state, pending, reply);
     } else {
-      onPushPullFailure(state, pending, 'it answered with an ack');
+      onPushPullFailure(state, pending, 'expected a push/pull response, got an ack');
     }
   }
 
-  /** The exchange failed, took too long or was answered with an error. */
+  /** Handles an exchange that failed, timed out or returned an error. */
   exchangeFailed(id: number, reason: string, now: number): void {
     const state = this.#state;
     advanceClock(state, now);
@@ -111,7 +111,7 @@ export class Gossip {
     if (pending.type === 'pushPull') onPushPullFailure(state, pending, reason);
   }
 
-  /** Reports a `joined` or `joinFailed` event for each endpoint. While this node is alone it tries them again. */
+  /** Reports a `joined` or `joinFailed` event for each endpoint. Retries the endpoints while this node has no peers. */
   join(endpoints: readonly Endpoint[], now: number): void {
     advanceClock(this.#state, now);
     join(this.#state, endpoints);
@@ -123,25 +123,25 @@ export class Gossip {
     for (const to of endpoints) reconnectTo(this.#state, to);
   }
 
-  /** Leaves the pool for good. That takes some seconds and ends with the event `leaveFinished`. */
+  /** Leaves the pool permanently. Takes a few seconds, then emits `leaveFinished`. */
   leave(now: number): void {
     advanceClock(this.#state, now);
     beginLeave(this.#state);
   }
 
-  /** The process is about to stop without leaving the pool. */
+  /** Announces that the process is about to stop without leaving the pool. */
   stopping(now: number): void {
     advanceClock(this.#state, now);
     announceStop(this.#state);
   }
 
-  /** Makes a failed member left. With `prune` it is also forgotten at once. */
+  /** Marks a failed member as left. With `prune`, also removes it immediately. */
   forceLeave(name: string, options: { readonly prune: boolean }, now: number): void {
     advanceClock(this.#state, now);
     forceLeave(this.#state, name, options.prune);
   }
 
-  /** Throws INVALID_ARGUMENT when they need more than 512 bytes. */
+  /** Throws INVALID_ARGUMENT if the encoded tags exceed 512 bytes. */
   setTags(tags: ReadonlyMap<string, string>, now: number): void {
     const state = this.#state;
     advanceClock(state, now);
@@ -152,14 +152,14 @@ export class Gossip {
     broadcastSelf(state);
   }
 
-  /** Sends an event to all members, this one included. Throws INVALID_ARGUMENT when it is too long. */
+  /** Sends an event to all members, including this node. Throws INVALID_ARGUMENT if the event is too large. */
   userEvent(event: Omit<UserEvent, 'type' | 'ltime'>, now: number): void {
     advanceClock(this.#state, now);
     sendUserEvent(this.#state, event);
   }
 
   /**
-   * Sends a query to the members. Answers are events with the returned id, and `queryFinished` is the last. See
+   * Sends a query to the members. Responses arrive as events with the returned ID, followed by `queryFinished`. See
    * startQuery.
    */
   query(request: QueryRequest, now: number): number {
@@ -167,7 +167,7 @@ export class Gossip {
     return startQuery(this.#state, request, 'application');
   }
 
-  /** Has all members change or list their keys. The answer of each is a `keyResponse` event. */
+  /** Asks all members to change or list their keys. Each response arrives as a `keyResponse` event. */
   queryKeys(operation: KeyOperation, key: Uint8Array, now: number): number {
     advanceClock(this.#state, now);
     const payload = encodeSerfMessage({ type: 'keyRequest', key });
@@ -175,7 +175,7 @@ export class Gossip {
     return startQuery(this.#state, { name, payload, wantsAck: true }, 'keys');
   }
 
-  /** Answers a `query` event, if that is still possible. */
+  /** Responds to a `query` event if the query is still open. */
   respond(queryId: number, payload: Uint8Array, now: number): 'sent' | 'tooLate' | 'tooLong' {
     const state = this.#state;
     advanceClock(state, now);
@@ -184,7 +184,7 @@ export class Gossip {
     return respond(state, query, payload) ? 'sent' : 'tooLong';
   }
 
-  /** Answers a `keyQuery` event. Of too many keys only the first ones are sent. */
+  /** Responds to a `keyQuery` event, truncating the key list if it does not fit. */
   respondKeys(queryId: number, response: KeyResponse, now: number): 'sent' | 'tooLate' {
     const state = this.#state;
     advanceClock(state, now);
@@ -194,19 +194,19 @@ export class Gossip {
     return 'sent';
   }
 
-  /** Returns what the owner has to do since the last call. */
+  /** Returns the actions queued for the owner since the last call. */
   takeOutput(): GossipOutput {
     this.#persistClocks();
     return this.#state.outbox.take();
   }
 
-  /** This node included. */
+  /** Returns all members, including this node. */
   members(): readonly Member[] {
     const state = this.#state;
     return Array.from(state.members.values(), (member) => memberOf(state, member));
   }
 
-  /** Round-trip time between two members in milliseconds; undefined when it cannot be known. */
+  /** Estimated round-trip time between two members in milliseconds, or undefined if unknown. */
   estimatedRttMs(from: string, to: string): number | undefined {
     const a = this.#coordinateOf(from);
     const b = this.#coordinateOf(to);
@@ -224,7 +224,7 @@ export class Gossip {
 
   #persistClocks(): void {
     for (const name of clockNames) {
-      // The newest time that any node has used, as in the files of Serf agents.
+      // Persist the latest Lamport time used by any node, as Serf agents do.
       const ltime = this.#state.clocks[name].time - 1;
       if (ltime === this.#persisted[name]) continue;
       this.#persisted[name] = ltime;

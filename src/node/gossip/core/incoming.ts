@@ -12,7 +12,7 @@ import { onQueryResponse } from './serf/query-responses.ts';
 import { onUserEvent } from './serf/user-events.ts';
 import type { GossipState } from './state.ts';
 
-/** Handles one message of a packet. One that no correct node sends is reported and has no other effect. */
+/** Handles one message from a packet. An invalid message is reported and otherwise ignored. */
 export function onMessage(state: GossipState, from: Endpoint, bytes: Uint8Array): void {
   try {
     onMemberlistMessage(state, from, { message: decodeMessage(bytes), bytes });
@@ -24,7 +24,7 @@ export function onMessage(state: GossipState, from: Endpoint, bytes: Uint8Array)
 
 interface Received<T> {
   readonly message: T;
-  /** The message is passed on with these bytes, because other nodes may know fields that this one does not. */
+  /** The original bytes, which are rebroadcast unchanged to preserve fields that this node does not recognize. */
   readonly bytes: Uint8Array;
 }
 
@@ -89,7 +89,7 @@ function onSerfMessage(
     case 'conflictResponse':
     case 'keyRequest':
     case 'keyResponse': {
-      const reason = `a ${message.type} outside of its place`;
+      const reason = `unexpected ${message.type} message in a packet`;
       state.outbox.report({ type: 'messageRefused', from, reason });
     }
   }

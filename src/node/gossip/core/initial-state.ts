@@ -19,7 +19,7 @@ import type { GossipState, Timers } from './state.ts';
 
 export interface GossipOptions {
   readonly name: string;
-  /** Where others reach this node, on UDP and TCP. An IPv4 address has 4 bytes. */
+  /** This node's advertised UDP and TCP endpoint. An IPv4 address must be in 4-byte form. */
   readonly endpoint: Endpoint;
   readonly tags: ReadonlyMap<string, string>;
   readonly settings: GossipSettings;
@@ -29,7 +29,9 @@ export interface GossipOptions {
   readonly restored?: RestoredGossip;
 }
 
-/** A pool of this node alone, with restored clocks. Throws INVALID_ARGUMENT for too many tags. */
+/**
+ * Creates a pool containing only this node, with restored clocks. Throws INVALID_ARGUMENT if the tags are too large.
+ */
 export function initialState(options: GossipOptions): GossipState {
   const { name, settings, random, now, restored } = options;
   const self = selfOf(options);
@@ -43,7 +45,7 @@ export function initialState(options: GossipOptions): GossipState {
     delegate: serfDelegate,
     awareness: new Awareness(settings.awarenessMax),
     refutationRepeatedAt: Number.NEGATIVE_INFINITY,
-    // A random number, because acks of pings from before a restart may still arrive.
+    // Start at a random sequence number, because acks for pings sent before a restart may still arrive.
     probing: {
       current: undefined,
       nextSeqNo: Math.floor(random() * 2 ** 32),
@@ -90,7 +92,7 @@ function selfOf({ name, endpoint, tags, now, restored }: GossipOptions): NodeSta
     endpoint: copyEndpoint(endpoint),
     meta: encodeTags(tags),
     vsn: ownVsn,
-    // Above the incarnation that others may still have of this node (serf-wire §7.7), and never 0.
+    // Must exceed any incarnation that peers remember for this node (serf-wire §7.7), and must not be 0.
     incarnation: Math.min((restored?.incarnation ?? 0) + 1, 0xffff_ffff),
     status: { type: 'alive' },
     changedAt: now,
@@ -98,9 +100,7 @@ function selfOf({ name, endpoint, tags, now, restored }: GossipOptions): NodeSta
   };
 }
 
-/**
- * The first probe and the first push/pull have random times, so that the nodes of a pool do not act at the same time.
- */
+/** The first probe and push/pull are jittered so that the nodes in a pool do not run in lockstep. */
 function initialTimers({ settings, random, now }: GossipOptions): Timers {
   return {
     probeAt: now + random() * settings.probeIntervalMs,

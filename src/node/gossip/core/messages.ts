@@ -1,7 +1,7 @@
 /**
- * The decoded messages of memberlist (serf-wire §3). Those of Serf travel in its `user` messages (serf-wire §6.1). Byte
- * fields are views of the received bytes and are never changed. Empty bytes stand for nil, too, which is what the codec
- * writes for them where Go does.
+ * Decoded memberlist messages (serf-wire §3). Serf messages are carried inside `user` messages (serf-wire §6.1). Byte
+ * fields are read-only views into the received bytes. An empty field also represents nil, and the codec encodes it as
+ * nil wherever Go does.
  */
 export type MemberlistMessage =
   | Ping
@@ -23,9 +23,9 @@ export interface Ping {
   readonly type: 'ping';
   /** u32 */
   readonly seqNo: number;
-  /** The name of the node that is to answer. Any node answers when it is empty. */
+  /** The target node's name. If empty, any node responds. */
   readonly node: string;
-  /** Where to send the ack, if the ping says so. */
+  /** Where to send the ack, if specified. */
   readonly source: PingSource | undefined;
 }
 
@@ -38,7 +38,7 @@ export interface IndirectPing {
   readonly seqNo: number;
   readonly target: Endpoint;
   readonly node: string;
-  /** Whether the sender wants a nack when the target does not answer in time. */
+  /** Whether the sender wants a nack if the target does not respond in time. */
   readonly nack: boolean;
   readonly source: PingSource | undefined;
 }
@@ -46,7 +46,7 @@ export interface IndirectPing {
 export interface AckResp {
   readonly type: 'ackResp';
   readonly seqNo: number;
-  /** A coordinate (serf-wire §6.8), or nothing. */
+  /** An encoded coordinate (serf-wire §6.8), or empty. */
   readonly payload: Uint8Array;
 }
 
@@ -67,7 +67,7 @@ export interface Dead {
   readonly type: 'dead';
   readonly incarnation: number;
   readonly node: string;
-  /** It is equal to `node` when that one has left. */
+  /** Equals `node` if the node left voluntarily. */
   readonly from: string;
 }
 
@@ -76,7 +76,7 @@ export interface Alive extends Endpoint {
   readonly incarnation: number;
   readonly node: string;
   readonly meta: Uint8Array;
-  /** The least, greatest and current version of memberlist's protocol, then of Serf's. */
+  /** The minimum, maximum and current protocol versions of memberlist, followed by those of Serf. */
   readonly vsn: Uint8Array;
 }
 
@@ -106,13 +106,11 @@ export interface PushPullNode extends Endpoint {
 export type PushPullNodeState = 'alive' | 'suspect' | 'dead' | 'left';
 
 /**
- * A Lamport time. The codec clamps the u64 of the wire to `Number.MAX_SAFE_INTEGER`, which no pool reaches by counting.
+ * A Lamport time. The codec clamps the wire's u64 to `Number.MAX_SAFE_INTEGER`, which is never reached by incrementing.
  */
 export type LTime = number;
 
-/**
- * The content of a `user` message. Conflict and key messages occur only in the payloads of queries and their answers.
- */
+/** The payload of a `user` message. Conflict and key messages appear only inside query and response payloads. */
 export type SerfMessage =
   | LeaveIntent
   | JoinIntent
@@ -145,7 +143,7 @@ export interface UserState {
   readonly statusLTimes: ReadonlyMap<string, LTime>;
   readonly leftMembers: readonly string[];
   readonly eventLTime: LTime;
-  /** Without the empty slots that agents send. */
+  /** Omits the empty slots that Serf agents send. */
   readonly events: readonly RecentEvents[];
   readonly queryLTime: LTime;
 }
@@ -170,9 +168,9 @@ export interface Query extends Endpoint {
   readonly id: number;
   readonly sourceNode: string;
   readonly filters: readonly QueryFilter[];
-  /** Whether each member is to confirm that it has received the query. */
+  /** Whether each member should acknowledge the query. */
   readonly wantsAck: boolean;
-  /** Whether members are not to pass the query on. */
+  /** If true, members do not rebroadcast the query. */
   readonly noBroadcast: boolean;
   readonly relayFactor: number;
   readonly timeoutMs: number;
@@ -182,9 +180,9 @@ export interface Query extends Endpoint {
 
 export type QueryFilter =
   | { readonly type: 'nodes'; readonly names: readonly string[] }
-  /** `expression` is searched for in the value of the tag, in the syntax of RE2. */
+  /** `expression` is an unanchored RE2 pattern matched against the tag value. */
   | { readonly type: 'tag'; readonly tag: string; readonly expression: string }
-  /** A filter of a newer version or a malformed one, which matches nobody. */
+  /** A filter that is malformed or from a newer version. Matches no node. */
   | { readonly type: 'unknown'; readonly bytes: Uint8Array };
 
 export interface QueryResponse {
@@ -192,12 +190,12 @@ export interface QueryResponse {
   readonly ltime: LTime;
   readonly id: number;
   readonly from: string;
-  /** Whether this only confirms that the query was received. */
+  /** Whether this is only an acknowledgment of the query. */
   readonly isAck: boolean;
   readonly payload: Uint8Array;
 }
 
-/** The member that a node knows by a name, if it knows one. */
+/** The responder's record of the member with the contested name, if any. */
 export interface ConflictResponse {
   readonly type: 'conflictResponse';
   readonly member: ConflictMember | undefined;
@@ -218,7 +216,7 @@ export interface KeyRequest {
 
 export interface KeyResponse {
   readonly type: 'keyResponse';
-  /** Whether the node has carried the query out. */
+  /** Whether the key operation succeeded on the responding node. */
   readonly result: boolean;
   readonly message: string;
   /** base64 */
@@ -226,7 +224,7 @@ export interface KeyResponse {
   readonly primaryKey: string;
 }
 
-/** The receiver sends the message in it to the destination, as a `user` message. */
+/** Asks the receiver to forward the enclosed message to the destination as a `user` message. */
 export interface Relay {
   readonly type: 'relay';
   readonly destination: Endpoint;

@@ -1,23 +1,23 @@
 import type { AckResp, Endpoint, KeyResponse, LTime, Ping, PushPull } from './messages.ts';
 
-/** What the owner of the core has to do now, in the order of each list. */
+/** Actions for the core's owner to perform. Each list must be processed in order. */
 export interface GossipOutput {
-  /** One UDP packet each: a compound when there are several parts. */
+  /** UDP packets to send. A packet with several parts is sent as a compound message. */
   readonly packets: readonly GossipPacket[];
-  /** TCP exchanges to begin. Each ends with a call of exchangeAnswered or exchangeFailed with its id. */
+  /** TCP exchanges to start. Report each result by ID through `exchangeAnswered` or `exchangeFailed`. */
   readonly exchanges: readonly Exchange[];
   readonly events: readonly GossipEvent[];
-  /** To append to the snapshot file (serf-wire §6.9). */
+  /** Records to append to the snapshot file (serf-wire §6.9). */
   readonly records: readonly SnapshotRecord[];
 }
 
 export interface GossipPacket {
   readonly to: Endpoint;
-  /** Encoded memberlist messages, none empty, within the packet budget together. */
+  /** Non-empty encoded memberlist messages that together fit the packet budget. */
   readonly parts: readonly Uint8Array[];
 }
 
-/** One request and one answer on a TCP connection of its own. */
+/** One request and response on a dedicated TCP connection. */
 export type Exchange = PushPullExchange | TcpPingExchange;
 
 export interface PushPullExchange {
@@ -50,9 +50,9 @@ export type GossipEvent =
       readonly payload: Uint8Array;
       readonly coalesce: boolean;
     }
-  /** A query for the application; Gossip.respond(queryId, payload) answers it before its deadline. */
+  /** An application query. Call Gossip.respond(queryId, payload) before its deadline. */
   | QueryReceived
-  /** A `_serf_` key query for the owner of the keyring, answered through Gossip.respondKeys. */
+  /** A `_serf_` key query for the keyring's owner. Respond with Gossip.respondKeys. */
   | KeyQuery
   | {
       readonly type: 'queryAck';
@@ -65,14 +65,14 @@ export type GossipEvent =
       readonly from: string;
       readonly payload: Uint8Array;
     }
-  /** A member has answered a key query of this node. */
+  /** A member's response to a key query sent by this node. */
   | {
       readonly type: 'keyResponse';
       readonly id: number;
       readonly from: string;
       readonly response: KeyResponse;
     }
-  /** No more answers come. */
+  /** The query is closed; no more responses will be reported. */
   | {
       readonly type: 'queryFinished';
       readonly id: number;
@@ -83,10 +83,10 @@ export type GossipEvent =
   | { readonly type: 'joinFailed'; readonly endpoint: Endpoint; readonly reason: string }
   /** Both leave messages were sent and have had time to spread. The sockets may close. */
   | { readonly type: 'leaveFinished' }
-  /** This node has refuted that it is suspect, dead or left, or something else about it. */
+  /** This node refuted a claim that it is suspect, dead or left, or other incorrect state about itself. */
   | { readonly type: 'refuted'; readonly incarnation: number; readonly accuser: string }
   | { readonly type: 'memberSuspected'; readonly name: string; readonly from: string }
-  /** TCP reaches the member and UDP does not (serf-wire §7.15). */
+  /** The member is reachable over TCP but not UDP (serf-wire §7.15). */
   | { readonly type: 'udpUnreachable'; readonly name: string }
   /** Another address claims the name of a known node. */
   | {
@@ -95,10 +95,10 @@ export type GossipEvent =
       readonly known: Endpoint;
       readonly claimed: Endpoint;
     }
-  /** The majority gives the name of this node to another one, so that this node must stop. */
+  /** The majority awarded this node's name to another node, so this node must shut down. */
   | { readonly type: 'nameLost'; readonly votes: number; readonly answers: number }
   | { readonly type: 'pushPullFailed'; readonly to: Endpoint; readonly reason: string }
-  /** The state from a push/pull was not merged, because one member speaks other versions (serf-wire §4). */
+  /** A push/pull was not merged because a member uses incompatible protocol versions (serf-wire §4). */
   | { readonly type: 'mergeRefused'; readonly reason: string }
   | { readonly type: 'messageRefused'; readonly from: Endpoint; readonly reason: string };
 
@@ -108,7 +108,7 @@ export interface QueryReceived {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly sourceNode: string;
-  /** Milliseconds from now in which an answer counts. */
+  /** Time remaining to respond, in milliseconds. */
   readonly timeoutMs: number;
 }
 
@@ -130,7 +130,7 @@ export type SnapshotRecord =
   | { readonly type: 'clock'; readonly ltime: LTime }
   | { readonly type: 'eventClock'; readonly ltime: LTime }
   | { readonly type: 'queryClock'; readonly ltime: LTime }
-  /** An addition of mokv (serf-wire §7.7). Serf agents pass over the line. */
+  /** A mokv extension (serf-wire §7.7). Serf agents ignore this line. */
   | { readonly type: 'incarnation'; readonly incarnation: number }
   | { readonly type: 'leave' };
 
@@ -141,42 +141,42 @@ export interface RestoredGossip {
   readonly clock: LTime;
   readonly eventClock: LTime;
   readonly queryClock: LTime;
-  /** Members that were alive when the file was written, without this node. */
+  /** Members that were alive when the file was written, excluding this node. */
   readonly previous: readonly { readonly name: string; readonly endpoint: Endpoint }[];
 }
 
-/** For metrics and the operator. */
+/** Gossip statistics for metrics and operators. */
 export interface GossipStatus {
   readonly incarnation: number;
-  /** How healthy this node takes itself to be; 0 is healthy (serf-wire §4.2). */
+  /** The local health score, where 0 is healthy (serf-wire §4.2). */
   readonly healthScore: number;
   readonly members: Readonly<Record<'alive' | 'leaving' | 'left' | 'failed', number>>;
   readonly suspects: number;
   readonly clock: LTime;
   readonly eventClock: LTime;
   readonly queryClock: LTime;
-  /** Broadcasts that are still to be sent. */
+  /** Pending broadcasts per queue. */
   readonly queued: {
     readonly memberlist: number;
     readonly intents: number;
     readonly queries: number;
     readonly events: number;
   };
-  /** Messages that could not be decoded or were refused, since the start. */
+  /** Number of undecodable or rejected messages since startup. */
   readonly refused: number;
-  /** Broadcasts and events dropped because a queue was full, since the start. */
+  /** Number of broadcasts and events dropped since startup because a queue was full. */
   readonly dropped: number;
 }
 
-/** A member of the pool as Serf shows it (serf-wire §6.4). */
+/** Serf's view of a pool member (serf-wire §6.4). */
 export interface Member {
   readonly name: string;
-  /** The raw IP address, exactly as the member has announced it. */
+  /** The raw IP address, exactly as the member announced it. */
   readonly address: Uint8Array;
   readonly port: number;
   readonly tags: ReadonlyMap<string, string>;
   readonly status: MemberStatus;
-  /** The Lamport time of the newest intent about it. */
+  /** The Lamport time of the latest join or leave intent for this member. */
   readonly statusLTime: LTime;
   readonly incarnation: number;
   /** pmin, pmax, pcur, dmin, dmax, dcur */
@@ -193,9 +193,11 @@ export interface Member {
 export type MemberStatus = 'alive' | 'leaving' | 'left' | 'failed';
 
 const limits = {
-  /** Packets that one call of `take` returns. The protocol itself repeats what is lost. */
+  /**
+   * Maximum packets returned by one `take`. The excess is dropped, and the protocol's retransmissions cover the loss.
+   */
   packetsMax: 4096,
-  /** Events of the types in `droppable`. There are no more of the others than members. */
+  /** Maximum buffered events of the `droppable` types. Other events are bounded by the member count. */
   droppableEventsMax: 4096,
 } as const;
 
@@ -220,9 +222,9 @@ export class Outbox {
   #droppableEvents = 0;
   #records: SnapshotRecord[] = [];
   #hasLeft = false;
-  /** Messages, events and broadcasts that were dropped because of a limit, since the start. */
+  /** Number of messages, events and broadcasts dropped since startup because of a limit. */
   dropped = 0;
-  /** Messages that were refused, since the start. */
+  /** Number of messages rejected since startup. */
   refused = 0;
 
   send(packet: GossipPacket): void {
@@ -246,9 +248,7 @@ export class Outbox {
     this.#events.push(event);
   }
 
-  /**
-   * Only the incarnation is still stored after a leave, because this node will not rejoin the pool (serf-wire §6.9).
-   */
+  /** After a leave, only the incarnation is persisted, because this node will not rejoin the pool (serf-wire §6.9). */
   persist(record: SnapshotRecord): void {
     if (this.#hasLeft && record.type !== 'incarnation') return;
     if (record.type === 'leave') this.#hasLeft = true;

@@ -4,7 +4,7 @@ export interface GossipSettings {
   readonly pushPullIntervalMs: number;
   readonly probeIntervalMs: number;
   readonly probeTimeoutMs: number;
-  /** How many other nodes are to ping one that did not answer. */
+  /** How many peers are asked to ping an unresponsive node. */
   readonly indirectChecks: number;
   readonly retransmitMult: number;
   readonly suspicionMult: number;
@@ -13,9 +13,9 @@ export interface GossipSettings {
   readonly gossipIntervalMs: number;
   readonly gossipNodes: number;
   readonly gossipToTheDeadMs: number;
-  /** A packet before compression, encryption included. */
+  /** Maximum packet size before compression, including encryption overhead. */
   readonly packetBytesMax: number;
-  /** What encryption adds to each packet. */
+  /** Encryption overhead per packet. */
   readonly packetOverheadBytes: number;
   readonly reapIntervalMs: number;
   readonly reconnectIntervalMs: number;
@@ -24,13 +24,13 @@ export interface GossipSettings {
   /** A left member is forgotten after this long. */
   readonly tombstoneTimeoutMs: number;
   readonly recentIntentTimeoutMs: number;
-  /** How long each of the two leave messages may take to be sent often enough. */
+  /** Timeout for broadcasting each of the two leave messages. */
   readonly broadcastTimeoutMs: number;
-  /** How long a leaving node goes on answering. */
+  /** How long a leaving node keeps responding while its leave propagates. */
   readonly leavePropagateMs: number;
 }
 
-/** The profile "lan" of the Serf agent. Only the transport knows `packetOverheadBytes`. */
+/** The Serf agent's "lan" profile. The transport supplies `packetOverheadBytes`. */
 export const lanProfile: Omit<GossipSettings, 'packetOverheadBytes'> = {
   tcpTimeoutMs: 10_000,
   pushPullIntervalMs: 30_000,
@@ -55,31 +55,31 @@ export const lanProfile: Omit<GossipSettings, 'packetOverheadBytes'> = {
 };
 
 const limits = {
-  /** In larger pools the interval between two push/pulls grows. */
+  /** The pool size above which the push/pull interval grows. */
   pushPullScaleNodes: 32,
 } as const;
 
-/** How often each broadcast is sent (serf-wire §4.4). */
+/** How many times each broadcast is transmitted (serf-wire §4.4). */
 export function retransmitLimit(retransmitMult: number, nodes: number): number {
   return retransmitMult * Math.ceil(Math.log10(nodes + 1));
 }
 
-/** The cost of a push/pull grows with the pool, so that each node of a large one starts fewer (serf-wire §4.4). */
+/** Scales the interval with the pool size, because push/pulls cost more in larger pools (serf-wire §4.4). */
 export function pushPullInterval(intervalMs: number, nodes: number): number {
   if (nodes <= limits.pushPullScaleNodes) return intervalMs;
   const doublings = Math.log2(nodes) - Math.log2(limits.pushPullScaleNodes);
   return (Math.ceil(doublings) + 1) * intervalMs;
 }
 
-/** How long a query waits for answers by default (serf-wire §6.6). */
+/** How long a query waits for responses by default (serf-wire §6.6). */
 export function defaultQueryTimeout(settings: GossipSettings, nodes: number): number {
   const queryTimeoutMult = 16;
   return settings.gossipIntervalMs * queryTimeoutMult * Math.ceil(Math.log10(nodes + 1));
 }
 
-/** The shortest time for which a member is suspected before it counts as dead (serf-wire §4.1). */
+/** The minimum time a member stays suspect before it is declared dead (serf-wire §4.1). */
 export function suspicionTimeout(suspicionMult: number, nodes: number, intervalMs: number): number {
   const nodeScale = Math.max(1, Math.log10(Math.max(1, nodes)));
-  // memberlist multiplies integers, for which it cuts the scale off to thousandths.
+  // Truncate the scale to thousandths to match memberlist's integer arithmetic.
   return Math.floor((suspicionMult * Math.floor(nodeScale * 1000) * intervalMs) / 1000);
 }

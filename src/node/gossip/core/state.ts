@@ -10,8 +10,8 @@ import type { LamportClock } from './serf/lamport-clock.ts';
 import type { GossipSettings } from './settings.ts';
 
 /**
- * All that one node knows about its pool. The files in memberlist/ and serf/ hold the rules of the protocol, each one
- * part of them, as functions of this state. gossip.ts calls them.
+ * One node's complete view of its pool. Each file in memberlist/ and serf/ implements part of the protocol as functions
+ * over this state, called from gossip.ts.
  */
 export interface GossipState {
   readonly name: string;
@@ -23,18 +23,18 @@ export interface GossipState {
   readonly timers: Timers;
   lifeCycle: LifeCycle;
 
-  /** The nodes of memberlist. Incarnation, tags and address of this node are in `nodes.self`. */
+  /** The memberlist node table. This node's incarnation, tags and address are in `nodes.self`. */
   readonly nodes: NodeTable;
   readonly delegate: Delegate;
   readonly awareness: Awareness;
   refutationRepeatedAt: number;
   readonly probing: Probing;
   readonly queues: Readonly<Record<QueueName, BroadcastQueue>>;
-  /** What happens on TCP, by the id of the exchange. */
+  /** Pending TCP exchanges, by ID. */
   readonly exchanges: Map<number, PendingExchange>;
   nextExchangeId: number;
 
-  /** The members of Serf, also those that memberlist has forgotten. */
+  /** Serf members, including those that memberlist has already dropped. */
   readonly members: Map<string, MemberState>;
   readonly joining: Joining;
   /** The newest intent about each node that is not a member yet. */
@@ -42,17 +42,17 @@ export interface GossipState {
   readonly clocks: Readonly<Record<ClockName, LamportClock>>;
   readonly eventBuffer: EventBuffer<StoredEvent>;
   readonly queryBuffer: EventBuffer<number>;
-  /** Queries of other members that the owner of this node has not answered. */
+  /** Incoming queries that the owner has not responded to yet. */
   readonly openQueries: Map<number, OpenQuery>;
   nextOpenQueryId: number;
-  /** Queries of this node, by their id on the wire. */
+  /** Queries sent by this node, by wire ID. */
   readonly ownQueries: Map<number, OwnQuery>;
-  /** Another address claims the name of this node (serf/name-conflict.ts). */
+  /** Set while another address claims this node's name (serf/name-conflict.ts). */
   nameConflict: NameConflict | undefined;
   readonly coordinates: CoordinateClient;
 }
 
-/** The calls of memberlist into Serf, which is built on it. Go's memberlist has its delegates for the same purpose. */
+/** Callbacks from memberlist into the Serf layer above it, equivalent to the delegates in Go's memberlist. */
 export interface Delegate {
   memberJoined(state: GossipState, node: NodeState): void;
   memberUpdated(state: GossipState, node: NodeState): void;
@@ -65,7 +65,7 @@ export interface Delegate {
   pingCompleted(state: GossipState, name: string, payload: Uint8Array, rttMs: number): void;
 }
 
-/** When each periodic rule runs next. */
+/** When each periodic task runs next. */
 export interface Timers {
   probeAt: number;
   gossipAt: number;
@@ -75,7 +75,7 @@ export interface Timers {
   seedsAt: number;
 }
 
-/** A node leaves with two messages, each of which is sent often enough before the next step (serf-wire §5). */
+/** Leaving takes two broadcasts, each of which completes before the next step starts (serf-wire §5). */
 export type LifeCycle =
   | { readonly type: 'running' }
   | { readonly type: 'announcingLeave'; readonly broadcast: number; readonly until: number }
@@ -120,8 +120,8 @@ export type PendingExchange =
   | { readonly type: 'tcpPing'; readonly seqNo: number };
 
 /**
- * `join` is for addresses that the owner has named, `rejoin` for members that a node which is alone knows of, and
- * `reconnect` for failed members.
+ * `join` contacts a seed supplied by the owner, `rejoin` a previously known member while this node has no peers, and
+ * `reconnect` a failed member.
  */
 export type PushPullPurpose = 'join' | 'rejoin' | 'reconnect' | 'periodic';
 
@@ -131,24 +131,24 @@ export interface MemberState {
   tags: ReadonlyMap<string, string>;
   vsn: Uint8Array;
   status: MemberStatus;
-  /** The Lamport time of the newest intent about it. */
+  /** The Lamport time of the latest join or leave intent for this member. */
   statusLTime: LTime;
-  /** When it failed or left. */
+  /** When the member failed or left. */
   goneAt: number;
-  /** When a member that is still leaving is to be forgotten (force-leave with prune). */
+  /** When to remove a member that is still leaving (force-leave with prune). */
   pruneAt: number | undefined;
 }
 
 export interface Joining {
-  /** Addresses that the owner has named. */
+  /** Join addresses supplied by the owner. */
   seeds: readonly Endpoint[];
-  /** The time until the next try of a seed that is no member. */
+  /** Current backoff for retrying a seed that is not a member. */
   seedRetryMs: number;
-  /** The members of the snapshot file. */
+  /** Members listed in the snapshot file. */
   previousMembers: readonly Endpoint[];
-  /** Those of them that are still to be tried, the next one last. */
+  /** A stack of the `previousMembers` not yet tried. */
   rejoin: Endpoint[];
-  /** When the join intent is to be repeated if the clock has moved (serf-wire §7.10). */
+  /** When to repeat the join intent if the clock has advanced (serf-wire §7.10). */
   repeatIntentAt: number | undefined;
 }
 
@@ -176,15 +176,15 @@ export interface OwnQuery {
   readonly until: number;
   readonly ackedBy: Set<string>;
   readonly answeredBy: Set<string>;
-  /** Answers with the address of this node, in a vote about its name. */
+  /** In a name conflict vote, the number of responses that gave this node's address. */
   votes: number;
 }
 
 export interface NameConflict {
-  /** The other address. */
+  /** The conflicting address. */
   readonly endpoint: Endpoint;
-  /** This node has lost the vote and has pinged the other address with this number. */
+  /** The ping sent to the conflicting address after this node lost the vote. */
   ping: { readonly seqNo: number; readonly votes: number; readonly answers: number } | undefined;
-  /** When this node claims its name again. Once the name is lost that is never. */
+  /** When to claim the name again. Infinity once the name is lost. */
   claimAgainAt: number;
 }

@@ -5,12 +5,12 @@ import { malformed } from '../core/codec/fields.ts';
 const limits = {
   /** A longer message is sent uncompressed, because compressing it would block the event loop. */
   inputBytesMax: 256 * 1024,
-  /** The encoder's table has so many slots, as powers of two: four for each code, and fewer for short inputs. */
+  /** Bounds on log2 of the encoder's table size: four slots per code, or fewer for short inputs. */
   slotBitsMin: 6,
   slotBitsMax: 14,
-  /** One step decodes so many bytes, which takes less than two milliseconds. */
+  /** Bytes decoded per step. A step takes less than two milliseconds. */
   stepBytes: 256 * 1024,
-  /** The first output buffer has this many bytes for each byte of input. */
+  /** Initial output buffer size, as a multiple of the input size. */
   outputRatio: 4,
 } as const;
 
@@ -19,21 +19,23 @@ const lzwAlgorithm = 0;
 
 /** LZW as Go's compress/lzw writes it, with the least significant bit first (serf-wire §1.3). */
 const lzw = {
-  /** Clears the table. */
+  /** The code that clears the table. */
   clear: 256,
-  /** Ends the data. */
+  /** The end-of-data code. */
   end: 257,
   firstFree: 258,
-  /** The least and the greatest length of a code in bits. */
+  /** Minimum and maximum code width in bits. */
   widthMin: 9,
   widthMax: 12,
-  /** So many codes have 12 bits or fewer. */
+  /** The number of codes that fit in 12 bits. */
   tableSize: 4096,
 } as const;
 
 const record = struct({ Algo: uint, Buf: bytes });
 
-/** The message as `09 | msgpack {Algo, Buf}` (serf-wire §1.3), or unchanged when that is shorter. */
+/**
+ * Encodes the message as `09 | msgpack {Algo, Buf}` (serf-wire §1.3), or returns it unchanged if that saves no space.
+ */
 export function compress(message: Uint8Array): Uint8Array {
   invariant(message.length > 0, 'an empty message crashes old agents');
   if (message.length > limits.inputBytesMax) return message;
@@ -43,17 +45,17 @@ export function compress(message: Uint8Array): Uint8Array {
     : message;
 }
 
-/** A decoder for a compressed message. Like its steps it throws CORRUPT. */
+/** Creates a decoder for a compressed message. Both this function and the decoder's steps can throw CORRUPT. */
 export function decompressor(frame: Uint8Array, outputMax: number): LzwDecoder {
   const { Algo, Buf } = decode(record, frame.subarray(1));
-  if (Algo !== lzwAlgorithm) throw malformed(`compression algorithm ${Algo}`);
+  if (Algo !== lzwAlgorithm) throw malformed(`unknown compression algorithm ${Algo}`);
   return new LzwDecoder(Buf ?? Buffer.alloc(0), outputMax);
 }
 
 /** Spreads keys over the slots (Knuth, multiplicative hashing). */
 const hashFactor = 0x9e37_79b1;
 
-/** The output is the same as that of Go's encoder, byte for byte. */
+/** Matches the output of Go's encoder byte for byte. */
 export function compressLzw(input: Uint8Array): Buffer {
   const bits = new BitWriter(input.length);
   const table = new CodeTable(input.length);
@@ -82,7 +84,7 @@ function restart(bits: BitWriter, table: CodeTable): void {
   table.clear();
 }
 
-/** Finds the code for the text of another code with one more byte. It is an open hash table. */
+/** An open-addressing hash table that maps (prefix code, next byte) to a code. */
 class CodeTable {
   readonly #slotBits: number;
   readonly #keys: Int32Array;
@@ -102,7 +104,7 @@ class CodeTable {
     return this.#width;
   }
 
-  /** Goes on to the next code. Returns false when none is left. Go never uses the last one. */
+  /** Advances to the next code. Returns false if the table is full. Like Go, never uses the last code. */
   advance(): boolean {
     this.#last += 1;
     if (this.#last === 1 << this.#width) this.#width += 1;
@@ -176,7 +178,7 @@ export class LzwDecoder {
   #pendingBits = 0;
   #output: Buffer;
   #length = 0;
-  /** The text of a code is that of its prefix and one more byte. Its first byte and its length are stored, too. */
+  /** Each code expands to its prefix's expansion plus one byte. The expansion's first byte and length are cached. */
   readonly #prefixes: Uint16Array;
   readonly #suffixes: Uint8Array;
   readonly #firsts: Uint8Array;
@@ -185,12 +187,12 @@ export class LzwDecoder {
   #width: number = lzw.widthMin;
   #previous: number | undefined;
 
-  /** Refuses more than `outputMax` bytes of output before it reserves memory for them. */
+  /** Output beyond `outputMax` bytes is rejected before memory is allocated for it. */
   constructor(input: Uint8Array, outputMax: number) {
     this.#input = input;
     this.#outputMax = outputMax;
     this.#output = Buffer.allocUnsafe(Math.min(outputMax, input.length * limits.outputRatio));
-    // A packet needs few codes. Whole tables would take longer to clear than the packet to decode.
+    // Size the tables to the input: zeroing full-size tables would take longer than decoding a packet.
     const codesMax = Math.ceil((input.length * 8) / lzw.widthMin);
     const tableSize = Math.min(lzw.tableSize, lzw.firstFree + codesMax);
     this.#prefixes = new Uint16Array(tableSize);
@@ -215,7 +217,7 @@ export class LzwDecoder {
   #readCode(): number {
     while (this.#pendingBits < this.#width) {
       const byte = this.#input[this.#offset];
-      if (byte === undefined) throw malformed('compressed data without its end');
+      if (byte === undefined) throw malformed('truncated compressed data');
       this.#offset += 1;
       this.#pending |= byte << this.#pendingBits;
       this.#pendingBits += 8;
@@ -235,8 +237,8 @@ export class LzwDecoder {
   #expand(code: number): void {
     const previous = this.#previous;
     const isKnown = code < this.#next || (code === this.#next && previous !== undefined);
-    if (!isKnown) throw malformed('compressed data with a code that has no meaning');
-    // A code can be used in the moment in which it is defined. It then begins with the same byte as the previous code.
+    if (!isKnown) throw malformed('invalid code in compressed data');
+    // A code may be used in the same step that defines it, in which case it starts with the previous code's first byte.
     if (previous !== undefined && this.#next < lzw.tableSize) {
       this.#define(previous, code < this.#next ? code : previous);
     }
@@ -244,7 +246,7 @@ export class LzwDecoder {
     this.#previous = code;
   }
 
-  /** Defines the next code as the text of `prefix` and the first byte of `follower`. */
+  /** Defines the next code as the expansion of `prefix` plus the first byte of `follower`. */
   #define(prefix: number, follower: number): void {
     this.#prefixes[this.#next] = prefix;
     this.#suffixes[this.#next] = this.#firsts[follower] ?? 0;
@@ -269,7 +271,7 @@ export class LzwDecoder {
 
   #grow(needed: number): void {
     if (needed > this.#outputMax) {
-      throw malformed(`more than ${this.#outputMax} bytes in compressed form`);
+      throw malformed(`decompressed size exceeds ${this.#outputMax} bytes`);
     }
     const grown = Buffer.allocUnsafe(
       Math.min(this.#outputMax, Math.max(needed, this.#output.length * 2)),

@@ -7,7 +7,7 @@ const nonceBytes = 12;
 const tagBytes = 16;
 const blockBytes = 16;
 
-/** What encryption adds to each packet. */
+/** Encryption overhead per packet. */
 export const encryptionOverheadBytes = 1 + nonceBytes + tagBytes;
 
 const algorithms: Readonly<Record<number, CipherGCMTypes>> = {
@@ -19,8 +19,8 @@ const algorithms: Readonly<Record<number, CipherGCMTypes>> = {
 const noBytes = new Uint8Array(0);
 
 /**
- * `version | nonce | ciphertext | tag`, in version 1, which all members can read. The additional bytes are
- * authenticated, too, and must be the same for decrypt.
+ * Encrypts to `version | nonce | ciphertext | tag` using version 1, which all members support. `additional` is
+ * authenticated data (AAD) and must also be passed to decrypt.
  */
 export function encrypt(
   key: Uint8Array,
@@ -36,7 +36,7 @@ export function encrypt(
   return Buffer.concat([header, encrypted, cipher.getAuthTag()]);
 }
 
-/** Undefined when the frame was encrypted with none of the keys, or was changed. */
+/** Returns undefined if no key matches or the frame was tampered with. */
 export function decrypt(
   keys: readonly Uint8Array[],
   frame: Uint8Array,
@@ -69,7 +69,7 @@ function decryptWith(
     decipher.final();
     return plain;
   } catch {
-    // final() checks only the tag, so that it was another key.
+    // final() throws only on a tag mismatch, so assume that this is the wrong key.
     return undefined;
   }
 }
@@ -82,6 +82,6 @@ function withoutPadding(plain: Buffer): Buffer | undefined {
 
 function algorithmOf(key: Uint8Array): CipherGCMTypes {
   const algorithm = algorithms[key.length];
-  if (algorithm === undefined) throw new RangeError(`a key of ${key.length} bytes`);
+  if (algorithm === undefined) throw new RangeError(`invalid key length: ${key.length} bytes`);
   return algorithm;
 }

@@ -15,7 +15,10 @@ import { dialExchange } from './stream-client.ts';
 import { type StreamReceiver, StreamServer } from './stream-server.ts';
 
 const limits = {
-  /** The largest pools send a hundredth of this to one member. More would keep the event loop from Raft. */
+  /**
+   * Rate limit for incoming packets, so that a flood cannot starve Raft. Even the largest pools send a member only 1%
+   * of this.
+   */
   packetsPerWindow: 500,
   windowMs: 100,
   sendQueueBytesMax: 4 * 1024 * 1024,
@@ -28,7 +31,7 @@ const limits = {
 export interface GossipTransportOptions {
   /** The keys of an encrypted pool. */
   readonly keyring: Keyring | undefined;
-  /** The time limit for exchanges that other members begin. */
+  /** Timeout for incoming TCP exchanges. */
   readonly tcpTimeoutMs: number;
   readonly receiver: GossipReceiver;
   onEvent(event: GossipTransportEvent): void;
@@ -40,8 +43,8 @@ export interface GossipReceiver extends StreamReceiver {
 }
 
 /**
- * The gossip port: packets on UDP, exchanges on TCP. It puts the layers of serf-wire §1 around messages and takes them
- * off. Neither a received packet nor a failure to send makes it throw.
+ * The gossip port: packets over UDP and exchanges over TCP. Adds and strips the message layers described in serf-wire
+ * §1. Never throws on a received packet or a failed send.
  */
 export class GossipTransport {
   /** The bound IP address and port. */
@@ -79,7 +82,7 @@ export class GossipTransport {
     if (this.#closing.signal.aborted) return;
     const remote = endpointText(to);
     if (this.#udp.getSendQueueSize() > limits.sendQueueBytesMax) {
-      this.#drop('sendQueue', remote, 'the system takes packets too slowly');
+      this.#drop('sendQueue', remote, 'the UDP send queue is full');
       return;
     }
     const bytes = encodePacket(parts, this.#options.keyring);
@@ -106,7 +109,7 @@ export class GossipTransport {
     };
   }
 
-  /** Ends all exchanges and closes the port. */
+  /** Aborts all exchanges and closes the port. */
   async close(): Promise<void> {
     if (this.#closing.signal.aborted) return;
     this.#closing.abort();
@@ -121,7 +124,7 @@ export class GossipTransport {
     this.#packetsReceived += 1;
     const remote = `${address}:${port}`;
     if (this.#countInWindow() > limits.packetsPerWindow) {
-      this.#drop('flood', remote, 'more packets than this node handles');
+      this.#drop('flood', remote, 'packet rate limit exceeded');
       return;
     }
     const { messages, refusal } = decodePacket(packet, this.#options.keyring);
@@ -138,7 +141,7 @@ export class GossipTransport {
     return isIPv6(this.address.host) && isIPv4(ip) ? `::ffff:${ip}` : ip;
   }
 
-  /** Counts a packet, and returns how many this window has had. */
+  /** Counts a packet and returns the total for the current window. */
   #countInWindow(): number {
     const now = performance.now();
     if (now - this.#windowStart >= limits.windowMs) {
@@ -155,7 +158,7 @@ export class GossipTransport {
     this.#report(reason, remote, detail);
   }
 
-  /** Reports events of one type only now and then: anybody can cause them, and would fill the log. */
+  /** Rate-limits events per type, because any remote host could otherwise flood the log. */
   #report(type: GossipTransportEvent['type'], remote: string, detail: string): void {
     const suppressed = this.#events.admit(type, performance.now());
     if (suppressed === undefined) return;
@@ -163,18 +166,18 @@ export class GossipTransport {
   }
 }
 
-/** Why something was dropped on its way in or out. */
+/** Why incoming or outgoing traffic was dropped. */
 export type DropReason =
   | PacketRefusal
-  /** More packets arrive than this node handles. */
+  /** Incoming packets exceeded the rate limit. */
   | 'flood'
   | 'sendFailed'
-  /** The system accepts packets more slowly than this node sends them. */
+  /** The UDP send queue is full because the OS is draining it too slowly. */
   | 'sendQueue'
   | 'streamRefused'
   | 'streamBroken';
 
-/** An event for the log. `suppressed` events of the same type came before it and were not reported. */
+/** An event to log. `suppressed` is the number of preceding events of the same type that were not reported. */
 export interface GossipTransportEvent {
   readonly type: DropReason | 'listenerFailed';
   readonly remote: string;
@@ -182,7 +185,7 @@ export interface GossipTransportEvent {
   readonly suppressed: number;
 }
 
-/** Counts since the start. */
+/** Counters since startup. */
 export interface GossipTransportStats {
   readonly packetsReceived: number;
 

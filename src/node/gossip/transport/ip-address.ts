@@ -2,7 +2,7 @@ import { isIPv4, isIPv6 } from 'node:net';
 import { canonicalIpv6, formatHostPort } from '../../../shared/net/host-port.ts';
 import type { Endpoint } from '../core/messages.ts';
 
-/** The text of a raw IP address. An IPv4 address in its mapped form has the text of the IPv4 address. */
+/** Formats a raw IP address. An IPv4-mapped address is formatted as plain IPv4. */
 export function ipOf(address: Uint8Array): string {
   if (address.length === 4) return address.join('.');
   if (isMapped(address)) return address.subarray(12).join('.');
@@ -18,7 +18,7 @@ export function endpointText({ address, port }: Endpoint): string {
   return formatHostPort({ host: ipOf(address), port });
 }
 
-/** The 4 or 16 bytes of an IP address, or undefined for any other text. */
+/** Parses an IP address into 4 or 16 bytes. Returns undefined if it is invalid. */
 export function bytesOfIp(text: string): Uint8Array | undefined {
   if (isIPv4(text)) return Buffer.from(text.split('.').map(Number));
   const [unscoped = ''] = text.split('%');

@@ -3,14 +3,14 @@ import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 
 const limits = {
-  /** A rotation needs two. A packet with an unknown key is tried with all of them. */
+  /** Kept small because every key is tried on a packet that fails to decrypt. Rotation needs only two keys. */
   keysMax: 16,
 } as const;
 
 /**
- * The keys of an encrypted pool. A node encrypts with the first one, the primary key, and decrypts with any of them. So
- * no message is lost while all nodes first install a new key, then use it, and then remove the old one (serf-wire
- * §6.6). The texts of the errors are those of Serf.
+ * The keys of an encrypted pool. A node encrypts with the first (primary) key and decrypts with any key. This allows
+ * rotation without message loss: install the new key everywhere, make it primary, then remove the old key (serf-wire
+ * §6.6). Error messages match Serf's.
  */
 export class Keyring {
   #keys: readonly Uint8Array[];
@@ -31,14 +31,18 @@ export class Keyring {
     return primary;
   }
 
-  /** Adds a key for decryption. It may be there already. */
+  /** Adds a decryption key. No-op if it is already installed. */
   install(key: Uint8Array): void {
     checkLength(key);
     if (this.#has(key)) return;
     if (this.#keys.length >= limits.keysMax) {
-      throw new MokvError('RESOURCE_EXHAUSTED', `the keyring is full with ${limits.keysMax} keys`, {
-        hint: 'remove the keys that are no longer used',
-      });
+      throw new MokvError(
+        'RESOURCE_EXHAUSTED',
+        `the keyring is full (limit ${limits.keysMax} keys)`,
+        {
+          hint: 'remove the keys that are no longer used',
+        },
+      );
     }
     this.#keys = [...this.#keys, Buffer.from(key)];
   }
@@ -47,17 +51,17 @@ export class Keyring {
   use(key: Uint8Array): void {
     if (!this.#has(key)) {
       throw new MokvError('NOT_FOUND', 'Requested key is not in the keyring', {
-        hint: 'install it first, on all nodes',
+        hint: 'install the key on all nodes first',
       });
     }
     this.#keys = [Buffer.from(key), ...this.#keys.filter((other) => !isEqual(other, key))];
   }
 
-  /** Removes a key, which need not be there. */
+  /** Removes a key. No-op if it is not installed. */
   remove(key: Uint8Array): void {
     if (isEqual(key, this.primary)) {
       throw new MokvError('CONDITION_FAILED', 'Removing the primary key is not allowed', {
-        hint: 'use another key first',
+        hint: 'make another key primary first',
       });
     }
     this.#keys = this.#keys.filter((other) => !isEqual(other, key));

@@ -7,12 +7,12 @@ import { decrypt, encrypt, encryptionOverheadBytes } from './encryption.ts';
 import type { Keyring } from './keyring.ts';
 
 const limits = {
-  /** All messages of one packet after decompression. No pool sends more. */
+  /** Maximum decompressed size of a packet. Legitimate traffic never exceeds it. */
   decompressedBytesMax: 128 * 1024,
   messagesMax: 1024,
-  /** Compressed and compound frames inside one another. Agents nest two. */
+  /** Maximum nesting of compressed and compound frames. Serf agents use two levels. */
   depthMax: 4,
-  /** What the count byte of a compound can say (serf-wire §1.2). */
+  /** The largest value of a compound message's count byte (serf-wire §1.2). */
   partsMax: 255,
   partBytesMax: 0xffff,
 } as const;
@@ -22,7 +22,7 @@ const compoundType = 7;
 const crcType = 12;
 const crcHeaderBytes = 5;
 
-/** Why a packet, or a part of it, was refused. */
+/** Why all or part of a packet was rejected. */
 export type PacketRefusal =
   /** The packet belongs to a pool with a label (serf-wire §1.6). */
   'label' | 'encryption' | 'checksum' | 'compression' | 'compound' | 'empty' | 'tooManyMessages';
@@ -30,16 +30,16 @@ export type PacketRefusal =
 export interface DecodedPacket {
   /** Plain memberlist messages with their type bytes, none of them empty. */
   readonly messages: readonly Uint8Array[];
-  /** Why messages are missing; undefined when none is. */
+  /** Why messages were dropped, or undefined if none were. */
   readonly refusal: PacketRefusal | undefined;
 }
 
-/** The bytes that the layers add to the messages of a packet, without the compound header (serf-wire §4.4). */
+/** Per-packet overhead in bytes, excluding the compound header (serf-wire §4.4). */
 export function packetOverheadBytes(keyring: Keyring | undefined): number {
   return keyring === undefined ? 0 : encryptionOverheadBytes;
 }
 
-/** Puts the layers around messages: compound, compression, and encryption if there are keys (serf-wire §1). */
+/** Wraps messages in the compound, compression and (if there is a keyring) encryption layers (serf-wire §1). */
 export function encodePacket(parts: readonly Uint8Array[], keyring: Keyring | undefined): Buffer {
   const [first] = parts;
   invariant(first !== undefined, 'a packet has a message');
@@ -47,7 +47,7 @@ export function encodePacket(parts: readonly Uint8Array[], keyring: Keyring | un
   return keyring === undefined ? Buffer.from(plain) : encrypt(keyring.primary, plain);
 }
 
-/** Takes the layers off. It never throws. */
+/** Strips a packet's layers and returns its messages. Never throws. */
 export function decodePacket(packet: Buffer, keyring: Keyring | undefined): DecodedPacket {
   if (packet[0] === labelType) return refused('label');
   const plain = keyring === undefined ? packet : decrypt(keyring.keys, packet);
@@ -61,25 +61,31 @@ export function decodePacket(packet: Buffer, keyring: Keyring | undefined): Deco
 
 /** `07 | count | lengths | messages` (serf-wire §1.2). */
 export function encodeCompound(parts: readonly Uint8Array[]): Buffer {
-  invariant(parts.length <= limits.partsMax, `a compound of ${parts.length} messages`);
+  invariant(
+    parts.length <= limits.partsMax,
+    `too many parts in a compound message: ${parts.length}`,
+  );
   const header = Buffer.allocUnsafe(2 + parts.length * 2);
   header[0] = compoundType;
   header[1] = parts.length;
   for (const [index, part] of parts.entries()) {
-    invariant(part.length > 0 && part.length <= limits.partBytesMax, 'the length of a part');
+    invariant(
+      part.length > 0 && part.length <= limits.partBytesMax,
+      'a part is non-empty and within the size limit',
+    );
     header.writeUInt16BE(part.length, 2 + index * 2);
   }
   return Buffer.concat([header, ...parts]);
 }
 
 export interface Compound {
-  /** The parts that are there in full, as views of the frame. */
+  /** The complete parts, as views into the frame. */
   readonly parts: readonly Uint8Array[];
   /** Whether parts are missing. */
   readonly isTruncated: boolean;
 }
 
-/** Bytes after the last part have no meaning: the count of old senders may have overflowed (serf-wire §7.4). */
+/** Ignores bytes after the last part, because an older sender's count may have overflowed (serf-wire §7.4). */
 export function decodeCompound(frame: Buffer): Compound {
   const count = frame[1] ?? 0;
   const parts: Uint8Array[] = [];
@@ -121,7 +127,7 @@ class Unpacked implements DecodedPacket {
 
   #addCompressed(frame: Uint8Array, depth: number): void {
     const inner = depth > limits.depthMax ? undefined : this.#decompressed(frame);
-    // After one failure nothing more is decompressed: hundreds of bombs in a packet must not cost more than one.
+    // A failure exhausts the budget, so that hundreds of decompression bombs in a packet cost no more than one.
     this.#bytesLeft -= inner?.length ?? this.#bytesLeft;
     if (inner === undefined) this.refusal = 'compression';
     else this.add(inner, depth);

@@ -9,15 +9,15 @@ import { decodeStream, encodeStream, type StreamMessage } from './stream-message
 
 interface DialOptions {
   readonly keyring: Keyring | undefined;
-  /** The local address, if the system is not to choose it. */
+  /** The local address to bind, or undefined to let the OS choose. */
   readonly localAddress: string | undefined;
-  /** Aborting it ends the exchange. */
+  /** Cancels the exchange. */
   readonly signal: AbortSignal;
 }
 
 /**
- * One request and its answer on a connection of its own (serf-wire §3.2). Rejects with UNAVAILABLE when
- * the peer cannot be reached or does not answer in time, CORRUPT when its answer is none.
+ * Sends one request and reads its response on a new connection (serf-wire §3.2). Rejects with UNAVAILABLE if the peer
+ * is unreachable or times out, and with CORRUPT if the response is invalid.
  */
 export async function dialExchange(
   exchange: Exchange,
@@ -31,7 +31,7 @@ export async function dialExchange(
     ...(localAddress === undefined ? {} : { localAddress }),
   });
   const stop = (reason: string) => () => socket.destroy(new Error(reason));
-  const deadline = setTimeout(stop('the peer did not answer in time'), timeoutMs);
+  const deadline = setTimeout(stop('the peer did not respond in time'), timeoutMs);
   const abort = stop('the node is stopping');
   signal.addEventListener('abort', abort);
   try {
@@ -51,7 +51,10 @@ function checkedAnswer(exchange: Exchange, answer: StreamMessage): ExchangeAnswe
   const isAck = exchange.type === 'tcpPing' && answer.type === 'ackResp';
   if (isAck && answer.seqNo === exchange.request.seqNo) return answer;
   if (answer.type === 'errResp') {
-    throw new MokvError('UNAVAILABLE', `the peer answered ${quoted(answer.error)}`);
+    throw new MokvError('UNAVAILABLE', `the peer returned an error: ${quoted(answer.error)}`);
   }
-  throw new MokvError('CORRUPT', `the peer answered a ${exchange.type} with ${answer.type}`);
+  throw new MokvError(
+    'CORRUPT',
+    `unexpected ${answer.type} response to a ${exchange.type} request`,
+  );
 }

@@ -8,9 +8,9 @@ import { decodePushPullHeader, pushPullType } from '../core/codec/push-pull-code
 import { compressType } from './compression.ts';
 
 const limits = {
-  /** One direction of a stream (serf-wire §3.2). */
+  /** Maximum bytes in each direction of a stream (serf-wire §3.2). */
   frameBytesMax: 20 * 1024 * 1024,
-  /** A message that is a single msgpack value: ping, ack or error. */
+  /** Maximum size of a message that is a single msgpack value (ping, ack or error). */
   messageBytesMax: 64 * 1024,
 } as const;
 
@@ -30,14 +30,14 @@ export const encryptionHeaderBytes = 5;
 export const userHeader = struct({ UserMsgLen: uint });
 
 interface FramerOptions {
-  /** Whether the pool is encrypted. Plaintext is then refused, and otherwise an encrypted frame. */
+  /** Whether the pool is encrypted. If so, plaintext is rejected; if not, encrypted frames are rejected. */
   readonly isEncrypted: boolean;
 }
 
 /**
- * Finds the end of the one message that a stream carries in each direction. Only an encrypted frame begins with its
- * length, so that the message is parsed while it arrives. No byte is parsed twice, and memory is reserved only for what
- * has arrived (serf-wire §3.2, §7.17).
+ * Finds the end of the single message that a stream carries in each direction. Only encrypted frames have a length
+ * prefix, so the message is parsed incrementally. No byte is parsed twice, and memory is allocated only for data
+ * already received (serf-wire §3.2, §7.17).
  */
 export class StreamFramer {
   readonly #options: FramerOptions;
@@ -68,7 +68,7 @@ export class StreamFramer {
     yield* this.#await(1);
     const type = this.#queue.view()[0] ?? 0;
     if (type === streamTypes.label) {
-      throw new MokvError('CORRUPT', 'The stream has another label than this pool');
+      throw new MokvError('CORRUPT', 'stream label does not match this pool');
     }
     if (isEncrypted && type !== streamTypes.encrypt) {
       throw new MokvError('CORRUPT', 'Encryption is configured but remote state is not encrypted');
@@ -95,7 +95,7 @@ export class StreamFramer {
       case streamTypes.errResp:
         return this.#value(limits.messageBytesMax);
       default:
-        throw malformed(`stream message type ${type}`);
+        throw malformed(`unknown stream message type ${type}`);
     }
   }
 
@@ -120,7 +120,7 @@ export class StreamFramer {
     yield* this.#raw(value.UserMsgLen);
   }
 
-  /** Passes over one msgpack value. */
+  /** Skips one msgpack value. */
   *#value(bytesMax: number): Generator<void, void, void> {
     const scanner = new ValueScanner(Math.min(bytesMax, limits.frameBytesMax - this.#offset));
     let scanned = this.#offset;
@@ -137,7 +137,7 @@ export class StreamFramer {
   }
 
   *#raw(count: number): Generator<void, void, void> {
-    if (this.#offset + count > limits.frameBytesMax) throw malformed('a stream longer than 20 MiB');
+    if (this.#offset + count > limits.frameBytesMax) throw malformed('stream exceeds 20 MiB');
     yield* this.#await(this.#offset + count);
     this.#offset += count;
   }
@@ -148,9 +148,8 @@ export class StreamFramer {
 }
 
 /**
- * Receives the message that a peer sends on a stream. Rejects with CORRUPT when it is malformed, and with UNAVAILABLE
- * when the stream ends too early. `onBytes` is called after each chunk with the number of buffered bytes, and may throw
- * to end this.
+ * Reads a peer's message from a stream. Rejects with CORRUPT if it is malformed, and with UNAVAILABLE if the stream
+ * ends early. `onBytes` is called after each chunk with the number of buffered bytes, and may throw to abort.
  */
 export function receiveFrame(
   socket: Socket,
@@ -169,12 +168,13 @@ export function receiveFrame(
     }
   };
   const fail = (error?: Error): void => {
-    const reason = error === undefined ? 'it ended in the middle of a message' : messageOf(error);
+    const reason =
+      error === undefined ? 'the stream ended in the middle of a message' : messageOf(error);
     finish(() => reject(new MokvError('UNAVAILABLE', reason, { cause: error })));
   };
   const finish = (settle: () => void): void => {
     socket.off('data', take).off('end', fail).off('close', fail).off('error', fail);
-    // Without reading on, the end of the stream would not be noticed.
+    // Keep draining the socket so that the end of the stream is detected.
     socket.on('error', () => undefined).resume();
     settle();
   };

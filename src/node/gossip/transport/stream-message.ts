@@ -15,7 +15,7 @@ const limits = {
   decompressedBytesMax: 40 * 1024 * 1024,
 } as const;
 
-/** The answer to a request that could not be read (serf-wire §3.2). */
+/** The response to an unreadable request (serf-wire §3.2). */
 export interface ErrResp {
   readonly type: 'errResp';
   readonly error: string;
@@ -25,7 +25,7 @@ export type StreamMessage = Ping | AckResp | PushPull | User | ErrResp;
 
 const errResp = struct({ Error: text });
 
-/** Puts the layers around a message: compression, and encryption if there are keys (serf-wire §1). */
+/** Compresses a message, and encrypts it if there is a keyring (serf-wire §1). */
 export function encodeStream(
   message: Ping | AckResp | PushPull | ErrResp,
   keyring: Keyring | undefined,
@@ -80,7 +80,8 @@ function decodedPlain(plain: Buffer): StreamMessage {
     case streamTypes.user: {
       const { value, end } = decodePrefix(userHeader, plain.subarray(1));
       const payload = plain.subarray(1 + end);
-      if (payload.length !== value.UserMsgLen) throw malformed('a user message of another length');
+      if (payload.length !== value.UserMsgLen)
+        throw malformed('user message length does not match the header');
       return { type: 'user', payload };
     }
     case streamTypes.errResp:
@@ -88,12 +89,12 @@ function decodedPlain(plain: Buffer): StreamMessage {
     default: {
       const message = decodeMessage(plain);
       if (message.type === 'ping' || message.type === 'ackResp') return message;
-      throw malformed(`a stream with the message ${message.type}`);
+      throw malformed(`unexpected ${message.type} message in a stream`);
     }
   }
 }
 
-/** Runs all steps, each in a turn of the event loop of its own. */
+/** Runs a stepper to completion, yielding to the event loop between steps. */
 async function finished<T>(stepper: { step(): T | undefined }): Promise<T> {
   for (;;) {
     const result = stepper.step();

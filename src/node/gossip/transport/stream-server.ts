@@ -10,13 +10,13 @@ import { decodeStream, encodeStream, type StreamMessage } from './stream-message
 export const limits = {
   /** serf-wire §3.2 */
   streamsMax: 128,
-  /** Several nodes may share an IP address. */
+  /** Allows for several nodes sharing one IP address. */
   streamsPerAddressMax: 32,
-  /** The incomplete messages of all streams together may take this much. */
+  /** Maximum bytes buffered for incomplete messages across all streams. */
   bufferedBytesMax: 64 * 1024 * 1024,
 } as const;
 
-/** Answers the requests of streams. */
+/** Handles requests received on streams. */
 export interface StreamReceiver {
   /** Returns the state of this node before the request. */
   pushPullReceived(request: PushPull): PushPull;
@@ -27,7 +27,7 @@ export interface StreamReceiver {
 
 export interface StreamServerOptions {
   readonly keyring: Keyring | undefined;
-  /** The time limit for the whole exchange, from the connection to the last byte of the answer. */
+  /** Timeout for the whole exchange, from accepting the connection to the last byte of the response. */
   readonly timeoutMs: number;
   readonly receiver: StreamReceiver;
   onRefused(remote: string, reason: string): void;
@@ -37,10 +37,10 @@ export interface StreamServerOptions {
 /** Serves one exchange on each accepted connection (serf-wire §3.2). */
 export class StreamServer {
   readonly #options: StreamServerOptions;
-  /** Open streams and the address they come from. */
+  /** Open streams and their remote addresses. */
   readonly #open = new Map<Socket, string>();
   readonly #buffered = new Map<Socket, number>();
-  /** Messages are decoded one after the other, because they can be large. */
+  /** Messages are decoded one at a time because they can be large. */
   readonly #inTurn = serialQueue();
 
   constructor(options: StreamServerOptions) {
@@ -62,7 +62,7 @@ export class StreamServer {
     }
     this.#open.set(socket, address);
     const deadline = setTimeout(
-      () => socket.destroy(new Error('it took too long')),
+      () => socket.destroy(new Error('the exchange timed out')),
       this.#options.timeoutMs,
     );
     socket.once('close', () => {
@@ -109,7 +109,7 @@ export class StreamServer {
     let total = 0;
     for (const one of this.#buffered.values()) total += one;
     if (total > limits.bufferedBytesMax) {
-      throw new MokvError('RESOURCE_EXHAUSTED', 'all streams together hold too much');
+      throw new MokvError('RESOURCE_EXHAUSTED', 'too much data buffered across gossip streams');
     }
   }
 
@@ -135,11 +135,11 @@ export class StreamServer {
       case 'ackResp':
       case 'errResp':
         socket.destroy();
-        this.#options.onBroken(remote, `a stream that begins with ${message.type}`);
+        this.#options.onBroken(remote, `unexpected ${message.type} at the start of a stream`);
     }
   }
 
-  /** A peer without the primary key of this node cannot decrypt the error (serf-wire §7.14). */
+  /** Sends an error response. A peer can decrypt it only if it has this node's primary key (serf-wire §7.14). */
   #answerError(socket: Socket, { message: error }: MokvError): void {
     socket.end(encodeStream({ type: 'errResp', error }, this.#options.keyring));
   }

@@ -4,23 +4,26 @@ import { bytes, type Codec, list, text, uint, uint64 } from '../../../../shared/
 import type { LTime } from '../messages.ts';
 
 const limits = {
-  /** Serf can be configured to check names, and then allows 128. Without that any length is possible. */
+  /** Serf limits names to 128 bytes if name validation is enabled, and has no limit otherwise. */
   nameBytesMax: 255,
 } as const;
 
-/** The name of a node, or nothing. */
+/** A node name, possibly empty. */
 export const name: Codec<string> = {
   ...text,
   read(reader) {
     const value = text.read(reader);
     if (Buffer.byteLength(value) > limits.nameBytesMax) {
-      throw malformed(`a name longer than ${limits.nameBytesMax} bytes`);
+      throw malformed(`name exceeds ${limits.nameBytesMax} bytes`);
     }
     return value;
   },
 };
 
-/** One of many names. It is undefined when it is too long or not UTF-8, so that the others can still be read. */
+/**
+ * Decodes a name from a list. Returns undefined instead of throwing if it is empty, too long or not UTF-8, so that the
+ * rest of the list can still be read.
+ */
 export function readableName(raw: Uint8Array | null): string | undefined {
   if (raw === null || raw.length === 0 || raw.length > limits.nameBytesMax) return undefined;
   return isUtf8(raw) ? Buffer.from(raw).toString('utf8') : undefined;
@@ -30,12 +33,12 @@ export const u32: Codec<number> = {
   ...uint,
   read(reader) {
     const value = uint.read(reader);
-    if (value > 0xffff_ffff) throw malformed('a number above 2^32-1');
+    if (value > 0xffff_ffff) throw malformed('number exceeds 2^32-1');
     return value;
   },
 };
 
-/** A Lamport time or a duration. It is a u64 on the wire, and is clamped to the integers that a number can hold. */
+/** A Lamport time or a duration: a u64 on the wire, clamped to Number.MAX_SAFE_INTEGER. */
 export const clampedUint64: Codec<LTime> = {
   zero: 0,
   write: (writer, value) => writer.uint(value),
@@ -45,14 +48,14 @@ export const clampedUint64: Codec<LTime> = {
   },
 };
 
-/** Bytes that Go sends as nil when there are none. */
+/** A byte slice, which Go encodes as nil when empty. */
 export const bytesOrNil: Codec<Uint8Array> = {
   zero: Buffer.alloc(0),
   write: (writer, value) => bytes.write(writer, value.length === 0 ? null : value),
   read: (reader) => bytes.read(reader) ?? Buffer.alloc(0),
 };
 
-/** Elements that Go sends as nil when there are none. */
+/** A list, which Go encodes as nil when empty. */
 export function listOrNil<T>(element: Codec<T>, countMax: number): Codec<readonly T[]> {
   const nullable = list(element, countMax);
   return {
@@ -62,7 +65,7 @@ export function listOrNil<T>(element: Codec<T>, countMax: number): Codec<readonl
   };
 }
 
-/** The error for bytes that no correct node sends. */
+/** Creates the error for input that violates the protocol. */
 export function malformed(what: string): MokvError {
   return new MokvError('CORRUPT', `malformed gossip: ${what}`);
 }

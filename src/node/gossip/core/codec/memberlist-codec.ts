@@ -16,7 +16,7 @@ export const limits = {
   metaBytesMax: 512,
 } as const;
 
-/** The first byte of each message that packets can carry (serf-wire §1.1). */
+/** The leading type byte of each packet message (serf-wire §1.1). */
 const types = {
   ping: 0,
   indirectPing: 1,
@@ -97,7 +97,7 @@ export function encodeMessage(message: MemberlistMessage): Buffer {
   }
 }
 
-/** The byte fields of the message are views of `bytes`. Throws CORRUPT. */
+/** The returned message's byte fields are views into `bytes`. Throws CORRUPT. */
 export function decodeMessage(bytes: Uint8Array): MemberlistMessage {
   const body = bytes.subarray(1);
   switch (bytes[0]) {
@@ -132,7 +132,7 @@ export function decodeMessage(bytes: Uint8Array): MemberlistMessage {
     case types.user:
       return { type: 'user', payload: body };
     default:
-      throw malformed(bytes.length === 0 ? 'an empty message' : `message type ${bytes[0]}`);
+      throw malformed(bytes.length === 0 ? 'empty message' : `unknown message type ${bytes[0]}`);
   }
 }
 
@@ -177,7 +177,7 @@ function decodedAlive(body: Uint8Array): Alive {
     Port,
     Vsn: vsn,
   } = decode(alive, body);
-  if (node === '') throw malformed('a node without a name');
-  if (meta.length > limits.metaBytesMax) throw malformed('more than 512 bytes of meta');
+  if (node === '') throw malformed('empty node name');
+  if (meta.length > limits.metaBytesMax) throw malformed('node metadata exceeds 512 bytes');
   return { type: 'alive', ...endpointOf(Addr, Port), incarnation, node, meta, vsn };
 }

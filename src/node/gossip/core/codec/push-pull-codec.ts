@@ -15,7 +15,7 @@ import { decodeSerfMessage, encodeSerfMessage } from './serf-codec.ts';
 const limits = {
   /** serf-wire §3.2 */
   nodesMax: 1024 * 1024,
-  /** One step decodes so many nodes, which takes a few milliseconds. */
+  /** Nodes decoded per step. A step takes a few milliseconds. */
   stepNodes: 1000,
 } as const;
 
@@ -68,9 +68,9 @@ export class PushPullDecoder {
   #nodesLeft: number;
   #offset: number;
 
-  /** `whole` is the message from its type byte to the end of the user state. Throws CORRUPT. */
+  /** `whole` is the complete message, from the type byte to the end of the user state. Throws CORRUPT. */
   constructor(whole: Uint8Array) {
-    if (whole[0] !== pushPullType) throw malformed('no push/pull where one must be');
+    if (whole[0] !== pushPullType) throw malformed('expected a push/pull message');
     const { end, ...head } = decodePushPullHeader(whole.subarray(1));
     this.#bytes = whole;
     this.#header = head;
@@ -79,8 +79,8 @@ export class PushPullDecoder {
   }
 
   /**
-   * Returns the message, or undefined when another step is needed. A malformed node is left out, so that it does not
-   * cost all the others. Throws CORRUPT.
+   * Returns the message, or undefined if another step is needed. A malformed node is skipped instead of failing the
+   * whole list. Throws CORRUPT.
    */
   step(): PushPull | undefined {
     const count = Math.min(this.#nodesLeft, limits.stepNodes);
@@ -97,10 +97,11 @@ export class PushPullDecoder {
   #finish(): PushPull {
     const tail = this.#bytes.subarray(this.#offset);
     const { isJoin, userStateBytes } = this.#header;
-    if (tail.length !== userStateBytes) throw malformed('a user state of another length');
+    if (tail.length !== userStateBytes)
+      throw malformed('user state length does not match the header');
     const userState = tail.length === 0 ? undefined : decodeSerfMessage(tail);
     if (userState !== undefined && userState.type !== 'userState') {
-      throw malformed('another Serf message in the place of the user state');
+      throw malformed('expected user state, got a different Serf message');
     }
     return { type: 'pushPull', isJoin, nodes: this.#nodes, userState };
   }

@@ -93,7 +93,9 @@ function typed(type: number, body: Uint8Array): Buffer {
   return Buffer.concat([Buffer.of(type), body]);
 }
 
-/** A malformed filter matches nobody, like a filter of a newer version, and the query is still passed on. */
+/**
+ * A malformed filter is treated like one from a newer version: it matches no node, but the query is still rebroadcast.
+ */
 function decodeFilter(bytes: Uint8Array): QueryFilter {
   const body = bytes.subarray(1);
   try {
@@ -129,7 +131,7 @@ const member = struct({
   Tags: map(text, limits.tagsMax),
 });
 
-/** The answer to a query about a name conflict (serf-wire §6.7). */
+/** Encodes the response to a name conflict query (serf-wire §6.7). */
 export function encodeConflictResponse({ member: known }: ConflictResponse): Buffer {
   if (known === undefined) return Buffer.of(nil);
   const [pmin = 0, pmax = 0, pcur = 0, dmin = 0, dmax = 0, dcur = 0] = known.vsn;
@@ -165,7 +167,7 @@ export function decodeConflictResponse(body: Uint8Array): ConflictResponse {
   };
 }
 
-/** The payload of a key query. The key is raw and not in base64 (serf-wire §6.6). */
+/** The payload of a key query. The key is raw bytes, not base64 (serf-wire §6.6). */
 export const keyRequest = struct({ Key: bytesOrNil });
 
 const keyResponse = struct({

@@ -37,7 +37,7 @@ const types = {
   relay: 9,
 } as const;
 
-/** The flag of a query response without an answer (serf-wire §6.1). */
+/** Marks a query response as a bare ack (serf-wire §6.1). */
 const isAckFlag = 1;
 
 const leaveIntent = struct({ LTime: clampedUint64, Node: name, Prune: bool });
@@ -57,8 +57,8 @@ const queryResponse = struct({
 });
 
 /**
- * A type byte, then msgpack (serf-wire §6.1). A Serf message travels in a `user` message of memberlist, at the end of a
- * push/pull, or in the payload of a query or its response.
+ * Encodes a type byte followed by msgpack (serf-wire §6.1). A Serf message is carried in a memberlist `user` message,
+ * at the end of a push/pull, or in the payload of a query or query response.
  */
 export function encodeSerfMessage(message: SerfMessage): Buffer {
   return Buffer.concat([Buffer.of(types[message.type]), encodedBody(message)]);
@@ -99,7 +99,7 @@ function encodedBody(message: SerfMessage): Buffer {
   }
 }
 
-/** The byte fields of the message are views of `bytes`. Throws CORRUPT. */
+/** The returned message's byte fields are views into `bytes`. Throws CORRUPT. */
 export function decodeSerfMessage(bytes: Uint8Array): SerfMessage {
   const body = bytes.subarray(1);
   switch (bytes[0]) {
@@ -138,14 +138,16 @@ export function decodeSerfMessage(bytes: Uint8Array): SerfMessage {
     case types.relay:
       return decodeRelay(body);
     default:
-      throw malformed(bytes.length === 0 ? 'an empty Serf message' : `Serf message ${bytes[0]}`);
+      throw malformed(
+        bytes.length === 0 ? 'empty Serf message' : `unknown Serf message type ${bytes[0]}`,
+      );
   }
 }
 
 const limits = {
-  /** A push/pull has no more nodes (serf-wire §3.2). */
+  /** Matches the maximum number of nodes in a push/pull (serf-wire §3.2). */
   namesMax: 1024 * 1024,
-  /** Agents send 512 slots, most of them nil (serf-wire §6.1). */
+  /** Serf agents send 512 slots, most of them nil (serf-wire §6.1). */
   eventSlotsMax: 16 * 1024,
   eventsPerSlotMax: 16 * 1024,
 } as const;
@@ -161,7 +163,7 @@ const userState = struct({
   StatusLTimes: map(clampedUint64, limits.namesMax),
 });
 
-/** The part of a push/pull that belongs to Serf. */
+/** Encodes Serf's part of a push/pull. */
 function encodeUserState(state: UserState): Buffer {
   return encode(userState, {
     EventLTime: state.eventLTime,
@@ -173,7 +175,7 @@ function encodeUserState(state: UserState): Buffer {
   });
 }
 
-/** Names that are not UTF-8 are left out, so that one of them does not cost all the others. */
+/** Skips names that are not valid UTF-8 instead of failing the whole message. */
 function decodeUserState(body: Uint8Array): UserState {
   const value = decode(userState, body);
   return {
@@ -196,7 +198,7 @@ function encodeEvents({ ltime, events }: RecentEvents): EventSlot {
   };
 }
 
-/** Agents send a slot for each recent Lamport time, and most of them are nil or without events. */
+/** Drops empty slots. Serf agents send one slot per recent Lamport time, and most are nil or have no events. */
 function decodeEvents({ Events, LTime: ltime }: EventSlot): RecentEvents[] {
   if (Events === null || Events.length === 0) return [];
   return [{ ltime, events: Events.map(({ Name, Payload: payload }) => ({ name: Name, payload })) }];
@@ -207,7 +209,7 @@ const relayHeader = struct({
   DestName: name,
 });
 
-/** A header, then the message that is to be passed on. */
+/** Encodes a header followed by the message to relay. */
 function encodeRelay({ destination, destinationName, message }: Relay): Buffer {
   const DestAddr = { IP: destination.address, Port: destination.port, Zone: '' };
   return Buffer.concat([encode(relayHeader, { DestAddr, DestName: destinationName }), message]);
@@ -216,7 +218,7 @@ function encodeRelay({ destination, destinationName, message }: Relay): Buffer {
 function decodeRelay(body: Uint8Array): Relay {
   const { value, end } = decodePrefix(relayHeader, body);
   const message = body.subarray(end);
-  if (message.length === 0) throw malformed('a relay of nothing');
+  if (message.length === 0) throw malformed('empty relay message');
   const { IP, Port } = value.DestAddr;
   return {
     type: 'relay',

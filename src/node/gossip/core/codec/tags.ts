@@ -2,23 +2,23 @@ import { MokvError } from '../../../../shared/errors.ts';
 import { bytes, decode, encode, map, text } from '../../../../shared/msgpack/codec.ts';
 import { limits } from './memberlist-codec.ts';
 
-/** The first byte of tags in the Meta of a node. Without it the whole Meta is the tag "role". */
+/** Leading byte that marks a node's Meta as encoded tags. Without it, the whole Meta is the value of the "role" tag. */
 const magic = 0xff;
 
 const written = map(text, limits.metaBytesMax);
 const read = map(bytes, limits.metaBytesMax);
 
-/** The Meta of a node with these tags (serf-wire §6.5). Throws INVALID_ARGUMENT when they need more than 512 bytes. */
+/** Encodes tags as a node's Meta (serf-wire §6.5). Throws INVALID_ARGUMENT if the result exceeds 512 bytes. */
 export function encodeTags(tags: ReadonlyMap<string, string>): Buffer {
   const meta = Buffer.concat([Buffer.of(magic), encode(written, tags)]);
   if (meta.length <= limits.metaBytesMax) return meta;
   throw new MokvError(
     'INVALID_ARGUMENT',
-    `the gossip tags need ${meta.length} bytes and ${limits.metaBytesMax} are allowed`,
+    `gossip tags are too large: ${meta.length} bytes (limit ${limits.metaBytesMax})`,
   );
 }
 
-/** The tags in a Meta. A malformed one has none. */
+/** Decodes the tags in a node's Meta. Returns an empty map if the Meta is malformed. */
 export function decodeTags(meta: Uint8Array): ReadonlyMap<string, string> {
   if (meta.length === 0) return new Map();
   if (meta[0] !== magic) return new Map([['role', textOf(meta)]]);

@@ -7,16 +7,16 @@ import { refute, repeatRefutation } from './refute.ts';
 import { confirm, expiresAt, startSuspicion } from './suspicion.ts';
 import { versionsOf } from './versions.ts';
 
-// What the three messages about the state of a node do (serf-wire §4).
+// Handlers for the alive, suspect and dead messages (serf-wire §4).
 
 const limits = {
-  /** A correct node does not get so far ahead of the incarnation that is known (serf-wire §7.5). */
+  /** A well-behaved node never jumps this far past its last known incarnation (serf-wire §7.5). */
   incarnationJumpMax: 1 << 20,
-  /** Between two answers to outdated alive messages of one node. */
+  /** Minimum interval between responses to one node's stale alive messages. */
   staleAliveAnswerMs: 1000,
 } as const;
 
-/** A node announces that it is alive, or somebody passes that on. */
+/** Handles an alive message, sent by the node itself or rebroadcast by a peer. */
 export function onAlive(state: GossipState, message: Alive): void {
   if (versionsOf(message.vsn) === undefined) return;
   const isSelf = message.node === state.name;
@@ -36,7 +36,7 @@ export function onAlive(state: GossipState, message: Alive): void {
   }
 }
 
-/** A node got no answer from another one. */
+/** Handles a report that a node failed a probe. */
 export function onSuspect(state: GossipState, message: Suspect): void {
   const node = subjectOf(state, message);
   if (node === undefined) return;
@@ -61,7 +61,7 @@ export function onSuspect(state: GossipState, message: Suspect): void {
   state.outbox.report({ type: 'memberSuspected', name: node.name, from });
 }
 
-/** A suspicion has expired at some node, or the node itself announces that it goes. */
+/** Handles a dead message: a suspicion expired on some node, or the node announced its own departure. */
 export function onDead(state: GossipState, message: Dead): void {
   const node = subjectOf(state, message);
   if (node === undefined) return;
@@ -82,7 +82,7 @@ export function onDead(state: GossipState, message: Dead): void {
   state.delegate.memberGone(state, node);
 }
 
-/** A node that has not refuted its suspicion in time is dead (serf-wire §4.1). */
+/** Declares suspect nodes dead if they have not refuted the suspicion in time (serf-wire §4.1). */
 export function expireSuspicions(state: GossipState): void {
   for (const node of state.nodes.suspects()) {
     const { status, name, incarnation } = node;
@@ -92,7 +92,9 @@ export function expireSuspicions(state: GossipState): void {
   }
 }
 
-/** The message that a suspect, dead or left node must receive in order to refute it. */
+/**
+ * Builds the message that informs a node that it is considered suspect, dead or left, so that it can refute the claim.
+ */
 export function suspectOrDeadMessage(state: GossipState, node: NodeState): Suspect | Dead {
   const { name, incarnation, status } = node;
   const type = status.type === 'suspect' ? 'suspect' : 'dead';
@@ -100,7 +102,7 @@ export function suspectOrDeadMessage(state: GossipState, node: NodeState): Suspe
   return { type, incarnation, node: name, from };
 }
 
-/** The message repeats what this node announced, now or before it was restarted. */
+/** Handles an echo of this node's own alive message, possibly from before a restart. */
 function onAliveAboutSelf(state: GossipState, { incarnation, meta, vsn, node }: Alive): void {
   const { self } = state.nodes;
   if (incarnation < self.incarnation || isAbsurdJump(self, incarnation)) return;
@@ -110,14 +112,14 @@ function onAliveAboutSelf(state: GossipState, { incarnation, meta, vsn, node }: 
 }
 
 /**
- * A node that counts as dead announces itself with an old incarnation: it has restarted and does not know that it
- * counts as dead (serf-wire §7.7). When it learns that, it raises its incarnation, which nobody else may do.
+ * Handles an alive message with an old incarnation from a node considered dead. The node has restarted and is unaware
+ * of its status (serf-wire §7.7). Notify it, because only the node itself may raise its incarnation.
  */
 function answerStaleAlive(state: GossipState, node: NodeState, claimed: Alive): void {
   if (!isGone(node) || claimed.incarnation > node.incarnation) return;
   if (state.now - node.staleAliveAnsweredAt < limits.staleAliveAnswerMs) return;
   node.staleAliveAnsweredAt = state.now;
-  // The answer goes to the address in the message, because the node may have moved.
+  // Respond to the address in the message, because the node may have moved.
   send(state, copyEndpoint(claimed), suspectOrDeadMessage(state, node));
 }
 
@@ -129,13 +131,13 @@ function isAbsurdJump(node: NodeState, incarnation: number): boolean {
   return incarnation > node.incarnation + limits.incarnationJumpMax;
 }
 
-/** A name may get a new address when its node has left or is dead, because machines do (serf-wire §7.8). */
+/** A node that has left or is dead may return at a new address, since machines get new IPs (serf-wire §7.8). */
 function mayMove(node: NodeState, message: Alive): boolean {
   const { status } = node;
   return status.type === 'left' || (status.type === 'dead' && isNewer(node, message));
 }
 
-/** The new node starts as dead with the incarnation before, so that the alive message is newer in any case. */
+/** Adds the node as dead with the previous incarnation, so that the alive message always counts as newer. */
 function addNode(state: GossipState, message: Alive): NodeState | undefined {
   if (message.incarnation === 0) return undefined;
   if (state.nodes.isFull) {
@@ -170,7 +172,7 @@ function setAlive(state: GossipState, node: NodeState, message: Alive): void {
   else if (isUpdate) state.delegate.memberUpdated(state, node);
 }
 
-/** The node that the message is about; undefined when the message is outdated or cannot be true. */
+/** Returns the node that the message is about, or undefined if the message is stale or implausible. */
 function subjectOf(
   state: GossipState,
   { node, incarnation }: Suspect | Dead,
@@ -184,7 +186,7 @@ function subjectOf(
   return isAbsurdJump(known, incarnation) ? undefined : known;
 }
 
-/** An alive message that is older than this one must not bring the dead node back (serf-wire §7.6). */
+/** Records the incarnation so that an older alive message cannot resurrect the dead node (serf-wire §7.6). */
 function raiseKnownIncarnation(node: NodeState, incarnation: number): void {
   node.incarnation = Math.max(node.incarnation, incarnation);
 }

@@ -1,6 +1,6 @@
 /**
- * How healthy this node takes itself to be; 0 is healthy (Lifeguard, local health multiplier; serf-wire §4.2). A node
- * that misses answers may itself be the slow one, and gives the others more time.
+ * This node's local health score, where 0 is healthy (Lifeguard's local health multiplier; serf-wire §4.2). A node that
+ * misses acks may itself be slow, so it lengthens its timeouts.
  */
 export class Awareness {
   readonly #max: number;

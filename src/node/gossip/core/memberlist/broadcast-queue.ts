@@ -2,21 +2,21 @@ import { invariant } from '../../../../shared/invariant.ts';
 import { copyBytes } from '../endpoint.ts';
 
 export interface Broadcast {
-  /** Each broadcast has a higher number than the one before. */
+  /** Monotonically increasing. */
   readonly id: number;
   /** An encoded memberlist message. */
   readonly bytes: Uint8Array;
-  /** The node that it is about. A newer broadcast about the same node replaces it. */
+  /** The node this broadcast is about. A newer broadcast about the same node replaces it. */
   readonly about: string | undefined;
   transmits: number;
 }
 
 /**
- * Messages for all nodes. Each one travels in a limited number of packets, whichever nodes these go to (serf-wire
- * §4.4). The messages that were sent least often go first, and among them the longest, then the newest.
+ * A queue of messages to gossip. Each is transmitted a limited number of times, regardless of recipient (serf-wire
+ * §4.4). Messages are ordered by fewest transmits, then longest, then newest.
  */
 export class BroadcastQueue {
-  /** Broadcasts with equal `transmits`, each list in sending order. */
+  /** Broadcasts grouped by `transmits`, each group in send order. */
   readonly #tiers: Broadcast[][] = [];
   readonly #byNode = new Map<string, Broadcast>();
   readonly #queued = new Set<number>();
@@ -26,18 +26,18 @@ export class BroadcastQueue {
     return this.#queued.size;
   }
 
-  /** Whether this broadcast still has to be sent. 0 is the number of none. */
+  /** Whether the broadcast is still queued. ID 0 is never assigned. */
   has(id: number): boolean {
     return this.#queued.has(id);
   }
 
-  /** The number of the broadcast about this node, or 0. */
+  /** Returns the ID of the queued broadcast about `node`, or 0. */
   idAbout(node: string): number {
     return this.#byNode.get(node)?.id ?? 0;
   }
 
   push(message: Uint8Array, about?: string): number {
-    invariant(message.length > 0, 'an empty message kills memberlist 0.2.2 (serf-wire §7.3)');
+    invariant(message.length > 0, 'an empty message crashes memberlist 0.2.2 (serf-wire §7.3)');
     const bytes = copyBytes(message);
     const broadcast: Broadcast = { id: this.#nextId, bytes, about, transmits: 0 };
     this.#nextId += 1;
@@ -52,7 +52,7 @@ export class BroadcastQueue {
   }
 
   /**
-   * Takes the messages for one packet, which count as sent: as many as fit into `budget` with `overhead` bytes each.
+   * Selects as many messages as fit in one packet's `budget`, at `overhead` extra bytes each, and counts them as sent.
    */
   take({ budget, overhead, transmitsMax, countMax }: Fill): Uint8Array[] {
     const taken: Broadcast[] = [];
@@ -61,7 +61,7 @@ export class BroadcastQueue {
       let at = firstFitting(tier, free - overhead);
       while (at < tier.length && taken.length < countMax) {
         const [broadcast] = tier.splice(at, 1);
-        invariant(broadcast !== undefined, 'a broadcast within its tier');
+        invariant(broadcast !== undefined, 'the index is within the tier');
         taken.push(broadcast);
         free -= broadcast.bytes.length + overhead;
         at = Math.max(at, firstFitting(tier, free - overhead));
@@ -71,7 +71,7 @@ export class BroadcastQueue {
     return taken.map(({ bytes }) => bytes);
   }
 
-  /** Drops the messages that were sent most often until `countMax` are left. Returns how many it has dropped. */
+  /** Drops the most-transmitted messages until `countMax` remain. Returns the number dropped. */
   prune(countMax: number): number {
     let dropped = 0;
     for (let transmits = this.#tiers.length - 1; this.length > countMax; transmits -= 1) {
@@ -94,7 +94,7 @@ export class BroadcastQueue {
   #insert(broadcast: Broadcast): void {
     while (this.#tiers.length <= broadcast.transmits) this.#tiers.push([]);
     const tier = this.#tiers[broadcast.transmits];
-    invariant(tier !== undefined, 'a tier for every number of transmits');
+    invariant(tier !== undefined, 'every transmit count has a tier');
     tier.splice(placeOf(tier, broadcast), 0, broadcast);
   }
 
@@ -120,7 +120,7 @@ export interface Fill {
   readonly countMax: number;
 }
 
-/** The first in the tier that is not longer than `length`. */
+/** Returns the index of the tier's first broadcast of at most `length` bytes. */
 function firstFitting(tier: readonly Broadcast[], length: number): number {
   return firstWhere(tier, ({ bytes }) => bytes.length <= length);
 }
@@ -132,14 +132,14 @@ function placeOf(tier: readonly Broadcast[], { id, bytes }: Broadcast): number {
   });
 }
 
-/** The predicate is false up to some place in the tier and true from there on. */
+/** Binary search. The predicate must be false up to some index and true from there on. */
 function firstWhere(tier: readonly Broadcast[], predicate: (item: Broadcast) => boolean): number {
   let low = 0;
   let high = tier.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     const item = tier[middle];
-    invariant(item !== undefined, 'a place within the tier');
+    invariant(item !== undefined, 'the index is within the tier');
     if (predicate(item)) high = middle;
     else low = middle + 1;
   }

@@ -6,19 +6,19 @@ import type { GossipState, QueueName } from '../state.ts';
 import type { NodeState } from './node-table.ts';
 
 const limits = {
-  /** A compound counts its messages in one byte, which overflows at old senders (serf-wire §7.4). */
+  /** A compound message stores its part count in one byte, which overflows in older senders (serf-wire §7.4). */
   partsMax: 100,
-  /** Type and count of a compound; each message adds its length. */
+  /** A compound message starts with a type byte and a count byte. Each part adds a length field. */
   compoundHeaderBytes: 2,
   partHeaderBytes: 2,
-  /** A longer queue is pruned, unless the pool has more than half as many nodes (serf-wire §7.11). */
+  /** Queues are pruned to this length, or to twice the pool size if that is larger (serf-wire §7.11). */
   queueMax: 4096,
 } as const;
 
-/** In the order in which packets are filled (serf-wire §4.4). */
+/** Queues in the order used to fill packets (serf-wire §4.4). */
 const queueNames: readonly QueueName[] = ['memberlist', 'intents', 'queries', 'events'];
 
-/** Queues a message about a node for everybody. It replaces a queued one about the same node. */
+/** Queues a broadcast about a node, replacing any queued broadcast about the same node. */
 export function broadcastAbout(
   state: GossipState,
   node: string,
@@ -28,8 +28,8 @@ export function broadcastAbout(
 }
 
 /**
- * Queues a Serf message for everybody: one of this node, or the bytes of a received one, which is passed on unchanged.
- * Returns its number in the queue.
+ * Queues a Serf broadcast and returns its ID. Accepts a new message, or the bytes of a received message to rebroadcast
+ * unchanged.
  */
 export function broadcastSerf(
   state: GossipState,
@@ -43,7 +43,7 @@ export function broadcastSerf(
   return id;
 }
 
-/** Sends messages to one node, with as many queued broadcasts as the packet has room for (serf-wire §4.4). */
+/** Sends messages to one node, piggybacking as many queued broadcasts as fit in the packet (serf-wire §4.4). */
 export function send(state: GossipState, to: Endpoint, ...messages: MemberlistMessage[]): void {
   const parts: Uint8Array[] = messages.map((message) => encodeMessage(message));
   const used = parts.reduce<number>(
@@ -54,17 +54,17 @@ export function send(state: GossipState, to: Endpoint, ...messages: MemberlistMe
   state.outbox.send({ to, parts: [...parts, ...broadcasts] });
 }
 
-/** Sends a Serf message to one node, alone in its packet (serf-wire §6.6). */
+/** Sends a Serf message to one node in a separate packet (serf-wire §6.6). */
 export function sendSerf(state: GossipState, to: Endpoint, message: SerfMessage): void {
   state.outbox.send({ to, parts: [encodeUser(message)] });
 }
 
-/** Sends a Serf message that is encoded already to one node, alone in its packet. */
+/** Sends an already encoded Serf message to one node in a separate packet. */
 export function forwardSerf(state: GossipState, to: Endpoint, payload: Uint8Array): void {
   state.outbox.send({ to, parts: [encodeMessage({ type: 'user', payload })] });
 }
 
-/** A ping of this node with a number of its own. The ack goes to the source in it. */
+/** Creates a ping with the next sequence number. The ack is sent to the ping's `source`. */
 export function newPing({ probing, nodes, name }: GossipState, node: string): Ping {
   const seqNo = probing.nextSeqNo;
   probing.nextSeqNo = (seqNo + 1) >>> 0;
@@ -76,7 +76,7 @@ export function gossip(state: GossipState): void {
   if (queueNames.every((name) => state.queues[name].length === 0)) return;
   const { gossipNodes, gossipToTheDeadMs } = state.settings;
   const isEligible = ({ status, changedAt }: NodeState): boolean => {
-    // A node that died a short time ago may be alive, and must learn of it to refute it.
+    // Keep gossiping to nodes recently declared dead, so that they can refute the claim if they are alive.
     if (status.type === 'dead') return state.now - changedAt <= gossipToTheDeadMs;
     return status.type !== 'left';
   };

@@ -4,7 +4,7 @@ import type { Endpoint } from '../messages.ts';
 import type { Suspicion } from './suspicion.ts';
 
 export const limits = {
-  /** Nodes known at once, dead ones included. More are not added. */
+  /** Maximum number of known nodes, including dead ones. Further nodes are ignored. */
   nodesMax: 8192,
 } as const;
 
@@ -15,10 +15,10 @@ export interface NodeState {
   meta: Uint8Array;
   vsn: Uint8Array;
   incarnation: number;
-  /** Only NodeTable.setStatus changes it. */
+  /** Change only through NodeTable.setStatus. */
   status: NodeStatus;
   changedAt: number;
-  /** When this node last answered an outdated alive message of it (serf-wire §7.7). */
+  /** When a stale alive message from the node last triggered a response (serf-wire §7.7). */
   staleAliveAnsweredAt: number;
 }
 
@@ -28,7 +28,7 @@ export type NodeStatus =
   | { readonly type: 'dead' }
   | { readonly type: 'left' };
 
-/** All nodes, this one included, and the order in which they are probed. */
+/** All known nodes, including the local node, and their probe order. */
 export class NodeTable {
   readonly self: NodeState;
   readonly #random: Random;
@@ -43,7 +43,7 @@ export class NodeTable {
     this.add(self);
   }
 
-  /** All known nodes, dead ones included. The formulas of memberlist count them, too. */
+  /** The number of known nodes. Includes dead nodes, as memberlist's formulas do. */
   get size(): number {
     return this.#byName.size;
   }
@@ -72,7 +72,10 @@ export class NodeTable {
     return this.#suspects;
   }
 
-  /** Adds it at a random place of the probe order, so that the other nodes probe a new one at different times. */
+  /**
+   * Inserts the node at a random position in the probe order, so that peers do not all probe a new node at the same
+   * time.
+   */
   add(node: NodeState): void {
     invariant(!this.#byName.has(node.name), 'a node is added once');
     this.#byName.set(node.name, node);
@@ -89,8 +92,8 @@ export class NodeTable {
   }
 
   /**
-   * The next node in a shuffled order (SWIM §4.3). At the end of the order it is shuffled again, and nodes that have
-   * been dead or left since before `goneBefore` are forgotten.
+   * Returns the next node in the shuffled probe order (SWIM §4.3). After each full pass, reshuffles and removes nodes
+   * that died or left before `goneBefore`.
    */
   nextToProbe(goneBefore: number): NodeState | undefined {
     for (let checked = this.#probeOrder.length; checked >= 0; checked -= 1) {
@@ -102,7 +105,7 @@ export class NodeTable {
     return undefined;
   }
 
-  /** Up to `count` different random nodes, never this one. */
+  /** Picks up to `count` distinct random nodes, excluding the local node. */
   pick(count: number, isEligible: (node: NodeState) => boolean): NodeState[] {
     const eligible: NodeState[] = [];
     for (const node of this.#byName.values()) {
@@ -130,7 +133,6 @@ export class NodeTable {
   }
 }
 
-/** Dead or left. */
 export function isGone({ status }: NodeState): boolean {
   return status.type === 'dead' || status.type === 'left';
 }
@@ -138,7 +140,7 @@ export function isGone({ status }: NodeState): boolean {
 function swap<T>(items: T[], a: number, b: number): void {
   const first = items[a];
   const second = items[b];
-  invariant(first !== undefined && second !== undefined, 'places within the list');
+  invariant(first !== undefined && second !== undefined, 'both indexes are in range');
   items[a] = second;
   items[b] = first;
 }

@@ -8,11 +8,11 @@ import { openExchange } from './push-pull.ts';
 import { protocolMaxOf, limits as versionLimits } from './versions.ts';
 
 const limits = {
-  /** Pings on behalf of other nodes that wait for their acks. */
+  /** Maximum outstanding pings sent on behalf of other nodes. */
   pingsForOthersMax: 1024,
 } as const;
 
-/** Pings the next node of the probe order (serf-wire §4.3). */
+/** Pings the next node in the probe order (serf-wire §4.3). */
 export function startProbe(state: GossipState): void {
   const { nodes, now, settings, awareness, probing } = state;
   if (probing.current !== undefined) return;
@@ -26,14 +26,14 @@ export function startProbe(state: GossipState): void {
     stage: { type: 'direct', endsAt: now + settings.probeTimeoutMs },
   };
   if (target.status.type === 'suspect') {
-    // A suspect node must learn that it is one, so that it can refute it at once.
+    // Include the suspect message so that the target can refute it immediately.
     send(state, target.endpoint, ping, suspectOrDeadMessage(state, target));
   } else {
     send(state, target.endpoint, ping);
   }
 }
 
-/** Sends the indirect pings of the running probe, or ends it, when it is time for that. */
+/** Advances the current probe as its deadlines pass: first sends indirect pings, then finishes the probe. */
 export function continueProbe(state: GossipState): void {
   const { current } = state.probing;
   if (current === undefined) return;
@@ -42,7 +42,7 @@ export function continueProbe(state: GossipState): void {
   if (state.now >= current.endsAt) endProbe(state, current);
 }
 
-/** An ack belongs to a ping by its number alone, and that of the probe may come by way of another node. */
+/** Acks are matched by sequence number only, because a probe's ack may be relayed by another node. */
 export function onAck(state: GossipState, ack: AckResp): void {
   forwardAck(state, ack.seqNo);
   const { current } = state.probing;
@@ -54,13 +54,13 @@ export function onAck(state: GossipState, ack: AckResp): void {
   }
 }
 
-/** Another node is well and could not reach the target of the probe either. */
+/** Handles a nack, which means that a healthy peer could not reach the probe target either. */
 export function onNack(state: GossipState, seqNo: number): void {
   const { current } = state.probing;
   if (current?.ping.seqNo === seqNo && current.stage.type === 'indirect') current.stage.nacks += 1;
 }
 
-/** The target of the probe has answered on TCP. */
+/** Records that the probe target responded over TCP. */
 export function onTcpAck(state: GossipState, seqNo: number): void {
   const { current } = state.probing;
   if (current?.ping.seqNo === seqNo && current.stage.type === 'indirect') {
@@ -68,14 +68,17 @@ export function onTcpAck(state: GossipState, seqNo: number): void {
   }
 }
 
-/** Answers a ping. One for another name means that an address was taken over, and gets no answer (serf-wire §3.1). */
+/**
+ * Responds to a ping. A ping for a different node name means that the address was reused, and is ignored (serf-wire
+ * §3.1).
+ */
 export function onPing(state: GossipState, from: Endpoint, { node, seqNo, source }: Ping): void {
   if (node !== '' && node !== state.name) return;
   const payload = state.delegate.ackPayload(state);
   send(state, source ?? from, { type: 'ackResp', seqNo, payload });
 }
 
-/** Pings a node on behalf of another one that got no answer from it (serf-wire §3.1). */
+/** Pings a node on behalf of a peer whose direct ping timed out (serf-wire §3.1). */
 export function onIndirectPing(state: GossipState, from: Endpoint, request: IndirectPing): void {
   const { probing, now, settings } = state;
   if (probing.pingsForOthers.size >= limits.pingsForOthersMax) {
@@ -92,7 +95,7 @@ export function onIndirectPing(state: GossipState, from: Endpoint, request: Indi
   send(state, request.target, ping);
 }
 
-/** A nack shows the requester at least that this node is well (Lifeguard §3). */
+/** Sends nacks for indirect pings that timed out, so the requester can see that this node is healthy (Lifeguard §3). */
 export function sendNacks(state: GossipState): void {
   const { pingsForOthers } = state.probing;
   for (const [seqNo, { until, wantsNack, requester, requestSeqNo }] of pingsForOthers) {
@@ -127,7 +130,7 @@ function sendIndirectPings(state: GossipState, probe: Probe): void {
   probe.stage = { type: 'indirect', nacksExpected, nacks: 0, hasTcpAck: false };
 }
 
-/** A node that only UDP does not reach is not dead (serf-wire §4.3). */
+/** Falls back to TCP, so that a node is not declared dead when only UDP is blocked (serf-wire §4.3). */
 function sendTcpPing(state: GossipState, target: NodeState, { ping, endsAt }: Probe): void {
   if (protocolMaxOf(target.vsn) < versionLimits.tcpPingProtocol) return;
   const id = openExchange(state, { type: 'tcpPing', seqNo: ping.seqNo });
@@ -136,7 +139,7 @@ function sendTcpPing(state: GossipState, target: NodeState, { ping, endsAt }: Pr
   state.outbox.begin({ type: 'tcpPing', id, to: target.endpoint, request: ping, timeoutMs });
 }
 
-/** There was no ack in time. */
+/** Finishes a probe that received no UDP ack in time. */
 function endProbe(state: GossipState, { ping, stage }: Probe): void {
   state.probing.current = undefined;
   if (stage.type === 'indirect' && stage.hasTcpAck) {
@@ -144,7 +147,7 @@ function endProbe(state: GossipState, { ping, stage }: Probe): void {
     state.outbox.report({ type: 'udpUnreachable', name: ping.node });
     return;
   }
-  // When other nodes are silent, too, it is more likely that this node has the problem (Lifeguard §3).
+  // Missing nacks suggest that the problem is local, so they worsen the health score (Lifeguard §3).
   const { nacksExpected, nacks } =
     stage.type === 'indirect' ? stage : { nacksExpected: 0, nacks: 0 };
   state.awareness.apply(nacksExpected > 0 ? Math.max(0, nacksExpected - nacks) : 1);

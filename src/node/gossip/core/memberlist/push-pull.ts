@@ -8,11 +8,11 @@ import { isGone, type NodeState } from './node-table.ts';
 import { firstIncompatible, type NodeVersions, versionsOf } from './versions.ts';
 
 const limits = {
-  /** TCP exchanges under way at once. memberlist serves as many (serf-wire §3.2). */
+  /** Maximum concurrent TCP exchanges. Matches memberlist's limit on incoming ones (serf-wire §3.2). */
   exchangesMax: 128,
 } as const;
 
-/** Exchanges everything that the two nodes know of the pool (serf-wire §3.2). */
+/** Starts a full state exchange with a peer (serf-wire §3.2). */
 export function startPushPull(state: GossipState, to: Endpoint, purpose: PushPullPurpose): void {
   const isJoin = purpose === 'join' || purpose === 'rejoin';
   const id = openExchange(state, { type: 'pushPull', to: copyEndpoint(to), purpose });
@@ -22,7 +22,7 @@ export function startPushPull(state: GossipState, to: Endpoint, purpose: PushPul
   state.outbox.begin({ type: 'pushPull', id, to, request, timeoutMs });
 }
 
-/** Repairs what gossip has missed, with one random node that is alive (serf-wire §4.4). */
+/** Anti-entropy: syncs with one random live node to pick up updates that gossip missed (serf-wire §4.4). */
 export function startPeriodicPushPull(state: GossipState): void {
   const isAlive = ({ status }: NodeState): boolean => status.type === 'alive';
   const [partner] = state.nodes.pick(1, isAlive);
@@ -33,16 +33,16 @@ export function pushPullIntervalMs({ settings, nodes }: GossipState): number {
   return pushPullInterval(settings.pushPullIntervalMs, nodes.size);
 }
 
-/** What this node sends in a push/pull. */
+/** Builds this node's side of a push/pull. */
 export function localState(state: GossipState, isJoin: boolean): PushPull {
   const nodes = Array.from(state.nodes.all(), pushPullNodeOf);
   return { type: 'pushPull', isJoin, nodes, userState: state.delegate.localUserState(state) };
 }
 
 /**
- * Merges what another node has sent (serf-wire §4). Returns false when all of it was refused. Nodes with versions that
- * no correct node has are left out, so that one of them cannot stop all exchanges (serf-wire §7.2). `hasJoined` says
- * that this node has just joined the pool through the other one.
+ * Merges a peer's state (serf-wire §4). Returns false if the whole state was rejected. Nodes with invalid versions are
+ * skipped, so that one bad node cannot block every exchange (serf-wire §7.2). `hasJoined` is set if this node just
+ * joined the pool through that peer.
  */
 export function mergeRemoteState(
   state: GossipState,
@@ -52,7 +52,7 @@ export function mergeRemoteState(
   const nodes = remote.nodes.filter(({ vsn }) => versionsOf(vsn) !== undefined);
   const incompatible = incompatibleNode(state, nodes);
   if (incompatible !== undefined) {
-    const reason = `${incompatible} speaks other protocol versions than this pool`;
+    const reason = `${incompatible} uses protocol versions that are incompatible with this pool`;
     state.outbox.report({ type: 'mergeRefused', reason });
     return false;
   }
@@ -62,7 +62,7 @@ export function mergeRemoteState(
   return true;
 }
 
-/** Returns the id of the exchange, or undefined when too many are under way. */
+/** Returns the exchange ID, or undefined if too many exchanges are in progress. */
 export function openExchange(state: GossipState, pending: PendingExchange): number | undefined {
   if (state.exchanges.size >= limits.exchangesMax) return undefined;
   const id = state.nextExchangeId;
@@ -73,7 +73,7 @@ export function openExchange(state: GossipState, pending: PendingExchange): numb
 
 export function closeExchange(state: GossipState, id: number): PendingExchange {
   const pending = state.exchanges.get(id);
-  invariant(pending !== undefined, `exchange ${id} is not under way`);
+  invariant(pending !== undefined, `exchange ${id} is not in progress`);
   state.exchanges.delete(id);
   return pending;
 }
@@ -107,11 +107,11 @@ function mergeNode(state: GossipState, node: PushPullNode): void {
       break;
     case 'suspect':
     case 'dead':
-      // A node that is dead for the other one is only suspect here, so that it can still refute that.
+      // Treat a node that the peer considers dead as merely suspect, so that it can still refute the claim.
       onSuspect(state, { type: 'suspect', incarnation, node: name, from: state.name });
   }
-  // This node has moved, and its old address is suspect. The others refuse the new one until that suspicion has
-  // expired, and tell only the old address when it has.
+  // If this node has moved and its old address is suspect, keep claiming the name. Peers reject the new address until
+  // the suspicion expires, and then notify only the old address.
   const isElsewhere = name === state.name && !isSameEndpoint(node, state.nodes.self.endpoint);
   if (isElsewhere && node.state === 'suspect' && state.lifeCycle.type === 'running') {
     state.delegate.contestName(state, node);

@@ -6,13 +6,14 @@ import type { NodeState } from './node-table.ts';
 const limits = {
   /** u32 */
   incarnationMax: 0xffff_ffff,
-  /** Other nodes still spread a suspicion for some time after it was refuted. */
+  /** Rate-limits repeated refutations, since peers keep gossiping a suspicion for a while after it is refuted. */
   repeatIntervalMs: 1000,
 } as const;
 
 /**
- * Answers a message that calls this node suspect or dead, or has something else about it that is wrong, with an
- * alive message of a higher incarnation (SWIM §4.2, serf-wire §4). Being suspected is a sign of being slow.
+ * Refutes a suspect, dead or otherwise incorrect message about this node by broadcasting an alive message with a higher
+ * incarnation (SWIM §4.2, serf-wire §4). Also worsens the health score, since being suspected suggests that this node
+ * is slow.
  */
 export function refute(state: GossipState, receivedIncarnation: number, accuser: string): void {
   const { self } = state.nodes;
@@ -23,8 +24,8 @@ export function refute(state: GossipState, receivedIncarnation: number, accuser:
 }
 
 /**
- * Another node still suspects this one for a reason that was refuted. The refutation may have gone only to nodes that
- * it could not reach, so it is sent again.
+ * Rebroadcasts a refutation when a peer repeats an already refuted suspicion. The first broadcast may have been sent
+ * only to unreachable nodes.
  */
 export function repeatRefutation(state: GossipState): void {
   if (state.lifeCycle.type !== 'running') return;
@@ -34,14 +35,14 @@ export function repeatRefutation(state: GossipState): void {
   broadcastSelf(state);
 }
 
-/** Raises the incarnation of this node above the given one, and stores it for the next start (serf-wire §7.5, §7.7). */
+/** Raises this node's incarnation above `received` and persists it for the next start (serf-wire §7.5, §7.7). */
 export function raiseIncarnation(state: GossipState, received: number): void {
   const { self } = state.nodes;
   self.incarnation = Math.min(Math.max(self.incarnation, received) + 1, limits.incarnationMax);
   state.outbox.persist({ type: 'incarnation', incarnation: self.incarnation });
 }
 
-/** Announces this node as it is. */
+/** Broadcasts an alive message with this node's current state. */
 export function broadcastSelf(state: GossipState): void {
   const { self } = state.nodes;
   broadcastAbout(state, self.name, aliveOf(self));

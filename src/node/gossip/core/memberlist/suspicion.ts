@@ -1,18 +1,18 @@
 import { type GossipSettings, suspicionTimeout } from '../settings.ts';
 
 /**
- * How long a node is suspected before it counts as dead (Dadgar, Phillips, Currey: "Lifeguard", §3; serf-wire §4.1).
- * The time starts long and gets shorter with each other node that suspects it, so that one slow node alone declares
- * nobody dead.
+ * Tracks how long a node stays suspect before it is declared dead (Dadgar, Phillips, Currey: "Lifeguard", §3; serf-wire
+ * §4.1). The timeout starts long and shrinks with each independent confirmation, so that a single slow node does not
+ * declare healthy peers dead.
  */
 export interface Suspicion {
-  /** It is moved forward by any time in which this process stood still. */
+  /** Shifted forward by the duration of any stall of this process. */
   startedAt: number;
   readonly minMs: number;
   readonly maxMs: number;
-  /** With so many confirmations the time is `minMs`. It is 0 in pools that are too small for them. */
+  /** The number of confirmations that reduces the timeout to `minMs`, or 0 if the pool is too small to provide them. */
   readonly confirmationsMax: number;
-  /** The nodes that suspect it. The first one does not count as a confirmation. */
+  /** The nodes that reported the suspicion. The first does not count as a confirmation. */
   readonly suspectedBy: Set<string>;
 }
 
@@ -31,13 +31,13 @@ export function startSuspicion({ settings, nodes, from, now }: SuspicionStart): 
     startedAt: now,
     minMs,
     maxMs: minMs * suspicionMaxTimeoutMult,
-    // The suspect node and this one cannot confirm it.
+    // Subtract 2 because neither the suspect nor this node can confirm the suspicion.
     confirmationsMax: nodes - 2 < wanted ? 0 : wanted,
     suspectedBy: new Set([from]),
   };
 }
 
-/** Another node suspects it, too. Returns whether that is a new confirmation, which is to be passed on. */
+/** Records a confirmation. Returns true if it is new and should be rebroadcast. */
 export function confirm(suspicion: Suspicion, from: string): boolean {
   const { suspectedBy, confirmationsMax } = suspicion;
   if (confirmationsOf(suspicion) >= confirmationsMax || suspectedBy.has(from)) return false;
@@ -52,7 +52,7 @@ export function expiresAt(suspicion: Suspicion): number {
   return startedAt + suspicionSpan(confirmationsOf(suspicion), confirmationsMax, span);
 }
 
-/** The whole time of a suspicion after so many of the `wanted` confirmations (serf-wire §4.1). */
+/** Returns the total suspicion timeout, given `confirmations` out of `wanted` (serf-wire §4.1). */
 export function suspicionSpan(
   confirmations: number,
   wanted: number,

@@ -1,11 +1,11 @@
 import { invariant } from '../../../../shared/invariant.ts';
 
 export const limits = {
-  /** Nodes send nacks from this protocol version on. */
+  /** Minimum protocol version that supports nacks. */
   nackProtocol: 4,
-  /** Nodes answer pings on TCP from this protocol version on. */
+  /** Minimum protocol version that supports TCP pings. */
   tcpPingProtocol: 3,
-  /** Nodes pass relayed messages on from this protocol version on. */
+  /** Minimum protocol version that supports relayed messages. */
   relayProtocol: 5,
 } as const;
 
@@ -23,21 +23,21 @@ export interface Versions {
 export const ownVsn = Uint8Array.of(1, 5, 2, 2, 5, 5);
 
 /**
- * The versions of a node, or undefined when no correct node announces them. A single node with zeros here makes every
- * Go node refuse whole push/pulls (serf-wire §7.2), so that such a node is not accepted.
+ * Parses a Vsn, returning undefined if it is invalid. Nodes with an invalid Vsn are not accepted, because a single one
+ * with zeros here makes every Go node reject entire push/pulls (serf-wire §7.2).
  */
 export function versionsOf(vsn: Uint8Array): Versions | undefined {
   if (vsn.length !== 6) return undefined;
   const [protocolMin, protocolMax, protocol, delegateMin, delegateMax, delegate] = [...vsn];
-  invariant(protocolMin !== undefined && protocolMax !== undefined, 'six bytes');
-  invariant(protocol !== undefined && delegate !== undefined, 'six bytes');
-  invariant(delegateMin !== undefined && delegateMax !== undefined, 'six bytes');
+  invariant(protocolMin !== undefined && protocolMax !== undefined, 'Vsn has six bytes');
+  invariant(protocol !== undefined && delegate !== undefined, 'Vsn has six bytes');
+  invariant(delegateMin !== undefined && delegateMax !== undefined, 'Vsn has six bytes');
   if (protocolMin === 0 || protocolMax === 0 || protocolMin > protocolMax) return undefined;
   if (delegateMin > delegateMax) return undefined;
   return { protocolMin, protocolMax, protocol, delegateMin, delegateMax, delegate };
 }
 
-/** The greatest protocol version of a node whose Vsn was checked when the node was added. */
+/** Returns a node's maximum protocol version. The Vsn was validated when the node was added. */
 export function protocolMaxOf(vsn: Uint8Array): number {
   return vsn[1] ?? 0;
 }
@@ -48,7 +48,7 @@ export interface NodeVersions {
   readonly versions: Versions;
 }
 
-/** The first remote node whose versions are not understood by every node that is alive on both sides (serf-wire §4). */
+/** Returns the first remote node whose versions are unsupported by some live node, local or remote (serf-wire §4). */
 export function firstIncompatible(
   remote: readonly NodeVersions[],
   local: readonly NodeVersions[],

@@ -18,13 +18,13 @@ const vivaldi = {
 } as const;
 
 const limits = {
-  /** Members whose coordinate is kept. */
+  /** Maximum number of members whose coordinates are cached. */
   coordinatesMax: 8192,
 } as const;
 
 interface KnownNode {
   coordinate: Coordinate;
-  /** The latest round trips in seconds, of which the median counts. */
+  /** Recent round-trip times in seconds. The median is used. */
   readonly latencies: number[];
 }
 
@@ -55,7 +55,7 @@ export class CoordinateClient {
     this.#known.delete(name);
   }
 
-  /** The node with the coordinate `other` has answered a ping after `rttMs`. */
+  /** Updates the local coordinate from a ping that took `rttMs` to the node at coordinate `other`. */
   observe(name: string, other: Coordinate, rttMs: number): void {
     const rtt = rttMs / 1000;
     if (rtt < 0 || rtt > vivaldi.rttMaxSeconds) return;
@@ -106,7 +106,7 @@ export class CoordinateClient {
   }
 }
 
-/** The coordinate of a node that has not probed any other yet. */
+/** The initial coordinate, before any probe has completed. */
 export const originCoordinate: Coordinate = {
   vec: new Array<number>(vivaldi.dimensions).fill(0),
   error: vivaldi.errorMax,
@@ -119,14 +119,14 @@ export function estimatedRttMs(a: Coordinate, b: Coordinate): number {
   return distanceBetween(a, b) * 1000;
 }
 
-/** In seconds, with the adjustments for errors of the model. */
+/** Returns the distance in seconds, including the adjustment terms that correct for model error. */
 export function distanceBetween(a: Coordinate, b: Coordinate): number {
   const raw = rawDistanceBetween(a, b);
   const adjusted = raw + a.adjustment + b.adjustment;
   return adjusted > 0 ? adjusted : raw;
 }
 
-/** Pushes a coordinate away from `from`, or pulls it there when the force is negative. */
+/** Pushes a coordinate away from `from`, or toward it if the force is negative. */
 export function applyForce(
   coordinate: Coordinate,
   force: number,
@@ -151,19 +151,19 @@ const record = struct({
   Vec: list(float64, vivaldi.dimensions),
 });
 
-/** The payload of an ack (serf-wire §6.8). */
+/** Encodes a coordinate as an ack payload (serf-wire §6.8). */
 export function encodeCoordinate({ vec, error, adjustment, height }: Coordinate): Buffer {
   const body = encode(record, { Adjustment: adjustment, Error: error, Height: height, Vec: vec });
   return Buffer.concat([Buffer.of(version), body]);
 }
 
-/** Throws CORRUPT, also for a coordinate with other dimensions or one that is not finite. */
+/** Throws CORRUPT if the payload is malformed, has the wrong dimensionality or contains non-finite values. */
 export function decodeCoordinate(payload: Uint8Array): Coordinate {
-  if (payload[0] !== version) throw malformed('a coordinate of an unknown version');
+  if (payload[0] !== version) throw malformed('unknown coordinate version');
   const { Adjustment, Error: error, Height, Vec } = decode(record, payload.subarray(1));
   const coordinate = { vec: Vec ?? [], error, adjustment: Adjustment, height: Height };
   if (coordinate.vec.length !== vivaldi.dimensions || !hasFiniteValues(coordinate)) {
-    throw malformed('a coordinate that is no point');
+    throw malformed('coordinate has the wrong dimensionality or non-finite values');
   }
   return coordinate;
 }

@@ -6,7 +6,7 @@ import { memberGone, memberJoined, memberUpdated } from './members.ts';
 import { contestName, nameClaimed } from './name-conflict.ts';
 import { onUserEvent, recentEvents } from './user-events.ts';
 
-/** What Serf makes of memberlist's news, and what it adds to memberlist's acks and push/pulls. */
+/** Serf's hooks into memberlist: handles membership changes, and adds Serf data to acks and push/pulls. */
 export const serfDelegate: Delegate = {
   memberJoined,
   memberUpdated,
@@ -40,19 +40,19 @@ function mergeUserState(
 ): void {
   mergeClocks(state, remote);
   mergeIntents(state, remote);
-  // Events from before it joined do not concern this node (serf-wire §7.12).
+  // Ignore events from before this node joined (serf-wire §7.12).
   if (hasJoined) state.eventBuffer.ignoreBefore(remote.eventLTime);
   mergeEvents(state, remote);
 }
 
-/** The time of a remote clock is the next one to be used, so that the last one used is the time before it. */
+/** A remote clock holds the next time to be used, so subtract 1 to witness the last time actually used. */
 function mergeClocks({ clocks }: GossipState, remote: UserState): void {
   if (remote.ltime > 0) clocks.member.witness(remote.ltime - 1);
   if (remote.eventLTime > 0) clocks.event.witness(remote.eventLTime - 1);
   if (remote.queryLTime > 0) clocks.query.witness(remote.queryLTime - 1);
 }
 
-/** Members that have left come first, because their intents must be newer than any join intent (serf-wire §6.3). */
+/** Processes left members first, because their leave intents must supersede any join intent (serf-wire §6.3). */
 function mergeIntents(state: GossipState, { statusLTimes, leftMembers }: UserState): void {
   const left = new Set(leftMembers);
   for (const node of left) {
@@ -66,7 +66,7 @@ function mergeIntents(state: GossipState, { statusLTimes, leftMembers }: UserSta
   }
   const remoteLTime = statusLTimes.get(state.name) ?? 0;
   const ownLTime = state.members.get(state.name)?.statusLTime ?? 0;
-  // The other node knows a leave intent of this one from before it was restarted (serf-wire §7.10).
+  // Override a leave intent that the peer remembers from before this node restarted (serf-wire §7.10).
   if (remoteLTime > ownLTime && state.lifeCycle.type === 'running') announceJoin(state);
 }
 

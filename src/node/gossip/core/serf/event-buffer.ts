@@ -1,11 +1,11 @@
 import type { LTime } from '../messages.ts';
 
 const limits = {
-  /** Lamport times back from the clock. Serf's buffers have as many slots. */
+  /** How many recent Lamport times are retained. Matches Serf's buffer size. */
   ltimes: 512,
-  /** Different messages of one Lamport time, which can only come from as many nodes at once. */
+  /** Maximum distinct messages per Lamport time. Reaching it takes this many nodes sending concurrently. */
   perLTime: 64,
-  /** All payloads, which are kept for push/pulls. */
+  /** Maximum total size of the payloads retained for push/pulls. */
   bytesMax: 2 * 1024 * 1024,
 } as const;
 
@@ -16,8 +16,8 @@ interface Slot<T> {
 }
 
 /**
- * The recent events or queries, by which a node recognizes those that it has received before (serf-wire §6.6). It is a
- * ring of Lamport times. What is older than `ignoreBefore` counts as received.
+ * A ring buffer of recent events or queries, indexed by Lamport time and used for deduplication (serf-wire §6.6).
+ * Anything older than `ignoreBefore` is treated as already seen.
  */
 export class EventBuffer<T> {
   readonly #slots = new Array<Slot<T> | undefined>(limits.ltimes);
@@ -45,7 +45,7 @@ export class EventBuffer<T> {
     if (ltime < this.#ignoreBefore || ltime < clock - limits.ltimes) return 'tooOld';
     const at = ltime % limits.ltimes;
     let slot = this.#slots[at];
-    // A later time in this place means that `ltime` has left the ring.
+    // A later time in this slot means that `ltime` has already been evicted.
     if (slot !== undefined && slot.ltime > ltime) return 'tooOld';
     if (slot === undefined || slot.ltime < ltime) {
       this.#bytes -= slot?.bytes ?? 0;
@@ -65,7 +65,7 @@ export class EventBuffer<T> {
     return this.#slots.filter((slot) => slot !== undefined);
   }
 
-  /** Drops the oldest times. Their items then count as too old. */
+  /** Evicts the oldest slots until `bytes` fit. Their items are rejected as too old from then on. */
   #makeRoom(bytes: number, keep: Slot<T>): void {
     while (this.#bytes + bytes > limits.bytesMax) {
       const slots = this.#slots.filter((slot) => slot !== undefined);

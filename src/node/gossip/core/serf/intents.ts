@@ -4,23 +4,23 @@ import type { GossipState, MemberState, RecentIntent } from '../state.ts';
 import { eraseMember, failedMemberLeft } from './members.ts';
 
 const limits = {
-  /** Intents about unknown nodes that are kept. Anybody can invent names. */
+  /** Caps buffered intents for unknown nodes, since a sender can make up any number of names. */
   recentIntentsMax: 4096,
 } as const;
 
-/** Returns whether the intent is new and is to be passed on (serf-wire §6.3). */
+/** Returns true if the intent is new and should be rebroadcast (serf-wire §6.3). */
 export function onJoinIntent(state: GossipState, { node, ltime }: JoinIntent): boolean {
   state.clocks.member.witness(ltime);
   const member = state.members.get(node);
   if (member === undefined) return upsertIntent(state, node, { type: 'join', ltime });
   if (ltime <= member.statusLTime) return false;
   member.statusLTime = ltime;
-  // The leave intent was from before the member was restarted.
+  // The earlier leave intent predates the member's restart, so cancel it.
   if (member.status === 'leaving') member.status = 'alive';
   return true;
 }
 
-/** Returns whether the intent is new and is to be passed on (serf-wire §6.3). */
+/** Returns true if the intent is new and should be rebroadcast (serf-wire §6.3). */
 export function onLeaveIntent(state: GossipState, { node, ltime, prune }: LeaveIntent): boolean {
   state.clocks.member.witness(ltime);
   const member = state.members.get(node);
@@ -30,7 +30,7 @@ export function onLeaveIntent(state: GossipState, { node, ltime, prune }: LeaveI
     announceJoin(state);
     return false;
   }
-  // This comes first, or the members would pass the intent on without end (serf-wire §7.11).
+  // Update the time first, or members would rebroadcast the intent forever (serf-wire §7.11).
   member.statusLTime = ltime;
   if (member.status === 'alive') member.status = 'leaving';
   else if (member.status === 'failed') failedMemberLeft(state, member);
@@ -38,7 +38,7 @@ export function onLeaveIntent(state: GossipState, { node, ltime, prune }: LeaveI
   return true;
 }
 
-/** Sends a join intent of this node that is newer than every other intent about it (serf-wire §5). */
+/** Broadcasts a join intent that supersedes all earlier intents for this node (serf-wire §5). */
 export function announceJoin(state: GossipState): void {
   const { member: clock } = state.clocks;
   const intent = { type: 'joinIntent', node: state.name, ltime: clock.time } as const;
@@ -46,14 +46,14 @@ export function announceJoin(state: GossipState): void {
   broadcastSerf(state, 'intents', intent);
 }
 
-/** Forgets intents about nodes that have not come. */
+/** Expires buffered intents for nodes that never joined. */
 export function reapIntents({ recentIntents, settings, now }: GossipState): void {
   for (const [node, { receivedAt }] of recentIntents) {
     if (receivedAt < now - settings.recentIntentTimeoutMs) recentIntents.delete(node);
   }
 }
 
-/** A member that is still leaving gets the time for that, as in Serf's agent. memberGone then erases it. */
+/** A member that is still leaving gets time to finish, as in the Serf agent, and is then erased by memberGone. */
 function pruneMember(state: GossipState, member: MemberState): void {
   if (member.name === state.name) return;
   const { broadcastTimeoutMs, leavePropagateMs } = state.settings;
@@ -64,7 +64,7 @@ function pruneMember(state: GossipState, member: MemberState): void {
   }
 }
 
-/** Keeps the newest intent about each unknown node. Returns whether this one is new. */
+/** Keeps the latest intent for each unknown node. Returns whether `intent` was stored. */
 function upsertIntent(
   { recentIntents, now }: GossipState,
   node: string,

@@ -7,14 +7,16 @@ import { announceJoin } from './intents.ts';
 
 const limits = {
   seedsMax: 64,
-  /** While this node is alone it tries again so often. Nodes that start together find each other this soon. */
+  /**
+   * Join retry interval while this node has no peers. Determines how soon nodes that start together find each other.
+   */
   aloneIntervalMs: 1000,
   /**
-   * The time between two tries of seeds that are no members doubles up to this. Pools that were split for longer than
-   * the reconnect timeout meet again this way (serf-wire §7.13).
+   * Maximum exponential backoff for retrying seeds that are not members. These retries merge pools that were
+   * partitioned for longer than the reconnect timeout (serf-wire §7.13).
    */
   seedRetryMsMax: 10 * 60_000,
-  /** After this time the intents of the pool have arrived (serf-wire §7.10). */
+  /** Delay before repeating the join intent, long enough for the pool's intents to arrive (serf-wire §7.10). */
   repeatIntentMs: 2000,
 } as const;
 
@@ -29,20 +31,20 @@ export function join(state: GossipState, endpoints: readonly Endpoint[]): void {
   for (const to of others.slice(0, limits.seedsMax)) startPushPull(state, to, 'join');
 }
 
-/** One try of a node that the owner knows to be running. Unlike a seed, it is not remembered. */
+/** Makes one attempt to contact a node known to be running. Unlike a seed, the endpoint is not remembered. */
 export function reconnectTo(state: GossipState, to: Endpoint): void {
   const { nodes, lifeCycle } = state;
   if (lifeCycle.type !== 'running' || isSameEndpoint(to, nodes.self.endpoint)) return;
   if (!isUnderWay(state, to)) startPushPull(state, to, nodes.isAlone ? 'rejoin' : 'reconnect');
 }
 
-/** Tries the next member of the snapshot file. They are in random order (serf-wire §6.9). */
+/** Tries the next member from the snapshot file, in random order (serf-wire §6.9). */
 export function rejoinNext(state: GossipState): void {
   const to = state.joining.rejoin.pop();
   if (to !== undefined) startPushPull(state, to, 'rejoin');
 }
 
-/** The other node has sent its state. */
+/** Handles the peer's response to a push/pull. */
 export function onPushPullAnswer(
   state: GossipState,
   { to, purpose }: { readonly to: Endpoint; readonly purpose: PushPullPurpose },
@@ -72,7 +74,7 @@ export function onPushPullFailure(
   if (purpose === 'rejoin') rejoinNext(state);
 }
 
-/** Repeats the join intent when the pool's clock has turned out to be ahead of the first one. */
+/** Repeats the join intent if the pool's clock turns out to be ahead of the original intent. */
 export function repeatJoinIntent(state: GossipState): void {
   const { joining, members, clocks } = state;
   if (joining.repeatIntentAt === undefined || state.now < joining.repeatIntentAt) return;
@@ -82,8 +84,8 @@ export function repeatJoinIntent(state: GossipState): void {
 }
 
 /**
- * Tries all seeds and the members of the snapshot file again while this node is alone, and otherwise, less and less
- * often, one seed that is no member.
+ * While this node has no peers, retries all seeds and the members from the snapshot file. Otherwise retries one seed
+ * that is not a member, with exponential backoff.
  */
 export function retrySeeds(state: GossipState): void {
   const { joining, timers, nodes, now, random, lifeCycle } = state;
@@ -103,8 +105,8 @@ export function retrySeeds(state: GossipState): void {
 }
 
 /**
- * Tries one failed member, with a probability such that the whole pool makes about one try for each of them. This is
- * what heals a partition, because memberlist forgets dead nodes (serf-wire §6.4).
+ * Tries to reach one failed member, with a probability chosen so that the whole pool makes about one attempt per failed
+ * member. This heals partitions, since memberlist itself forgets dead nodes (serf-wire §6.4).
  */
 export function reconnect(state: GossipState): void {
   const members = [...state.members.values()];
@@ -115,7 +117,7 @@ export function reconnect(state: GossipState): void {
   if (chosen !== undefined) startPushPull(state, chosen.endpoint, 'reconnect');
 }
 
-/** Tries the next of the members without waiting for one that does not answer, and starts again after the last one. */
+/** Tries the next member from the snapshot file without waiting for pending attempts, wrapping around at the end. */
 function rejoinAgain(state: GossipState): void {
   const { joining, nodes } = state;
   if (joining.rejoin.length === 0) {

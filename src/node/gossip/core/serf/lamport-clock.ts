@@ -1,7 +1,7 @@
 import { invariant } from '../../../../shared/invariant.ts';
 import type { LTime } from '../messages.ts';
 
-/** Orders messages of nodes that have no common clock (serf-wire §6.2). It starts at 1 and stops at 2^53-1. */
+/** Orders messages between nodes without a shared clock (serf-wire §6.2). Starts at 1 and saturates at 2^53-1. */
 export class LamportClock {
   #time: LTime = 1;
 
@@ -9,16 +9,16 @@ export class LamportClock {
     return this.#time;
   }
 
-  /** Uses the current time for a message of this node; the next message gets a later one. */
+  /** Returns the current time for an outgoing message and advances the clock. */
   claim(): LTime {
     const time = this.#time;
     this.witness(time);
     return time;
   }
 
-  /** Another node has used this time, so that the clock goes on to a later one. */
+  /** Advances the clock past a time used by another node. */
   witness(time: LTime): void {
-    invariant(Number.isSafeInteger(time) && time >= 0, `${time} is no Lamport time`);
+    invariant(Number.isSafeInteger(time) && time >= 0, `invalid Lamport time ${time}`);
     if (time >= this.#time) this.#time = Math.min(time + 1, Number.MAX_SAFE_INTEGER);
   }
 }

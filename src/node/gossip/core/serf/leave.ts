@@ -6,12 +6,12 @@ import type { GossipState } from '../state.ts';
 import { onLeaveIntent } from './intents.ts';
 
 const limits = {
-  /** Nodes that a stopping node sends its dead message to. They pass it on. */
+  /** How many peers a stopping node sends its dead message to. They rebroadcast it. */
   stopSentMax: 8,
 } as const;
 
 /**
- * Leaves in the two steps of Serf, without which the others would see this node fail (serf-wire §5, §7.9):
+ * Starts Serf's two-step leave, without which peers would consider this node failed (serf-wire §5, §7.9):
  *
  *     running ──leave──> announcingLeave ──sent──> leavingMemberlist ──sent──> propagating ──> left
  */
@@ -19,19 +19,19 @@ export function beginLeave(state: GossipState): void {
   if (state.lifeCycle.type !== 'running') return;
   const until = state.now + state.settings.broadcastTimeoutMs;
   state.outbox.persist({ type: 'leave' });
-  // The state changes first, or this node would refute its own leave intent.
+  // Change the state first, or this node would refute its own leave intent.
   state.lifeCycle = { type: 'announcingLeave', broadcast: 0, until };
   const broadcast = sendLeaveIntent(state, { node: state.name, prune: false });
   state.lifeCycle = { type: 'announcingLeave', broadcast, until };
 }
 
 /**
- * A process that stops without leaving makes the others see it fail at once instead of some seconds later. Its name and
- * its address are free then.
+ * Announces that the process is stopping without leaving, so that peers mark it failed immediately instead of seconds
+ * later. This frees its name and address.
  */
 export function announceStop(state: GossipState): void {
   const { nodes, name, lifeCycle, nameConflict } = state;
-  // The message would also be about another node that has the same name.
+  // Skip during a name conflict: the dead message would also apply to the other node with this name.
   if (lifeCycle.type !== 'running' || nameConflict !== undefined) return;
   const { incarnation } = nodes.self;
   const receivers = nodes.pick(limits.stopSentMax, (node) => !isGone(node));
@@ -40,12 +40,12 @@ export function announceStop(state: GossipState): void {
   }
 }
 
-/** Makes a failed member left, so that its name and its address are free (serf-wire §6.3). */
+/** Marks a failed member as left, freeing its name and address (serf-wire §6.3). */
 export function forceLeave(state: GossipState, node: string, prune: boolean): void {
   sendLeaveIntent(state, { node, prune });
 }
 
-/** Takes the next step when the message of this one was sent often enough or took too long. */
+/** Advances to the next leave step once the current step's broadcast has completed or timed out. */
 export function continueLeave(state: GossipState): void {
   const { lifeCycle, queues, now, settings } = state;
   switch (lifeCycle.type) {
@@ -79,7 +79,7 @@ function isUnderWay(state: GossipState, isQueued: boolean, until: number): boole
   return isQueued && state.now < until && !state.nodes.isAlone;
 }
 
-/** Returns the number of the intent in its queue. */
+/** Returns the intent's broadcast ID. */
 function sendLeaveIntent(state: GossipState, about: Pick<LeaveIntent, 'node' | 'prune'>): number {
   const ltime = state.clocks.member.claim();
   const intent: LeaveIntent = { type: 'leaveIntent', ltime, ...about };

@@ -4,7 +4,7 @@ import type { NodeState } from '../memberlist/node-table.ts';
 import type { GossipEvent, Member } from '../output.ts';
 import type { GossipState, MemberState } from '../state.ts';
 
-/** memberlist has found the node alive that was unknown, dead or left before (serf-wire §6.4). */
+/** Called when memberlist sees a previously unknown, dead or left node as alive (serf-wire §6.4). */
 export function memberJoined(state: GossipState, node: NodeState): void {
   const known = state.members.get(node.name);
   const member = known ?? newMember(state, node);
@@ -20,7 +20,9 @@ export function memberJoined(state: GossipState, node: NodeState): void {
   }
 }
 
-/** memberlist has lost the node. It has left if a leave intent came before, and has failed otherwise. */
+/**
+ * Called when memberlist loses a node. Marks the member left if a leave intent arrived earlier, and failed otherwise.
+ */
 export function memberGone(state: GossipState, node: NodeState): void {
   const member = state.members.get(node.name);
   if (member === undefined || member.status === 'left' || member.status === 'failed') return;
@@ -32,9 +34,9 @@ export function memberGone(state: GossipState, node: NodeState): void {
   if (member.pruneAt !== undefined) eraseMember(state, member);
 }
 
-/** The leave intent of a failed member has come late, or somebody forces it to leave. */
+/** Marks a failed member as left after a late leave intent or a force-leave. */
 export function failedMemberLeft(state: GossipState, member: MemberState): void {
-  invariant(member.status === 'failed', 'only a failed member is made to leave');
+  invariant(member.status === 'failed', 'the member being marked as left has failed');
   member.status = 'left';
   report(state, 'memberLeave', member);
 }
@@ -78,7 +80,7 @@ export function memberOf(state: GossipState, member: MemberState): Member {
   };
 }
 
-/** An intent about the node may have come before the node itself (serf-wire §6.3). */
+/** Creates a member, applying any intent that arrived before the node was known (serf-wire §6.3). */
 function newMember(state: GossipState, node: NodeState): MemberState {
   const intent = state.recentIntents.get(node.name);
   return {

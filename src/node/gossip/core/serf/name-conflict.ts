@@ -8,16 +8,14 @@ import type { GossipState, OwnQuery } from '../state.ts';
 import { conflictQuery, startQuery } from './queries.ts';
 
 const limits = {
-  /**
-   * Between two claims of a node that has moved, until the others have noticed that it is gone from its old address.
-   */
+  /** How often a node that has moved reclaims its name, until peers notice that its old address is dead. */
   claimIntervalMs: 1000,
 } as const;
 
 /**
- * A node at another address claims a name that is taken, and its message has no other effect. When it is the name of
- * this node, the other members vote on who keeps it (serf-wire §6.7). The loser of the vote may be a node that has
- * moved, whose old address the others still believe in: it has lost its name only if another node answers there.
+ * Handles a claim to an existing name from a different address. The claim is not applied. If the name is this node's,
+ * the other members vote on which node keeps it (serf-wire §6.7). A node that has moved can lose the vote to its own
+ * old address, so the name is lost only if another node responds at that address.
  */
 export function nameClaimed(state: GossipState, node: NodeState, claimed: Endpoint): void {
   const { name, endpoint: known } = node;
@@ -25,14 +23,14 @@ export function nameClaimed(state: GossipState, node: NodeState, claimed: Endpoi
   if (node === state.nodes.self) contestName(state, claimed);
 }
 
-/** Others have the name of this node at another address. It claims the name until most of them agree. */
+/** Called when peers map this node's name to another address. Keeps claiming the name until a majority agrees. */
 export function contestName(state: GossipState, other: Endpoint): void {
   const claimAgainAt = state.now + limits.claimIntervalMs;
   state.nameConflict ??= { endpoint: copyEndpoint(other), ping: undefined, claimAgainAt };
   startVote(state);
 }
 
-/** Claims the name again while no other node has answered at the other address. */
+/** Claims the name again, as long as no node has responded at the conflicting address. */
 export function repeatClaim(state: GossipState): void {
   const { nameConflict, now } = state;
   if (nameConflict === undefined || now < nameConflict.claimAgainAt) return;
@@ -42,8 +40,8 @@ export function repeatClaim(state: GossipState): void {
 }
 
 /**
- * Ends the conflict, or pings the other node if the vote is lost. Without any votes only that node itself claims the
- * name.
+ * Resolves the conflict, or pings the conflicting address if the vote was lost. If no member voted, the other node's
+ * claim has no support and is dismissed.
  */
 export function finishVote(state: GossipState, { answeredBy, votes }: OwnQuery): void {
   const { nameConflict } = state;
@@ -58,7 +56,7 @@ export function finishVote(state: GossipState, { answeredBy, votes }: OwnQuery):
   send(state, nameConflict.endpoint, ping);
 }
 
-/** The other node has answered: it keeps the name, and this node must stop. */
+/** An ack from the conflicting node means that it keeps the name and this node must shut down. */
 export function onConflictAck({ nameConflict, outbox }: GossipState, { seqNo }: AckResp): void {
   if (nameConflict?.ping?.seqNo !== seqNo) return;
   const { votes, answers } = nameConflict.ping;

@@ -9,21 +9,21 @@ import { matchesFilters } from './query-filter.ts';
 import { acknowledge, respond } from './query-responses.ts';
 
 const limits = {
-  /** An encoded query (serf-wire §6.6). */
+  /** Maximum size of an encoded query (serf-wire §6.6). */
   queryBytesMax: 1024,
   ownQueriesMax: 256,
   relayFactorMax: 5,
-  /** Queries of other members that wait for an answer of the owner. */
+  /** Maximum incoming queries awaiting the owner's response. */
   openQueriesMax: 1024,
-  /** Answers are not waited for longer, whatever timeout a query has. */
+  /** Upper bound on any query's timeout. */
   timeoutMsMax: 10 * 60_000,
-  /** The size of a query's id, which is all that the buffer keeps. */
+  /** The size of a query ID, which is all that the buffer stores. */
   idBytes: 8,
 } as const;
 
-/** Queries with this prefix are answered by the Serf layer (serf-wire §6.6). */
+/** Queries with this prefix are handled by the Serf layer (serf-wire §6.6). */
 const internalPrefix = '_serf_';
-/** Wants no answer but its acks, which show who can be reached. */
+/** A query that collects only acks, to find out which members are reachable. */
 const pingQuery = '_serf_ping';
 export const conflictQuery = '_serf_conflict';
 
@@ -41,7 +41,7 @@ const keyOperations = new Map(
   ]),
 );
 
-/** The numbers of the states in a conflict response (serf-wire §6.7). */
+/** Wire codes for member statuses in a conflict response (serf-wire §6.7). */
 const statusNumbers: Readonly<Record<MemberStatus, number>> = {
   alive: 1,
   leaving: 2,
@@ -52,26 +52,26 @@ const statusNumbers: Readonly<Record<MemberStatus, number>> = {
 export interface QueryRequest {
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Whether each member is to confirm at once that it has received the query. */
+  /** Whether each member should acknowledge the query on receipt. */
   readonly wantsAck?: boolean;
   readonly relayFactor?: number;
 }
 
 /**
- * Sends a query to all members, this node included. Returns the id under which answers are
- * reported. Throws INVALID_ARGUMENT for a query that is too long, and RESOURCE_EXHAUSTED when too many are under way.
+ * Sends a query to all members, including this node. Returns the ID under which responses are reported. Throws
+ * INVALID_ARGUMENT if the query is too large, and RESOURCE_EXHAUSTED if too many are in flight.
  */
 export function startQuery(
   state: GossipState,
   request: QueryRequest,
   purpose: OwnQuery['purpose'],
 ): number {
-  // There is only one vote about the own name at a time, and it must not fail.
+  // Name conflict votes are exempt from the limit: only one runs at a time, and it must not fail.
   if (purpose !== 'nameConflict' && state.ownQueries.size >= limits.ownQueriesMax) {
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `${limits.ownQueriesMax} gossip queries are under way, and no more are allowed`,
-      { hint: 'wait until some of them are over' },
+      `too many gossip queries in flight (limit ${limits.ownQueriesMax})`,
+      { hint: 'wait for some queries to finish' },
     );
   }
   if (purpose === 'application' && isReserved(request.name)) {
@@ -85,7 +85,7 @@ export function startQuery(
   if (bytes > limits.queryBytesMax) {
     throw new MokvError(
       'INVALID_ARGUMENT',
-      `a gossip query of ${bytes} bytes: at most ${limits.queryBytesMax} are allowed`,
+      `gossip query is too large: ${bytes} bytes (limit ${limits.queryBytesMax})`,
     );
   }
   state.ownQueries.set(query.id, {
@@ -101,7 +101,7 @@ export function startQuery(
   return query.id;
 }
 
-/** Returns whether the query is new and is to be passed on, which it is whoever it is meant for (serf-wire §6.6). */
+/** Returns true if the query is new and should be rebroadcast, whether or not it targets this node (serf-wire §6.6). */
 export function onQuery(state: GossipState, query: Query): boolean {
   const { ltime, id } = query;
   const { query: clock } = state.clocks;
@@ -113,7 +113,10 @@ export function onQuery(state: GossipState, query: Query): boolean {
   return !query.noBroadcast;
 }
 
-/** The query that the owner of this node answers. Undefined when it was answered already, or is too old. */
+/**
+ * Removes and returns an open query so that the owner can respond. Returns undefined if it is already closed or has
+ * expired.
+ */
 export function closeQuery(state: GossipState, id: number): Query | undefined {
   const open = state.openQueries.get(id);
   state.openQueries.delete(id);
@@ -142,7 +145,7 @@ function isReserved(name: string): boolean {
   return name.startsWith(internalPrefix) && name !== pingQuery;
 }
 
-/** A random u32, because other nodes may use the same Lamport time. */
+/** Picks an unused random u32 ID, because other nodes may use the same Lamport time. */
 function freeId({ random, ownQueries }: GossipState): number {
   let id = Math.floor(random() * 2 ** 31);
   while (ownQueries.has(id)) id = (id + 1) % 2 ** 31;
@@ -172,7 +175,7 @@ function serveInternalQuery(state: GossipState, query: Query): void {
   state.outbox.report({ type: 'keyQuery', queryId, operation, key, sourceNode });
 }
 
-/** Answers which node this one knows by a name. The node that has the name does not vote (serf-wire §6.7). */
+/** Responds with the local record for a contested name. The node with that name does not vote (serf-wire §6.7). */
 function serveConflictQuery(state: GossipState, query: Query): void {
   const name = Buffer.from(query.payload).toString('utf8');
   if (name === state.name) return;
@@ -193,7 +196,7 @@ function keyOf({ payload }: Query, operation: KeyOperation): Uint8Array {
   return request.type === 'keyRequest' ? request.key : new Uint8Array();
 }
 
-/** Keeps a query until the owner answers it. Returns the number for closeQuery. */
+/** Stores a query until the owner responds. Returns the ID to pass to closeQuery. */
 function openQuery(state: GossipState, query: Query): number {
   if (state.openQueries.size >= limits.openQueriesMax) {
     for (const oldest of state.openQueries.keys()) {

@@ -3,13 +3,13 @@ import type { QueryFilter } from '../messages.ts';
 import type { GossipState } from '../state.ts';
 
 const limits = {
-  /** A whole query has 1024 bytes. */
+  /** Half of the 1024-byte limit for an entire query. */
   expressionLengthMax: 512,
-  /** Each of them can make the compiled expression 1000 times as long. */
+  /** Each counted repetition can grow the compiled expression by a factor of 1000. */
   countedRepetitionsMax: 4,
 } as const;
 
-/** Whether a query is meant for this node, which all of its filters must match (serf-wire §6.6). */
+/** Whether this node matches all of a query's filters (serf-wire §6.6). */
 export function matchesFilters(state: GossipState, filters: readonly QueryFilter[]): boolean {
   return filters.every((filter) => matches(state, filter));
 }
@@ -26,8 +26,8 @@ function matches({ name, members }: GossipState, filter: QueryFilter): boolean {
 }
 
 /**
- * Whether the expression matches somewhere in the text, as Go's regexp does. It comes from the network: RE2 takes time
- * linear in the text, where JavaScript's RegExp could block this node for seconds (serf-wire §7.18). An invalid
+ * Whether the expression matches anywhere in the text, with Go's regexp semantics. Uses linear-time RE2 because the
+ * expression is untrusted and a JavaScript RegExp could block this node for seconds (serf-wire §7.18). An invalid
  * expression matches nothing.
  */
 export function hasMatch(expression: string, text: string): boolean {

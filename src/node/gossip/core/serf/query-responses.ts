@@ -11,12 +11,12 @@ const limits = {
   responseBytesMax: 1024,
 } as const;
 
-/** Confirms to the sender of a query that this node has received it (serf-wire §6.6, flag 1). */
+/** Sends an ack to the query's sender (serf-wire §6.6, flag 1). */
 export function acknowledge(state: GossipState, query: Query): void {
   deliver(state, query, responseTo(state, query, { isAck: true, payload: new Uint8Array() }));
 }
 
-/** Answers a query. Returns false when the answer is too long to be sent. */
+/** Responds to a query. Returns false if the response is too large to send. */
 export function respond(state: GossipState, query: Query, payload: Uint8Array): boolean {
   const response = responseTo(state, query, { isAck: false, payload });
   if (encodeSerfMessage(response).length > limits.responseBytesMax) return false;
@@ -24,7 +24,7 @@ export function respond(state: GossipState, query: Query, payload: Uint8Array): 
   return true;
 }
 
-/** Answers with as many keys as fit, and says so when some are left out (serf-wire §6.6). */
+/** Responds with as many keys as fit, noting any truncation in the message (serf-wire §6.6). */
 export function respondKeys(state: GossipState, query: Query, response: KeyResponse): void {
   const { keys } = response;
   for (let shown = keys.length; shown >= 0; shown -= 1) {
@@ -37,23 +37,20 @@ export function respondKeys(state: GossipState, query: Query, response: KeyRespo
   }
 }
 
-/** A member has answered a query of this node. Its first answer counts (serf-wire §6.6). */
+/** Handles a response to one of this node's queries. Only each member's first response counts (serf-wire §6.6). */
 export function onQueryResponse(state: GossipState, response: QueryResponse): void {
   const { id, ltime, isAck, from } = response;
   const query = state.ownQueries.get(id);
   if (query === undefined || query.ltime !== ltime || state.now >= query.until) return;
   const senders = isAck ? query.ackedBy : query.answeredBy;
-  // There are no more members than that, whatever names somebody invents.
+  // Cap senders at the maximum pool size, since names can be forged.
   if (senders.has(from) || senders.size >= nodeLimits.nodesMax) return;
   senders.add(from);
   if (isAck) state.outbox.report({ type: 'queryAck', id, from });
   else onAnswer(state, query, response);
 }
 
-/**
- * Ends the queries whose time is over. Returns the one about a name conflict if it is among them, of which there is
- * only one at a time.
- */
+/** Closes expired queries. Returns the name conflict query (at most one exists) if it is among them. */
 export function expireQueries(state: GossipState): OwnQuery | undefined {
   let vote: OwnQuery | undefined;
   for (const [id, query] of state.ownQueries) {
@@ -112,7 +109,7 @@ function deliver(state: GossipState, query: Query, response: QueryResponse): voi
   relay(state, query, response);
 }
 
-/** Sends more copies of the answer by way of other members, if the query asks for that (serf-wire §6.6). */
+/** Relays extra copies of the response through other members, if the query requests it (serf-wire §6.6). */
 function relay(state: GossipState, query: Query, response: QueryResponse): void {
   if (query.relayFactor === 0 || state.members.size < query.relayFactor + 1) return;
   const { address, port, sourceNode } = query;

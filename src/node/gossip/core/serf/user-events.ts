@@ -6,13 +6,13 @@ import type { RecentEvents, UserEvent } from '../messages.ts';
 import type { GossipState, StoredEvent } from '../state.ts';
 
 const limits = {
-  /** An encoded event of this node. Agents refuse to send more unless they are configured to (serf-wire §6.6). */
+  /** Maximum encoded size of an outgoing event. Matches the Serf agent's default limit (serf-wire §6.6). */
   sentBytesMax: 512,
-  /** An event of another node. */
+  /** Maximum size of an incoming event. */
   receivedBytesMax: 9 * 1024,
 } as const;
 
-/** Returns whether the event is new and is to be passed on (serf-wire §6.6). */
+/** Returns true if the event is new and should be rebroadcast (serf-wire §6.6). */
 export function onUserEvent(state: GossipState, event: UserEvent): boolean {
   const { ltime, name, payload, coalesce } = event;
   const bytes = name.length + payload.length;
@@ -41,7 +41,7 @@ export function sendUserEvent(
   if (bytes > limits.sentBytesMax) {
     throw new MokvError(
       'INVALID_ARGUMENT',
-      `a gossip event of ${bytes} bytes: at most ${limits.sentBytesMax} are allowed`,
+      `gossip event is too large: ${bytes} bytes (limit ${limits.sentBytesMax})`,
     );
   }
   onUserEvent(state, event);
