@@ -17,36 +17,35 @@ export type OutputStream = Writable & {
   readonly isTTY?: boolean;
   readonly columns?: number;
   readonly rows?: number;
-  /** Only on the screen of a shell that a person types in: writes escaped lines in their tones. */
+  /** Writes escaped lines with their styles. Set only in an interactive session. */
   readonly show?: ((lines: readonly Line[]) => Promise<void>) | undefined;
 };
 
 /**
- * Everything that a command may use of the process: no command exits, writes to the console or reads the environment
- * by itself. Its action resolves when it is done (exit code 0) or throws a MokvError (exit code by exit-codes.ts).
+ * A command's only interface to the process. Commands never exit, write to the console or read the environment
+ * directly. An action either resolves (exit code 0) or throws a MokvError, which exit-codes.ts maps to an exit code.
  */
 export interface CommandContext {
   /** The arguments after `mokv`. */
   readonly argv: readonly string[];
-  /** All commands. */
   readonly commands: readonly CommandEntry[];
   readonly environment: Environment;
   readonly stdin: InputStream;
-  /** Only for data. */
+  /** For data only. Diagnostics go to stderr. */
   readonly stdout: OutputStream;
-  /** For errors, questions, progress and notes. */
+  /** For errors, prompts, progress and notes. */
   readonly stderr: OutputStream;
   /** Aborted by the first SIGINT, SIGTERM or SIGHUP, with the name of the signal as its reason. */
   readonly signal: AbortSignal;
-  /** Only in a shell: the clients that stay open between commands. */
+  /** Clients that stay open between commands. Set only in the REPL and the dashboard. */
   readonly clients?: ClientPool;
-  /** Only in the dashboard, which has the terminal: puts a question to the user. */
+  /** Prompts the user. Set only in the dashboard, which owns the terminal. */
   readonly ask?: (question: string) => Promise<string>;
-  /** Only in the dashboard: receives the message of each reported error. */
+  /** Receives the message of each reported error. Set only in the dashboard. */
   readonly onError?: (message: string) => void;
-  /** Only in the REPL, and only where keys are paths relative to its current folder. */
+  /** The REPL's current folder. Set only when key arguments are resolved relative to it. */
   readonly folder?: CurrentFolder | undefined;
-  /** Only when another command runs `top`. */
+  /** Set only when `top` is launched by another command. */
   readonly dashboardHost?: DashboardHost;
 }
 
@@ -55,22 +54,22 @@ export interface CurrentFolder {
   readonly prefix: string;
   /** Undefined before the first `cd`, and if the previous folder is unknown. */
   readonly previous: string | undefined;
-  /** False in a script. */
+  /** True for interactive input, false in a script. */
   readonly isTyped: boolean;
-  /** True after a script has continued past a failed `cd`: `prefix` is not the folder that it expects. */
+  /** True after a script continues past a failed `cd`, so `prefix` is not the folder that the script expects. */
   readonly isUnknown?: boolean;
   change(prefix: string): void;
 }
 
 /**
- * One run of a command that calls no cluster: the context, and the values of its flags. `Own` is `typeof flags`, or
- * the options that a shared function needs.
+ * The context and parsed flags for a command that doesn't connect to a cluster. `Own` is `typeof flags`, or the options
+ * that a shared function needs.
  */
 export interface LocalRun<Own = unknown> extends CommandContext {
   readonly options: OwnOptions<Own> & OutputOptions;
 }
 
-/** One run of a command that calls a cluster. */
+/** The context and parsed flags for a command that connects to a cluster. */
 export interface Run<Own = unknown> extends CommandContext {
   readonly options: OwnOptions<Own> & OutputOptions & ConnectionOptions;
 }
@@ -80,20 +79,20 @@ type OwnOptions<Own> = Own extends Option | readonly Option[] ? OptionsOf<Own> :
 export type OutputFormat = 'plain' | 'table' | 'json' | 'ndjson' | 'name' | 'raw' | 'yaml' | 'env';
 
 export interface OutputOptions {
-  /** Undefined: the command chooses, for some commands by whether stdout is a terminal. */
+  /** If undefined, the command picks a default, which may depend on whether stdout is a terminal. */
   readonly output?: OutputFormat;
   readonly quiet?: boolean;
   readonly color?: 'auto' | 'always' | 'never';
 }
 
 export interface ConnectionOptions extends AddressOptions {
-  /** Milliseconds. */
+  /** The --timeout value in milliseconds. */
   readonly timeout: number;
   readonly timeoutSource?: OptionValueSource;
   readonly verbose?: boolean;
 }
 
-/** Makes a run with these options. A spread of the context would open stdin, which takes time. */
+/** Copies the context and attaches `options`. Avoids object spread, which would invoke the slow stdin getter. */
 export function withOptions<Options extends object>(
   context: CommandContext,
   options: Options,
@@ -107,41 +106,44 @@ export interface CommandEntry {
   readonly name: string;
   readonly aliases?: readonly string[];
   readonly summary: string;
-  /** Undefined: hidden from the help, because only programs use it. */
+  /** The help section. Undefined for internal commands, which are hidden from the help. */
   readonly group?: 'Keys' | 'Cluster' | 'Node' | 'Command line';
   /** The default is 'client'. */
   readonly kind?: CommandKind;
-  /** The command never changes anything, whatever its flags; a list names the subcommands that never do. */
+  /** True if the command is read-only regardless of its flags, or a list of its read-only subcommands. */
   readonly readOnly?: true | readonly string[];
-  /** The command needs the terminal or the process for itself, so that it cannot run inside of a shell. */
+  /** The command needs exclusive use of the terminal or the process, so it can't run inside the REPL. */
   readonly ownsTerminal?: true;
   readonly load: () => Promise<{ readonly command: Declaration | GroupDeclaration }>;
 }
 
-/** A command or a subcommand, as `defineCommand` returns it. declare.ts hands it to commander. */
+/** A command or subcommand, as returned by `defineCommand`. declare.ts registers it with commander. */
 export interface Declaration {
   readonly sentence: string;
   readonly examples: readonly string[];
   readonly exitCodes: readonly ExitCode[];
   /** Paragraphs at the end of the help. */
   readonly notes?: string;
-  /** Another name for a subcommand. Commands have theirs in the table. */
+  /** An alias for a subcommand. Top-level aliases are defined in the command table. */
   readonly alias?: string;
   readonly arguments?: readonly Argument[];
-  /** Its own flags. The help lists those with `.helpGroup('Output:')` after `-o`. */
+  /** Command-specific flags. Flags with `.helpGroup('Output:')` are listed after `-o` in the help. */
   readonly flags?: readonly Option[];
-  /** The choices of `-o`: by default plain, json and ndjson. With none, it has no flags for its output. */
+  /** The values accepted by `-o`; defaults to plain, json and ndjson. An empty list omits the output flags. */
   readonly formats?: readonly OutputFormat[];
-  /** The default of `--timeout`, if it is not 5s. */
+  /** Overrides the default `--timeout` of 5s. */
   readonly timeout?: string;
   /**
-   * 'none': it calls no cluster, and has no flags for one. 'transfer': it moves data of any size with
-   * `withTransferClient`, and `--timeout` only limits the time without progress, to 30s by default.
+   * 'none': the command doesn't connect to a cluster and has no connection flags.
+   * 'transfer': the command moves bulk data with `withTransferClient`; `--timeout` is an idle timeout (default 30s).
    */
   readonly connection?: 'none' | 'transfer';
-  /** What it prints under `-o json`. It receives zod, which only `mokv schema` and the tests take the time to load. */
+  /**
+   * Builds the schema of the `-o json` output. zod is passed in because it is slow to load and only `mokv schema` and
+   * the tests need it.
+   */
   readonly schema?: (parts: SchemaParts) => ZodType | OutputSchema;
-  /** Receives the arguments in their order. It throws when it fails. */
+  /** Runs the command with its positional arguments. Throws on failure. */
   readonly action: (run: LocalRun, ...values: unknown[]) => Promise<void>;
 }
 
@@ -164,18 +166,18 @@ export function defineCommand(definition: object): object {
   return definition;
 }
 
-/** A command that only has subcommands. Its help lists the exit codes of them all. */
+/** A command that only groups subcommands. Its help lists the exit codes of all of them. */
 export interface GroupDeclaration {
   readonly sentence: string;
   readonly examples: readonly string[];
   readonly subcommands: Readonly<Record<string, Declaration | GroupDeclaration>>;
 }
 
-/** What a command prints for programs. Later versions may add fields, but neither change nor remove any. */
+/** A command's machine-readable output. Later versions may add fields, but must not change or remove any. */
 export interface OutputSchema {
-  /** A JSON document under `-o json`. Commands that print a stream print one on each line. */
+  /** The document printed by `-o json`. Streaming commands print one per line. */
   readonly json: ZodType;
-  /** A line under `-o ndjson`, if it differs from `json`. */
+  /** One line of `-o ndjson` output, if it differs from `json`. */
   readonly ndjson?: ZodType;
 }
 
@@ -194,7 +196,7 @@ export function shownCommands({
   return commands.filter(({ group }) => group !== undefined);
 }
 
-/** Whether a command certainly changes nothing. A command that does not say so counts as one that may. */
+/** Whether a command is declared read-only. All other commands are assumed to make changes. */
 export function isReadOnly(
   context: Pick<CommandContext, 'commands'>,
   words: readonly string[],
@@ -206,13 +208,13 @@ export function isReadOnly(
   return readOnly.some((path) => subcommand.startsWith(`${path} `));
 }
 
-/** Whether a line only asks for help. `-h` may also be a value, or stand after `--`. */
+/** Whether a command line only requests help. Ignores a `-h` that may be a flag's value or that follows `--`. */
 export function asksForHelp(words: readonly string[]): boolean {
   const { flags, others } = sortArguments(splitCommandLine(words).rest, ['-h', '--help']);
   return flags.size > 0 && others.length === 0;
 }
 
-/** Whether a line may change something. An unknown command does not: it fails. */
+/** Whether a command line may make changes. False for unknown commands, which just fail. */
 export function mayChange(context: CommandContext, words: readonly string[]): boolean {
   const { name = '', rest } = splitCommandLine(words);
   const entry = findCommand(context, name);

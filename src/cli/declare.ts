@@ -30,7 +30,7 @@ export class DeclaredCommand extends Command {
   }
 }
 
-/** Adds a command to `parent`, with the help, the flags and the action of its declaration. */
+/** Registers a declared command, including its help, flags and action, under `parent`. */
 export function declare(
   parent: Command,
   name: string,

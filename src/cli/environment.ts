@@ -5,7 +5,7 @@ import {
   readVariable,
 } from '../client/contexts/connection-environment.ts';
 
-/** The environment variables of the command line. The keys are their names in `Environment`. */
+/** The environment variables that the CLI reads, keyed by their property name in `Environment`. */
 export const variableNames = {
   ...connectionVariables,
   timeout: 'MOKV_TIMEOUT',
@@ -41,25 +41,25 @@ export type VariableKey = keyof typeof variableNames;
 /** The values of the environment variables. */
 export type Environment = Readonly<Record<VariableKey, string | undefined>> & ConnectionEnvironment;
 
-/** Reads the environment. The commands get it in their context, so that tests can replace it. */
+/** Reads the environment. Commands receive it through their context, so that tests can replace it. */
 export function readEnvironment(): Environment {
   const values = Object.entries(variableNames).map(([key, name]) => [key, readVariable(name)]);
   return { ...Object.fromEntries(values), ...readConnectionEnvironment() };
 }
 
-/** The environment of `mokv serve`, whose configuration keys can all be given as MOKV_* variables. */
+/** Returns the raw environment for `mokv serve`, which accepts every setting as a MOKV_* variable. */
 export function configVariables(): Readonly<Record<string, string | undefined>> {
   return process.env;
 }
 
-/** Reads a variable and removes it, so that no program that mokv runs inherits it. */
+/** Reads a variable and unsets it, so that child processes don't inherit it. */
 export function takeVariable(name: string): string | undefined {
   const value = readVariable(name);
   delete process.env[name];
   return value;
 }
 
-/** Returns undefined if the directory has been removed. Only relative paths need it. */
+/** Returns the working directory, or undefined if it has been deleted, which only matters for relative paths. */
 export function workingDirectory(): string | undefined {
   try {
     return process.cwd();
@@ -68,7 +68,7 @@ export function workingDirectory(): string | undefined {
   }
 }
 
-/** The environment of a program that mokv runs. */
+/** Returns the environment for a child process. */
 export function variablesOfChild(added: Readonly<NodeJS.ProcessEnv>): NodeJS.ProcessEnv {
   return { ...process.env, ...added };
 }

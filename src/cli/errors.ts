@@ -1,13 +1,13 @@
 import { type ErrorCode, MokvError, messageOf } from '../shared/errors.ts';
 
-/** The codes of a call that found nobody to answer it. A later one may. */
+/** Error codes that indicate an unreachable cluster. A retry may succeed. */
 export const unreachableCodes: readonly ErrorCode[] = [
   'UNAVAILABLE',
   'NO_LEADER',
   'DEADLINE_EXCEEDED',
 ];
 
-/** Resolves with the error of mokv in place of the result. Bugs still reject, and so do other codes than those given. */
+/** Resolves with a MokvError instead of rejecting. Other errors still reject, as do codes missing from `codes`. */
 export function orFailure<Result>(
   work: Promise<Result>,
   codes?: readonly ErrorCode[],
@@ -18,12 +18,12 @@ export function orFailure<Result>(
   });
 }
 
-/** Whether a caught value is an error of mokv with this code. */
+/** Whether a caught value is a MokvError with the given code. */
 export function hasCode(error: unknown, code: ErrorCode): error is MokvError {
   return error instanceof MokvError && error.code === code;
 }
 
-/** The same error with another code, message or hint. */
+/** Wraps an error, overriding its code, message or hint. */
 export function reworded(
   cause: MokvError,
   changes: Partial<Pick<MokvError, 'code' | 'message' | 'hint'>>,
@@ -32,7 +32,7 @@ export function reworded(
   return new MokvError(code, message, { hint, metadata: cause.metadata, cause });
 }
 
-/** Says where the input is wrong, as in "line 3". A hint of the cause wins over `hint`. */
+/** Creates a USAGE error prefixed with an input location, such as "line 3". The cause's own hint overrides `hint`. */
 export function malformed(where: string, cause: unknown, hint?: string): MokvError {
   const own = cause instanceof MokvError ? cause.hint : undefined;
   return new MokvError('USAGE', `${where}: ${messageOf(cause)}`, { hint: own ?? hint, cause });

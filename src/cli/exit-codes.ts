@@ -1,27 +1,27 @@
 import type { ErrorCode } from '../shared/errors.ts';
 
-/** `--help` shows each meaning up to its colon. Only `serve` uses the codes from 69 on. */
+/** `--help` shows only the text before the colon. Codes 69 and above are used only by `serve`. */
 export const exitCodeMeanings = {
   0: 'success',
-  1: 'error: in the server or in mokv itself',
+  1: 'error: a server failure or an internal error',
   2: 'usage error: invalid arguments or configuration',
   3: 'not found',
   4: 'condition failed',
-  5: 'denied: the certificate or the access rules',
+  5: 'denied: authentication or authorization failed',
   6: 'unavailable: no connection, no leader or no quorum; nothing was written',
   7: 'outcome unknown: the write may have been applied',
   8: 'unhealthy or timed out',
-  9: 'declined: the confirmation was answered with no',
+  9: 'declined: the confirmation prompt was not accepted',
   69: 'unavailable',
   70: 'internal error: a bug or faulty hardware',
   74: 'disk error: an I/O failure or corrupt data',
-  77: 'permission denied: for a file or port',
+  77: 'permission denied: cannot access a file or port',
   78: 'invalid configuration',
 } as const;
 
 export type ExitCode = keyof typeof exitCodeMeanings;
 
-/** 'daemon' is `mokv serve`. Its exit codes are those of sysexits.h, which supervisors know. */
+/** 'daemon' is `mokv serve`, which uses the sysexits.h exit codes that process supervisors recognize. */
 export type CommandKind = 'client' | 'daemon';
 
 const exitCodeOfCode: Record<ErrorCode, number> = {
@@ -64,13 +64,13 @@ export function exitCodeOf(code: ErrorCode, kind: CommandKind): number {
   return forDaemon ?? exitCodeOfCode[code];
 }
 
-/** Returns 128 + the number of the signal, as shells do. */
+/** Returns 128 + the signal number, as shells do. */
 export function exitCodeOfSignal(signal: unknown): number {
   if (signal === 'SIGHUP') return 129;
   return signal === 'SIGTERM' ? 143 : 130;
 }
 
-/** Ends a command with an exit code and without an error message. */
+/** Thrown to exit with a given code without printing an error message. */
 export class ReportedExit extends Error {
   override readonly name = 'ReportedExit';
   readonly exitCode: number;

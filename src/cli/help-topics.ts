@@ -1,14 +1,14 @@
-/** The topics of `mokv help TOPIC`. Their pages are in help/topic-text.ts, which few runs load. */
+/** Topics for `mokv help TOPIC`. Their text is in help/topic-text.ts, which is loaded on demand. */
 export const topics = {
   connection: 'the flags that select a cluster and credentials',
   http: 'read and write keys with curl',
   'exit-codes': 'what each exit code means',
-  environment: 'the variables that mokv reads, and who wins',
-  contexts: 'the file that keeps clusters under names',
-  output: 'formats, JSON and colours',
-  consistency: 'what a read may miss, and when a write is done',
-  acl: 'who may do what',
-  'other-tools': 'for those who know redis-cli, etcdctl, consul or kubectl',
+  environment: 'environment variables and their precedence',
+  contexts: 'the file that stores saved clusters and credentials',
+  output: 'output formats, JSON and colors',
+  consistency: 'read consistency and write guarantees',
+  acl: 'access control rules',
+  'other-tools': 'equivalents for redis-cli, etcdctl, consul and kubectl',
 } as const;
 
 export type TopicName = keyof typeof topics;

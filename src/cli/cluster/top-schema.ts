@@ -16,10 +16,7 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
     raft: z.enum(['leader', 'voter', 'non-voter']).nullable(),
     gossip: z.string().nullable(),
     ghost: z.enum(['gossip-only', 'raft-only']).nullable(),
-    role: z
-      .enum(['leader', 'follower', 'candidate'])
-      .nullable()
-      .describe('role as reported by the node'),
+    role: z.enum(['leader', 'follower', 'candidate']).nullable().describe('self-reported'),
     applied_index: z.number().nullable(),
     lag: z.number().nullable().describe('number of committed entries not yet applied'),
     contact_ms: z.number().nullable().describe('time since the node last responded to the leader'),
@@ -75,9 +72,7 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
         end_second: z.number().describe('Unix seconds'),
         all: z.object(rates),
         kinds: z.array(z.object({ kind: z.string(), ...rates })),
-        keys_written_per_second: z
-          .number()
-          .describe('across all request types, over the last 5 seconds'),
+        keys_written_per_second: z.number().describe('all requests, over the last 5 seconds'),
         loop_delay_us: z.number().describe('maximum event loop delay in the last minute'),
       })
       .nullable()

@@ -28,35 +28,35 @@ import { dashboardSchema } from './top-schema.ts';
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
 
 const flags = [
-  flag('--once', 'print one page and end').conflicts(['batch', 'count']),
-  flag('-b, --batch', 'print a line for each interval'),
-  flag('-n, --count <number>', 'end after so many lines', countOf),
-  flag('-d, --interval <seconds>', 'how often to ask, also with a unit', intervalOf).default(
+  flag('--once', 'print one page and exit').conflicts(['batch', 'count']),
+  flag('-b, --batch', 'print one line per interval'),
+  flag('-n, --count <number>', 'exit after this many lines', countOf),
+  flag('-d, --interval <seconds>', 'refresh interval, e.g. 2 or 500ms', intervalOf).default(
     2000,
     '2s',
   ),
-  flag('--check', 'as --once, and exit with 8 when the cluster is unhealthy').conflicts([
+  flag('--check', 'like --once, but exit 8 if the cluster is unhealthy').conflicts([
     'batch',
     'count',
   ]),
-  flag('--write', 'start as after W: single keys may change something'),
-  flag('--read-only', 'allow no changes, typed or not').conflicts('write'),
+  flag('--write', 'start in write mode (W), which enables shortcuts that make changes'),
+  flag('--read-only', 'disallow all changes, including typed commands').conflicts('write'),
   flag('--ascii', 'draw with ASCII only'),
-  flag('--no-mouse', 'leave the mouse to the terminal; M toggles it'),
+  flag('--no-mouse', 'disable mouse capture (toggle with M)'),
 ];
 
 export const command = defineCommand({
-  sentence: 'Watch the cluster live and work with its keys: search, edit, watch, any command.',
+  sentence: 'Open a live dashboard to monitor the cluster, edit keys and run commands.',
   examples: [
     'mokv top',
     'mokv top --once',
     'mokv top -b -n 10 -d 5',
     'mokv top -o json | jq .nodes',
-    'mokv top --check || page-somebody',
+    'mokv top --check || page-oncall',
   ],
   exitCodes: [0, 2, 5, 6, 8],
   notes:
-    'Without a terminal it prints a line for each interval, as with -b. On the\nscreen ? is help.',
+    'Without a terminal, prints one line per interval, as with -b. In the dashboard,\npress ? for help.',
   flags,
   schema: dashboardSchema,
   action: runTop,
@@ -65,26 +65,26 @@ export const command = defineCommand({
 function countOf(text: string): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1 && Number.isSafeInteger(count)) return count;
-  throw new InvalidArgumentError('It must be a number from 1.');
+  throw new InvalidArgumentError('Expected a positive integer.');
 }
 
-/** A number without a unit is in seconds, as for top(1). */
+/** Parses the refresh interval. A bare number means seconds, as in top(1). */
 function intervalOf(text: string): number {
   const ms = /^\d+(\.\d+)?$/.test(text) ? Number(text) * 1000 : parseDuration(text);
   if (ms >= limits.intervalMsMin && ms <= limits.intervalMsMax) return ms;
-  throw new InvalidArgumentError('It must be from 0.5 seconds to an hour, such as 2 or 500ms.');
+  throw new InvalidArgumentError(
+    'Expected an interval from 0.5 seconds to 1 hour, such as 2 or 500ms.',
+  );
 }
 
-/**
- * Shows the cluster until the output ends or the user quits. Throws CANCELLED when a signal ends
- * it.
- */
+/** Runs until the output is complete or the user quits. Throws CANCELLED if interrupted by a signal. */
 async function runTop(run: Run<typeof flags>): Promise<void> {
   const mode = topMode(run.options, {
     environment: run.environment,
     isTerminal: () => Boolean(run.stdout.isTTY && run.stdin.isTTY),
   });
-  // Loading Ink blocks the event loop. On a busy machine, polls in flight would time out and show healthy nodes as down.
+  // Load Ink before polling starts, because loading blocks the event loop. On a busy machine, in-flight polls would
+  // time out and show healthy nodes as down.
   if (mode === 'screen') await import('../../tui/run-screen.tsx');
   const store = await createStore(run, mode);
   await withMonitoringClient(run, async (client) => {
@@ -101,7 +101,7 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
       await Promise.race([filling, showing]);
     } finally {
       ending.abort();
-      // An editor may still have the terminal.
+      // Wait for the screen to close, since an external editor may still be using the terminal.
       if (mode === 'screen') await Promise.allSettled([showing]);
       await filling;
     }
@@ -110,7 +110,7 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
   const reason = run.options.check ? unhealthyReason(store.getState()) : undefined;
   if (reason === undefined) return;
   throw new MokvError('UNHEALTHY', escapeLine(reason), {
-    hint: "'mokv doctor' says how to fix it",
+    hint: "run 'mokv doctor' for suggested fixes",
   });
 }
 
@@ -118,7 +118,7 @@ async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<Dashb
   const { environment, options } = run;
   const connection = await resolveConnection(environment, options);
   const isDev = run.dashboardHost?.type === 'dev' || connection.endpoints.source === devSource;
-  // Scripts read the endpoint in the first line of a page.
+  // In text modes, fall back to the endpoint as the cluster name, because scripts parse it from the first line.
   const unnamed = mode === 'screen' ? (isDev ? 'dev' : '') : (connection.endpoints.value[0] ?? '');
   return createDashboardStore(
     initialState({
@@ -158,7 +158,7 @@ async function show(run: Run<typeof flags>, mode: TopMode, dashboard: Dashboard)
   return printBatch(text, { count, header: quiet ? 'hidden' : 'shown' });
 }
 
-/** Waits for the first answer. Rejects when none arrives in time, or when the user may not ask. */
+/** Waits for the first response. Rejects on timeout or if permission is denied. */
 async function firstAnswer(text: TextOptions, timeoutMs: number): Promise<void> {
   if (!(await whenAnswered(text, timeoutMs))) throw unreachable(text.store);
   const { failure, latest } = text.store.getState().cluster;
@@ -167,13 +167,13 @@ async function firstAnswer(text: TextOptions, timeoutMs: number): Promise<void> 
   }
 }
 
-/** Wide enough for every column, for output that goes to a pipe. */
+/** Width of piped output, enough to show every column. */
 const defaultColumns = 160;
 
 function unreachable(store: DashboardStore): MokvError {
   const { connection } = store.getState();
   const stale = connection.type === 'stale' ? connection : undefined;
-  const reason = stale?.reason ?? 'no answer in time';
+  const reason = stale?.reason ?? 'timed out waiting for a response';
   return new MokvError('UNAVAILABLE', reason, { hint: unreachableHint, cause: stale?.cause });
 }
 
@@ -211,14 +211,12 @@ async function showScreen(
   }
 }
 
-/**
- * How `mokv top` shows the cluster: one page, a line for each interval, each change, or the screen.
- */
+/** The output mode of `mokv top`: a single page, one line per interval, changes only, or full screen. */
 type TopMode = 'once' | 'batch' | 'changes' | 'screen';
 
 interface Terminal {
   readonly environment: Pick<Environment, 'term' | 'screenReader'>;
-  /** Whether both streams are terminals. */
+  /** Whether both stdin and stdout are terminals. */
   readonly isTerminal: () => boolean;
 }
 
@@ -232,10 +230,7 @@ export function topMode(
   return environment.term === 'dumb' || !isTerminal() ? 'batch' : 'screen';
 }
 
-/**
- * Finds the charset as the C library does: LC_ALL before LC_CTYPE before LANG, and ASCII without
- * any of them.
- */
+/** Detects the charset with libc's precedence: LC_ALL, then LC_CTYPE, then LANG. Defaults to ASCII. */
 export function charsetOf({
   lcAll,
   lcCtype,

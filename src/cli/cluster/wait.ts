@@ -21,26 +21,30 @@ import { printResult } from '../output/output.ts';
 
 const limits = {
   pollMs: 200,
-  /** The time for an attempt doubles whenever one runs out of it, as all do with distant nodes. */
+  /** Per-attempt timeout. Doubles after each timeout to accommodate high-latency nodes. */
   attempt: { initialMs: 2000, maxMs: 8000 },
 } as const;
 
 const conditions = ['leader', 'ready', 'nodes', 'applied', 'exists'] as const;
 
 const flags = [
-  flag('--leader', 'a leader answers'),
-  flag('--ready', 'each endpoint knows a leader and has caught up with it'),
+  flag('--leader', 'wait until a leader responds'),
+  flag('--ready', 'wait until each endpoint has a leader and has caught up'),
   flag(
     '--nodes <n>',
-    'n voters have applied their log, can vote, and are alive in gossip',
+    'wait until n voters have applied their log, can vote and are alive in gossip',
     parseWholeNumber,
   ),
-  flag('--applied <revision>', 'each endpoint has applied this revision', parseWholeNumber),
-  flag('--exists <key>', 'the key exists'),
+  flag(
+    '--applied <revision>',
+    'wait until each endpoint has applied this revision',
+    parseWholeNumber,
+  ),
+  flag('--exists <key>', 'wait until the key exists'),
 ].map((one) => one.conflicts(conditions.filter((name) => name !== one.name())));
 
 export const command = defineCommand({
-  sentence: 'Wait for a leader, so many voters, a key, or until every endpoint is ready.',
+  sentence: 'Wait for a leader, a number of voters, a key, or ready endpoints.',
   examples: [
     'mokv wait --leader',
     'mokv wait --nodes 3',
@@ -61,7 +65,9 @@ async function wait(run: Run<typeof flags>): Promise<void> {
   const condition = conditions.find((name) => options[name] !== undefined);
   if (condition === undefined) {
     const names = conditions.map((name) => `--${name}`).join(', ');
-    throw new MokvError('USAGE', `wait needs one of ${names}`, { hint: "run 'mokv wait --help'" });
+    throw new MokvError('USAGE', `wait requires one of ${names}`, {
+      hint: "run 'mokv wait --help'",
+    });
   }
   const startedAt = Date.now();
   const given = options[condition] === true ? '' : ` ${options[condition]}`;
@@ -71,7 +77,7 @@ async function wait(run: Run<typeof flags>): Promise<void> {
     text: `${options.timeout / 1000}s of waiting for --${condition}${given}`,
   };
   await resolveConnection(run.environment, options);
-  // It resolves again on each attempt, because `mokv dev` announces its cluster only when that is ready.
+  // Resolve the connection on every attempt, because `mokv dev` only announces its cluster once it is ready.
   await repeat(waiting, ['CONFIG'], async () =>
     checkDefaultFiles((await resolveConnection(run.environment, options)).security),
   );
@@ -89,8 +95,8 @@ async function wait(run: Run<typeof flags>): Promise<void> {
 }
 
 /**
- * Throws CONFIG while certificates at the default paths are missing, because a first start makes them. Nobody makes a
- * missing file that the user has named, so then there is nothing to wait for.
+ * Throws CONFIG, so that the caller retries, while the default certificates are missing: a node generates them on its
+ * first start. Doesn't wait for user-specified files, which won't be generated.
  */
 function checkDefaultFiles(security: ResolvedSecurity): void {
   if (security.type !== 'tls') return;
@@ -103,7 +109,7 @@ function checkDefaultFiles(security: ResolvedSecurity): void {
   });
 }
 
-/** A file in a directory that may not be entered is not missing. */
+/** Only ENOENT counts as missing. A file in an inaccessible directory does not. */
 function isMissing(path: string): boolean {
   try {
     accessSync(path);
@@ -113,7 +119,10 @@ function isMissing(path: string): boolean {
   }
 }
 
-/** The health service gives no reason. Status does, but needs a permission, so it is called only once. */
+/**
+ * Appends the reason why each node is not ready. The health service doesn't report one, and Status requires a
+ * permission, so Status is called only once, after the wait has failed.
+ */
 async function withReasons({ cluster }: KvClient, error: MokvError): Promise<MokvError> {
   const answers = cluster.endpoints.map((at) =>
     cluster.status({ at, timeoutMs: limits.pollMs }).catch(ignoreMokvError),
@@ -124,7 +133,7 @@ async function withReasons({ cluster }: KvClient, error: MokvError): Promise<Mok
   return reworded(error, { message: [error.message, ...reasons].join('; ') });
 }
 
-/** Rejects until the condition is met. */
+/** Rejects if the condition is not yet met. */
 function checkCondition(
   client: KvClient,
   { nodes, applied, exists, ready }: OptionsOf<typeof flags>,
@@ -145,7 +154,7 @@ async function checkApplied(
     const status = await cluster.status({ ...call, at });
     if (status.revision >= revision) continue;
     const where = `${status.nodeId} is at revision ${status.revision} of ${revision}`;
-    throw new MokvError('UNAVAILABLE', where, { hint: "'mokv status' shows how far it is" });
+    throw new MokvError('UNAVAILABLE', where, { hint: "run 'mokv status' to check its progress" });
   }
 }
 
@@ -154,11 +163,12 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
   if (answer instanceof MokvError) throw reworded(answer, { code: 'UNAVAILABLE' });
 }
 
-/** Rejects unless this many voters are healthy and alive in gossip. A drained voter counts. */
+/** Rejects unless at least `wanted` voters are healthy and alive in gossip. Drained voters are included. */
 async function checkNodes(client: KvClient, wanted: number, call: CallLimits): Promise<void> {
   const assessment = assess(await gatherView(client, call));
   const { status, members, problems } = assessment;
-  // A member that ran out of time may be busy replaying. The next attempt gives it more. Timers can fire 1 ms early.
+  // A member that timed out may be busy replaying its log, so retry with a longer timeout. The margin allows for timers
+  // firing 1 ms early.
   const isCutShort = Date.now() + 2 >= call.deadline;
   const alive = members.filter(
     (one) => isVoter(one) && countsAs('healthy', one.state) && one.gossip === 'alive',
@@ -168,15 +178,15 @@ async function checkNodes(client: KvClient, wanted: number, call: CallLimits): P
   const causes = [...problems.filter(({ check }) => check === 'leader'), ...causesOf(assessment)];
   const message = [summary, ...new Set(causes.map(({ what }) => what))].join('; ');
   const code = isCutShort ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE';
-  throw new MokvError(code, message, { hint: "'mokv member list' shows the others" });
+  throw new MokvError(code, message, { hint: "run 'mokv member list' to see all members" });
 }
 
 interface Waiting extends CallLimits {
-  /** How long and for what, for the message at the deadline. */
+  /** Describes the timeout and the condition, for the error message. */
   readonly text: string;
 }
 
-/** Probes until a call succeeds. Throws UNHEALTHY with the last failure when the time is over. */
+/** Retries `probe` until it succeeds. At the deadline, throws UNHEALTHY with the last failure. */
 async function repeat(
   { deadline, signal, text }: Waiting,
   passing: readonly ErrorCode[],
@@ -191,10 +201,10 @@ async function repeat(
     if (!(failure instanceof MokvError)) return;
     const isLate = failure.code === 'DEADLINE_EXCEEDED';
     if (isLate) timeouts += 1;
-    // An attempt that the end of the wait has cut short says less than the one before.
+    // Keep the previous, more informative error if this attempt was cut short by the overall deadline.
     if (cause === undefined || !isLate || attempt.deadline < deadline) cause = failure;
     if (Date.now() + limits.pollMs >= deadline) {
-      throw new MokvError('UNHEALTHY', `gave up after ${text}: ${cause.message}`, {
+      throw new MokvError('UNHEALTHY', `timed out after ${text}: ${cause.message}`, {
         hint: cause.hint,
         cause,
       });

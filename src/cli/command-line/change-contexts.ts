@@ -22,20 +22,20 @@ import { printResult } from '../output/output.ts';
 
 export const addContextFlags = [
   flag('-e, --endpoints <list>', 'servers to try in order', splitList),
-  flag('--cacert <file>', 'CA of the servers'),
-  flag('--cert <file>', 'your certificate'),
-  flag('--key <file>', 'its key'),
-  flag('--token-file <file>', 'your token, in place of a certificate'),
-  flag('--server-name <name>', 'name in the certificate of the server'),
-  flag('--insecure', 'no TLS: for nodes that run with --insecure'),
-  flag('--production', 'questions before a removal want the name of the context as the answer'),
-  flag('--force', 'replace what is there'),
+  flag('--cacert <file>', 'CA certificate'),
+  flag('--cert <file>', 'client certificate'),
+  flag('--key <file>', 'client private key'),
+  flag('--token-file <file>', 'authenticate with a token instead of a certificate'),
+  flag('--server-name <name>', 'name to expect in the server certificate'),
+  flag('--insecure', 'disable TLS, for nodes that run with --insecure'),
+  flag('--production', 'require typing the context name to confirm destructive commands'),
+  flag('--force', 'overwrite an existing context'),
 ];
 
 function splitList(text: string): readonly string[] {
   const parts = splitEndpoints(text);
   if (parts.every((part) => part !== '')) return parts;
-  throw new InvalidArgumentError('It must be addresses, separated by commas.');
+  throw new InvalidArgumentError('Expected a comma-separated list of addresses.');
 }
 
 export async function addContext(
@@ -99,7 +99,7 @@ export async function renameContext(run: LocalRun, from: string, to: string): Pr
 export function checkName(name: string): void {
   const expected = isContextName(name);
   if (expected === undefined) return;
-  throw new MokvError('USAGE', `the name ${quoted(name)} of a context must be ${expected}`);
+  throw new MokvError('USAGE', `invalid context name ${quoted(name)}: must be ${expected}`);
 }
 
 function refuseIdentity({
@@ -111,46 +111,46 @@ function refuseIdentity({
   const flags = { '--cacert': cacert, '--cert': cert, '--key': key, '--server-name': serverName };
   const given = Object.entries(flags).find(([, value]) => value !== undefined);
   if (given === undefined) return;
-  throw new MokvError('USAGE', `--insecure and ${given[0]} contradict each other`, {
-    hint: 'without TLS there are no certificates: give the one or the other',
+  throw new MokvError('USAGE', `--insecure and ${given[0]} are mutually exclusive`, {
+    hint: 'certificate flags require TLS; pass only one of the two',
   });
 }
 
 function refuseIfThere({ contexts }: SavedContexts, name: string): void {
   if (!Object.hasOwn(contexts, name)) return;
-  throw new MokvError('ALREADY_EXISTS', `there is a context ${quoted(name)} already`, {
-    hint: "'mokv context add --force' replaces one",
+  throw new MokvError('ALREADY_EXISTS', `context ${quoted(name)} already exists`, {
+    hint: "use 'mokv context add --force' to overwrite it",
   });
 }
 
-/** Ties a context to the cluster with this id, so that the context refuses any other cluster. */
+/** Pins a context to a cluster ID, so that connections to any other cluster are rejected. */
 export async function pinContext(
   { environment, clients }: CommandContext,
   name: string | undefined,
   clusterId: string,
 ): Promise<void> {
   if (name === undefined) {
-    throw new MokvError('USAGE', 'there is no context to tie to the cluster', {
-      hint: "make one with 'mokv context add'",
+    throw new MokvError('USAGE', 'no context to pin to the cluster', {
+      hint: "create one with 'mokv context add'",
     });
   }
   if (clusterId === '') {
-    throw new MokvError('CONDITION_FAILED', 'the cluster has no id to tie a context to', {
-      hint: 'it gets one when all of its members run a release that knows ids',
+    throw new MokvError('CONDITION_FAILED', 'cannot pin the context: the cluster has no ID yet', {
+      hint: 'an ID is assigned once all members run a version that supports cluster IDs',
     });
   }
   await changeContexts(environment, (document, saved) => {
     contextNamed(saved, name);
     document.setIn(['contexts', name, 'cluster'], clusterId);
   });
-  // The open clients of a shell are tied to the previous cluster.
+  // Close the REPL's pooled clients, which are still pinned to the previous cluster.
   await clients?.close();
 }
 
 /**
- * Changes the file of contexts and keeps its comments. `change` gets the YAML document and its parsed contexts.
- * The result is checked before it replaces the whole file, which only its owner can read. Imported files that no
- * context names any more are removed.
+ * Edits the contexts file, preserving its comments. `change` receives the YAML document and the parsed contexts. The
+ * result is validated before it replaces the file, which only its owner can read. Imported files that are no longer
+ * referenced are deleted.
  */
 export async function changeContexts(
   environment: Environment,
@@ -165,7 +165,7 @@ export async function changeContexts(
   const changed = document.toString();
   const kept = filesOf(parseContexts(changed, place));
   await makePrivateDirectory(dirname(path));
-  // The file may be a link into a collection of dotfiles.
+  // Follow symlinks, since the file may live in a dotfiles repository.
   const target = await realpath(path).catch(() => path);
   await writeNewFile({ path: target, text: changed, access: 'private', ifPresent: 'replace' });
   for (const file of filesOf(saved)) {
@@ -187,7 +187,7 @@ export function importDirectory(environment: Environment): string {
 function requiredPath(environment: Environment): string {
   const path = contextFilePath(environment);
   if (path !== undefined) return path;
-  throw new MokvError('CONFIG', 'there is no home directory to keep contexts in', {
+  throw new MokvError('CONFIG', 'cannot save contexts: no home directory', {
     hint: 'set HOME or XDG_CONFIG_HOME',
   });
 }

@@ -5,14 +5,16 @@ import { completionScripts } from '../completion/completion-scripts.ts';
 import { write } from '../output/output.ts';
 
 export const command = defineCommand({
-  sentence: 'Print the script that completes commands, flags, nodes, contexts and keys in a shell.',
+  sentence: 'Print a shell completion script for commands, flags, nodes, contexts and keys.',
   examples: [
     'source <(mokv completion bash)         # in ~/.bashrc',
     'source <(mokv completion zsh)          # in ~/.zshrc, after compinit',
     'mokv completion fish > ~/.config/fish/completions/mokv.fish',
   ],
   exitCodes: [0, 2],
-  arguments: [argument('<shell>', 'which shell').choices(Object.keys(completionScripts))],
+  arguments: [
+    argument('<shell>', 'shell to generate the script for').choices(Object.keys(completionScripts)),
+  ],
   formats: [],
   connection: 'none',
   action: (context: CommandContext, shell: Shell) =>
@@ -20,8 +22,8 @@ export const command = defineCommand({
 });
 
 /**
- * `mokv __complete -- WORDS...`: called by the completion scripts. The first line tells the script what to do after
- * the candidates.
+ * `mokv __complete -- WORDS...`, called by the completion scripts. Prints a directive for the script on the first line,
+ * followed by the candidates.
  */
 export const completeCommand = defineCommand({
   sentence: 'Complete the last word of a command line.',

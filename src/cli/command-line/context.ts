@@ -13,7 +13,7 @@ import { importContext, importContextFlags } from './import-context.ts';
 import { listContexts, showContext, showContextFlags, testContext } from './show-contexts.ts';
 
 export const command: GroupDeclaration = {
-  sentence: 'Keep clusters, and who you are there, under names.',
+  sentence: 'Manage contexts: saved cluster endpoints and credentials.',
   examples: [
     'mokv context add prod -e 10.0.0.1:8400,10.0.0.2:8400 --production',
     'mokv context import bob.mokv',
@@ -22,13 +22,13 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     add: defineCommand({
-      sentence: 'Save a cluster under a name; the first one becomes the current one.',
+      sentence: 'Add a context; the first one added becomes the current context.',
       examples: [
         'mokv context add dev',
         'mokv context add prod -e 10.0.0.1:8400 --cert ~/.mokv/alice-client.pem --key ~/.mokv/alice-client-key.pem --production',
       ],
       exitCodes: [0, 2, 4],
-      arguments: [argument('<new>', 'its name')],
+      arguments: [argument('<new>', 'context name')],
       flags: addContextFlags,
       connection: 'none',
       schema: nameSchema,
@@ -42,7 +42,7 @@ export const command: GroupDeclaration = {
       ],
       exitCodes: [0, 2, 4],
       notes:
-        "'mokv user add NAME --out FILE' writes such a file. A CI job needs no import:\nit has the text of the file in MOKV_ACCESS.",
+        "Create an access file with 'mokv user add NAME --out FILE'. In CI, skip the\nimport and set MOKV_ACCESS to the file's contents.",
       arguments: [
         argument('<file>', "a file from 'mokv user add NAME --out FILE', or - for stdin"),
       ],
@@ -58,16 +58,16 @@ export const command: GroupDeclaration = {
       action: importContext,
     }),
     use: defineCommand({
-      sentence: 'Make a context the one that is used when nobody names one.',
+      sentence: 'Set the current context.',
       examples: ['mokv context use prod'],
       exitCodes: [0, 2, 3],
-      arguments: [argument('<context>', 'its name')],
+      arguments: [argument('<context>', 'context name')],
       connection: 'none',
       schema: nameSchema,
       action: useContext,
     }),
     list: defineCommand({
-      sentence: 'List the contexts; the current one has a star.',
+      sentence: 'List the contexts; * marks the current one.',
       examples: ['mokv context list', 'mokv context list -o name'],
       exitCodes: [0, 2],
       formats: listFormats,
@@ -76,51 +76,51 @@ export const command: GroupDeclaration = {
       action: listContexts,
     }),
     show: defineCommand({
-      sentence: 'Show a context, or with --resolved what a command would use and who says so.',
+      sentence: 'Show a context or, with --resolved, the effective settings and their sources.',
       examples: [
         'mokv context show',
         'mokv context show prod -j',
         'mokv -c prod context show --resolved',
       ],
       exitCodes: [0, 2, 3],
-      arguments: [argument('[context]', 'its name (by default the one in use)')],
+      arguments: [argument('[context]', 'context name (default: the active context)')],
       flags: showContextFlags,
       schema: (parts) => parts.z.union([contextSchema(parts), settingsSchema(parts)]),
       action: showContext,
     }),
     test: defineCommand({
-      sentence: 'Ask the cluster of a context who answers there.',
+      sentence: "Test the connection to a context's cluster.",
       examples: ['mokv context test', 'mokv context test prod', 'mokv context test prod --pin'],
       exitCodes: [0, 2, 3, 4, 5, 6],
-      arguments: [argument('[context]', 'its name (by default the one in use)')],
-      flags: [
-        flag('--pin', 'tie the context to the cluster that answers: it refuses any other one'),
-      ],
+      arguments: [argument('[context]', 'context name (default: the active context)')],
+      flags: [flag('--pin', "pin the context to this cluster's ID and reject any other cluster")],
       schema: ({ z }) =>
         z.object({
           context: z.string().nullable(),
           production: z.boolean(),
           node: z.string(),
           leader: z.string().nullable(),
-          version: z.string().describe('empty, and cluster null, unless the user may observe'),
-          cluster: z.string().nullable().describe('the id of the cluster; null: it has none yet'),
+          version: z
+            .string()
+            .describe('empty (and cluster is null) without the observe permission'),
+          cluster: z.string().nullable().describe('cluster ID; null if not yet assigned'),
         }),
       action: testContext,
     }),
     remove: defineCommand({
-      sentence: 'Forget a context. Certificates and tokens stay, unless they were imported.',
+      sentence: 'Remove a context, along with any credentials imported for it.',
       examples: ['mokv context remove dev'],
       exitCodes: [0, 2, 3],
-      arguments: [argument('<context>', 'its name')],
+      arguments: [argument('<context>', 'context name')],
       connection: 'none',
       schema: nameSchema,
       action: removeContext,
     }),
     rename: defineCommand({
-      sentence: 'Give a context another name.',
+      sentence: 'Rename a context.',
       examples: ['mokv context rename dev old-dev'],
       exitCodes: [0, 2, 3, 4],
-      arguments: [argument('<context>', 'its name'), argument('<new>', 'its new name')],
+      arguments: [argument('<context>', 'context name'), argument('<new>', 'new name')],
       connection: 'none',
       schema: ({ z }) => z.object({ name: z.string(), from: z.string() }),
       action: renameContext,
@@ -137,14 +137,14 @@ function contextSchema({ z }: SchemaParts) {
   return z.object({
     name: z.string(),
     current: z.boolean(),
-    endpoints: z.array(z.string()).nullable().describe('null: what the defaults say'),
+    endpoints: z.array(z.string()).nullable().describe('null if the default applies'),
     cacert: text,
     cert: text,
     key: text,
     token_file: z.string().optional(),
     server_name: text,
-    insecure: z.boolean().describe('no TLS'),
-    cluster: text.describe('the id of the only cluster that it takes; null: any'),
+    insecure: z.boolean().describe('whether TLS is disabled'),
+    cluster: text.describe('pinned cluster ID; null if not pinned'),
     production: z.boolean(),
   });
 }
@@ -152,8 +152,8 @@ function contextSchema({ z }: SchemaParts) {
 function settingsSchema({ z }: SchemaParts) {
   const value = z.union([z.string(), z.number(), z.boolean(), z.array(z.string())]);
   const setting = z.object({
-    value: value.nullable().describe('null: none'),
-    source: z.string().describe('flag, env, context or default, and which'),
+    value: value.nullable().describe('null if unset'),
+    source: z.string().describe('"default", or "flag", "env" or "context" followed by its name'),
   });
-  return z.record(z.string(), setting).describe('under --resolved: every setting');
+  return z.record(z.string(), setting).describe('with --resolved: all effective settings');
 }

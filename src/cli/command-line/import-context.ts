@@ -22,9 +22,9 @@ import { printNote, printResult } from '../output/output.ts';
 import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
 
 export const importContextFlags = [
-  flag('--name <new>', 'name of the context (by default that of the user)'),
+  flag('--name <new>', 'context name (default: the user name)'),
   flag('--use', 'make it the current context'),
-  flag('--force', 'replace what is there'),
+  flag('--force', 'overwrite an existing context'),
 ];
 
 export async function importContext(
@@ -53,11 +53,11 @@ export async function importContext(
   checkName(name);
   const saved = await readContexts(environment);
   if (Object.hasOwn(saved.contexts, name) && !options.force) {
-    throw new MokvError('ALREADY_EXISTS', `there is a context ${quoted(name)} already`, {
-      hint: 'give another name with --name, or replace it with --force',
+    throw new MokvError('ALREADY_EXISTS', `context ${quoted(name)} already exists`, {
+      hint: 'choose another name with --name, or overwrite it with --force',
     });
   }
-  // Somebody else's file must not redirect the commands of a user who has a cluster.
+  // If the user already has a cluster, importing a file must not silently redirect their commands to another one.
   const isFirst = saved.current === undefined && !hasDefaultCluster(environment);
   const current = options.use || isFirst || saved.current === name;
   const production = access.production || saved.contexts[name]?.production || undefined;
@@ -67,7 +67,8 @@ export async function importContext(
     lines: [`OK context ${name} is ${user} at ${endpoints.join(',')}`],
     record: { name, user, endpoints, current },
   });
-  if (!current) await printNote(run, `use it with -c ${name}, or after 'mokv context use ${name}'`);
+  if (!current)
+    await printNote(run, `select it with -c ${name}, or run 'mokv context use ${name}'`);
   else if (
     environment.cert ??
     environment.token ??
@@ -75,7 +76,10 @@ export async function importContext(
     environment.access ??
     environment.context
   ) {
-    await printNote(run, `variables of this shell name another user, unless you give -c ${name}`);
+    await printNote(
+      run,
+      `environment variables select a different user; pass -c ${name} to override them`,
+    );
   }
 }
 
@@ -85,7 +89,7 @@ function hasDefaultCluster(environment: Environment): boolean {
   return hasRoot || readDevCluster(environment) !== undefined;
 }
 
-/** Throws what each command with this context would. */
+/** Validates the credential now, instead of letting every later command fail. */
 function checkCredential({ ca: pem, cert = '', key = '', token }: Access, from: string): void {
   const names = { cacert: from, cert: from, key: from, token: from };
   const ca = pem === undefined ? publicAuthorities : Buffer.from(pem);
@@ -93,7 +97,9 @@ function checkCredential({ ca: pem, cert = '', key = '', token }: Access, from: 
   else credentialsOf({ ca, cert: Buffer.from(cert), key: Buffer.from(key) }, names);
 }
 
-/** Secrets go into files of their own, because people share the file of contexts with their dotfiles. */
+/**
+ * Saves the context. Secrets go in separate files, because users often publish the contexts file with their dotfiles.
+ */
 async function saveContext(
   environment: Environment,
   { endpoints, serverName, cluster, production, ca, cert, key, token }: Access,
@@ -101,7 +107,7 @@ async function saveContext(
 ): Promise<void> {
   const directory = importDirectory(environment);
   await makePrivateDirectory(directory);
-  // A context that was renamed, or is being replaced, still has files with this name.
+  // Add a random suffix, because a renamed or replaced context may still have files under this name.
   const base = join(directory, `${name}-${randomBytes(4).toString('hex')}`);
   const written: string[] = [];
   const save = async (ending: string, text: string | undefined): Promise<string | undefined> => {

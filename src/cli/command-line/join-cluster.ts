@@ -26,10 +26,10 @@ import { runShell, type ShellRun } from '../repl/run-shell.ts';
 import { withDevSettings } from '../repl/shell-environment.ts';
 import { joiningNodeFlags, type Seed } from './joining-node.ts';
 
-/** Unless --timeout is given, how long to wait for a member and then for a leader. Catching up has no limit. */
+/** Default timeouts for reaching a member and then a leader, overridden by --timeout. Catching up has no timeout. */
 const limits = {
   waitMs: 10_000,
-  /** A script that names an address may have started that member in the background. */
+  /** Longer for a script that passes an address, since it may have just started that member in the background. */
   scriptWaitMs: 60_000,
   pollMs: 100,
 } as const;
@@ -59,7 +59,7 @@ export async function joinCluster(
       await waitUntilJoined({ ...run, signal: context.signal }, child, limitMs);
       if (showsProgress(run, run.options)) {
         await writeLines(run.stderr, [
-          `Joined as the non-voter ${node.name}, which leaves when you quit.`,
+          `Joined as non-voter ${node.name}. The node leaves the cluster when you quit.`,
         ]);
       }
       return runShell(context, { ...shell, home: node.address });
@@ -84,7 +84,7 @@ async function discoverMembers(run: Run): Promise<readonly HostPort[]> {
   );
 }
 
-/** Reports the first failure immediately, and retries until the limit. */
+/** Connects to any of the members. Reports the first failure immediately, then retries until the timeout. */
 async function reachSeed(run: Run, members: readonly HostPort[], limitMs: number): Promise<Seed> {
   const deadline = AbortSignal.any([run.signal, AbortSignal.timeout(limitMs)]);
   const addresses = members.map(formatHostPort).join(', ');
@@ -103,7 +103,7 @@ async function reachSeed(run: Run, members: readonly HostPort[], limitMs: number
     }
   }
   run.signal.throwIfAborted();
-  throw new MokvError('UNHEALTHY', `cannot join ${addresses}: ${reason ?? 'no answer'}`, {
+  throw new MokvError('UNHEALTHY', `cannot join ${addresses}: ${reason ?? 'no response'}`, {
     hint: addressHint,
   });
 }

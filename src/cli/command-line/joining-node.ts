@@ -20,13 +20,14 @@ import type { NodeFlags } from '../nodes/child-node.ts';
 /** A member whose gossip port has accepted a connection. */
 export interface Seed {
   readonly member: HostPort;
-  /** This machine's address on that connection, at which the members can presumably reach it. */
+  /** The local address of the connection, which the other members can presumably reach. */
   readonly localHost: string;
 }
 
 /**
- * Prepares a non-voter that joins the member and leaves when it stops, with its files in `directory`. Its certificates,
- * ACL files and gossip key come from the directory of the CA that the REPL trusts. A MOKV_* variable overrides a flag.
+ * Builds the flags for a temporary non-voter that stores its files in `directory` and leaves the cluster on shutdown.
+ * The CA key, ACL files and gossip key are read from the directory of the REPL's CA certificate. MOKV_* variables
+ * override these flags.
  */
 export async function joiningNodeFlags(
   directory: string,
@@ -78,7 +79,7 @@ async function securityFlags(
   };
 }
 
-/** Flags that variables cannot change, because the node could not join and leave otherwise. */
+/** Flags that environment variables can't override, because joining and leaving depend on them. */
 const fixed: ReadonlySet<string> = new Set([
   'data-dir',
   'start-join-addrs',
@@ -95,9 +96,11 @@ async function issueFiles(
   if (!(await isPresent(certificatePaths({ directory: home, base: authorityBase }).key))) {
     throw new MokvError(
       'CONFIG',
-      'a joining node needs certificates, and the CA key is not next to the CA certificate',
+      'cannot issue certificates for the joining node: no CA key found next to the CA certificate',
       {
-        hint: "'mokv repl' without --join needs none; to join, set MOKV_PEER_TLS_CERT_FILE, MOKV_SERVER_TLS_CERT_FILE and their _KEY_FILE variables",
+        hint:
+          "run 'mokv repl' without --join, or set MOKV_PEER_TLS_CERT_FILE, MOKV_SERVER_TLS_CERT_FILE and " +
+          'the matching _KEY_FILE variables',
       },
     );
   }

@@ -5,13 +5,13 @@ import { runShell } from '../repl/run-shell.ts';
 import { shellEnvironment } from '../repl/shell-environment.ts';
 
 const flags = [
-  flag('-c, --commands <text>', 'run these commands, with ; between them, and end'),
-  flag('--continue', 'go on after commands that fail; the exit code is still theirs'),
+  flag('-c, --commands <text>', 'run these semicolon-separated commands and exit'),
+  flag('--continue', 'continue after a command fails; the exit code still reports the failure'),
   flag('--join [addr]', "run a temporary non-voter; addr is a member's gossip address"),
 ];
 
 export const command = defineCommand({
-  sentence: 'Run commands in a shell that stays connected: from the keyboard, stdin or -c.',
+  sentence: 'Run commands over a persistent connection: interactively, from stdin or -c.',
   examples: [
     'mokv repl',
     "mokv repl -c 'get a; list b/'",
@@ -20,10 +20,9 @@ export const command = defineCommand({
     'mokv repl --join',
   ],
   exitCodes: [0, 2],
-  notes: `The exit code is that of the first command that fails; what follows it does not
-run, and so each command waits for the one before it. With --continue those of a
-script that are about different keys run at the same time, which is many times
-quicker. In the shell, help names all that it does.`,
+  notes: `A script runs its commands in order, stops at the first failure and exits with
+that command's code. With --continue, commands on different keys run
+concurrently, which is much faster. Type help in the REPL to list its commands.`,
   flags,
   formats: [],
   action: repl,

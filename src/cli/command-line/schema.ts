@@ -14,17 +14,17 @@ import {
 import { write } from '../output/output.ts';
 import { schemaParts } from '../output/schema-parts.ts';
 
-const flags = [flag('--lines', 'of each line under -o ndjson')];
+const flags = [flag('--lines', 'print the schema for one line of -o ndjson output')];
 
 export const command = defineCommand({
-  sentence: 'Print the JSON Schema of what a command prints under -o json.',
+  sentence: "Print the JSON Schema for a command's -o json output.",
   examples: [
-    'mokv schema                    # the commands that have one',
+    'mokv schema                    # list the commands that have a schema',
     'mokv schema get',
     'mokv schema member list --lines',
   ],
   exitCodes: [0, 2, 3],
-  arguments: [argument('[command...]', 'words of the command')],
+  arguments: [argument('[command...]', 'command name, including any subcommands')],
   flags,
   formats: [],
   connection: 'none',
@@ -40,7 +40,7 @@ async function printSchema(run: LocalRun<typeof flags>, words: string[]): Promis
   const found = await findSchema(run, words);
   if (found === undefined || found.path !== words.join(' ')) throw await noSchema(run, words);
   const format = options.lines ? 'ndjson' : 'json';
-  // As the schema of an input it allows further fields, which later versions may add.
+  // Input mode allows additional properties, which later versions may add.
   const schema = schemaParts.z.toJSONSchema(found.schema[format] ?? found.schema.json, {
     io: 'input',
   });
@@ -56,8 +56,11 @@ async function commandsWithSchema({ commands }: CommandContext): Promise<string[
 async function noSchema(context: CommandContext, words: readonly string[]): Promise<MokvError> {
   const paths = await commandsWithSchema(context);
   const below = paths.filter((path) => path.startsWith(`${words.join(' ')} `));
-  return new MokvError('NOT_FOUND', `there is no schema of ${quoted(words.join(' '))}`, {
-    hint: below.length > 0 ? `there is ${below.join(', ')}` : "'mokv schema' lists what there is",
+  return new MokvError('NOT_FOUND', `no schema found for ${quoted(words.join(' '))}`, {
+    hint:
+      below.length > 0
+        ? `available schemas: ${below.join(', ')}`
+        : "run 'mokv schema' to list the available schemas",
   });
 }
 

@@ -18,7 +18,7 @@ import { pinContext } from './change-contexts.ts';
 export const showContextFlags = [
   flag(
     '--resolved',
-    'every setting, and whether it comes from a flag, the environment, a context or the defaults',
+    'show each effective setting and its source: flag, environment, context or default',
   ),
 ];
 
@@ -51,12 +51,12 @@ export async function showContext(
   await printResult(run, { text: textOf(Object.entries(record)), record });
 }
 
-/** A name as the argument means what --context does. */
+/** Treats the name argument as if it were passed with --context. */
 function inContext(run: Run, name: string | undefined): Run {
   return name === undefined ? run : withOptions(run, { ...run.options, context: name });
 }
 
-/** Shows every setting of the connection and its source. */
+/** Shows every connection setting and its source. */
 async function showResolved(run: Run): Promise<void> {
   const resolved = await resolveConnection(run.environment, run.options);
   const { endpoints, security, production } = resolved;
@@ -124,7 +124,7 @@ export async function testContext(given: Run, name?: string): Promise<void> {
   });
 }
 
-/** A user who may only use keys learns no version and no id. */
+/** Fallback for users without the observe permission, who can't see the version or the cluster ID. */
 async function statusForAnyUser(client: KvClient, call: CallOptions) {
   const leaderId = (await client.getServers(call)).find(({ isLeader }) => isLeader)?.id ?? '';
   const { nodeId } = await client.access.whoAmI(call);

@@ -20,11 +20,11 @@ export async function completeWords(
   return { candidates: matching, next };
 }
 
-/** What the words before the cursor mean for the next word. */
+/** The parser state after the words that precede the cursor. */
 interface Position {
   /** Undefined after an unknown command. */
   readonly command: Command | undefined;
-  /** How many arguments of the command were given. */
+  /** The number of positional arguments seen so far. */
   readonly argumentCount: number;
   /** The flag whose value is the next word. */
   readonly pending: Option | undefined;
@@ -77,7 +77,7 @@ async function advance(
   };
 }
 
-/** A flag whose value is optional does not take another flag for it. */
+/** Whether `word` is the option's value. An option with an optional value doesn't consume a following flag. */
 function takes(option: Option, word: string): boolean {
   return option.required || !word.startsWith('-');
 }
@@ -97,7 +97,7 @@ function rootCommand(context: CommandContext): Command {
   const root = new Command('mokv').helpCommand(false);
   addConnectionFlags(addOutputOptions(root, outputFormats), {});
   for (const { name, summary } of shownCommands(context)) root.command(name).summary(summary);
-  const help = root.command('help').summary('Explain a command or a topic');
+  const help = root.command('help').summary('Show help for a command or topic');
   help.argument('[topic]');
   return root;
 }
@@ -144,10 +144,10 @@ async function candidatesAt(
   return valuesOf(context, given, subject);
 }
 
-/** The word in angle brackets names the value of a flag, as in `--cacert <file>`. */
+/** Derives what to complete from the flag's placeholder, such as `file` in `--cacert <file>`. */
 function subjectOf(option: Option): { readonly name: string; readonly choices: readonly string[] } {
   const name = placeholderOf(option);
-  // As an argument, `<name>` is always a node; as the value of a flag it can be anything.
+  // A positional `<name>` is always a node name, but a flag's `<name>` can be anything, so don't complete it.
   return { name: name === 'name' ? '' : name, choices: option.argChoices ?? [] };
 }
 

@@ -1,12 +1,12 @@
-const bash = `# Completion of mokv for bash. The words come from mokv itself.
+const bash = `# bash completion for mokv. Candidates come from 'mokv __complete'.
 _mokv() {
   local line=\${COMP_LINE:0:COMP_POINT} cur='' kept='' then='' word rest
   local -a words
-  # bash would split at : and = too, which belong to endpoints, keys and --flag=value.
+  # Split on whitespace only. bash also splits on : and =, which breaks endpoints, keys and --flag=value.
   read -ra words <<<"$line"
   [[ $line == *[[:space:]] ]] && words+=('')
   cur=\${words[\${#words[@]} - 1]}
-  # Only what stands after the last of them is replaced.
+  # bash replaces only the text after the last : or =.
   for word in : =; do
     if [[ $COMP_WORDBREAKS == *"$word"* && $cur == *"$word"* ]]; then
       rest=\${cur%"\${cur##*"$word"}"}
@@ -26,7 +26,7 @@ complete -F _mokv mokv
 `;
 
 const zsh = `#compdef mokv
-# Completion of mokv for zsh. The words come from mokv itself.
+# zsh completion for mokv. Candidates come from 'mokv __complete'.
 _mokv() {
   local -a lines described
   local line word rest
@@ -53,7 +53,7 @@ else
 fi
 `;
 
-const fish = `# Completion of mokv for fish. The words come from mokv itself.
+const fish = `# fish completion for mokv. Candidates come from 'mokv __complete'.
 function __mokv_complete
     set -l words (commandline -opc) (commandline -ct)
     set -l lines (mokv __complete -- $words[2..] 2>/dev/null)

@@ -9,9 +9,9 @@ import { underPrefix } from '../arguments/key-argument.ts';
 import { type CommandContext, shownCommands, withOptions } from '../command-context.ts';
 
 const limits = {
-  /** How long the user waits for the cluster at most. */
+  /** Timeout for fetching completions from the cluster. */
   clusterMs: 300,
-  /** A shell of mokv stops waiting by itself, and keeps the connection for the next try. */
+  /** Longer in the REPL, which applies its own timeout and reuses the connection for the next attempt. */
   clusterInShellMs: 2000,
   keysMax: 50,
 } as const;
@@ -22,7 +22,7 @@ export interface Candidate {
 }
 
 interface Subject {
-  /** The name of the argument in the help, without brackets. It decides what is offered. */
+  /** The argument's placeholder without brackets, which determines the candidates. */
   readonly name: string;
   readonly choices: readonly string[];
   readonly current: string;
@@ -35,7 +35,10 @@ export interface Completion {
   readonly next: 'done' | 'nospace' | 'files';
 }
 
-/** Finds values for an argument or a flag. `given` are the flags before the cursor, which may name another cluster. */
+/**
+ * Completes the value of an argument or flag. `given` holds the flags before the cursor, which may select a different
+ * cluster.
+ */
 export async function valuesOf(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
@@ -114,7 +117,7 @@ async function accessNames(
     .filter(isPlainWord);
 }
 
-/** Returns nothing if a call fails, because an error would disturb the line that the user is typing. */
+/** Fetches candidates from the cluster. Ignores errors, which would garble the line that the user is typing. */
 async function askCluster(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
@@ -122,7 +125,7 @@ async function askCluster(
 ): Promise<string[]> {
   const timeout = context.clients === undefined ? limits.clusterMs : limits.clusterInShellMs;
   try {
-    // The deadline starts after the client is loaded, which can take longer than the deadline on a busy machine.
+    // Start the deadline after loading the client, which alone can exceed the timeout on a busy machine.
     return await withClient(withOptions(context, { ...given, timeout }), (client, { signal }) =>
       ask(client, { deadline: Date.now() + timeout, signal }),
     );
@@ -131,7 +134,7 @@ async function askCluster(
   }
 }
 
-/** Ignores a malformed file. The command itself reports it. */
+/** Lists the saved contexts. Ignores a malformed file, since the command reports it when it runs. */
 async function contextNames({ environment }: CommandContext): Promise<string[]> {
   try {
     return Object.keys((await readContexts(environment)).contexts);
@@ -142,7 +145,7 @@ async function contextNames({ environment }: CommandContext): Promise<string[]> 
 
 const delimiter = '/';
 
-/** Returns the keys with this prefix, cut after the next delimiter: `cfg/a/x` and the prefix `cf` give `cfg/`. */
+/** Returns the keys with this prefix, truncated after the next delimiter: for `cf`, the key `cfg/a/x` yields `cfg/`. */
 export async function completeKeys(
   client: KvClient,
   prefix: string,

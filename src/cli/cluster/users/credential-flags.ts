@@ -3,37 +3,38 @@ import { parseHostPort, splitEndpoints } from '../../../shared/net/host-port.ts'
 import { flag, type OptionsOf, parseTtl } from '../../arguments/flags.ts';
 
 const fileFlags = [
-  flag('--out <file>', 'write endpoints, CA and credential to this new access file; - is stdout'),
-  flag('--address <list>', 'endpoints for that file, such as a proxy', (text) => {
+  flag(
+    '--out <file>',
+    'write the endpoints, CA and credential to a new access file (- for stdout)',
+  ),
+  flag('--address <list>', 'endpoints to put in the access file, such as a proxy', (text) => {
     const addresses = splitEndpoints(text);
     if (addresses.every(parseHostPort)) return addresses;
-    throw new InvalidArgumentError('It must be host:port, or several with commas between them.');
+    throw new InvalidArgumentError('Expected a comma-separated list of host:port addresses.');
   }),
-  flag('--public-ca', 'that proxy has a certificate of a public CA'),
+  flag('--public-ca', 'the proxy at --address uses a certificate from a public CA'),
 ];
 
-/** The value is in milliseconds; 0 means never. */
+/** Creates the --ttl flag, which parses to milliseconds. 0 means no expiry. */
 function ttlFlag(byDefault: string) {
-  return flag(
-    '--ttl <duration>',
-    `how long it is valid, or never (by default ${byDefault})`,
-    (text) => (text === 'never' ? 0 : parseTtl(text)),
+  return flag('--ttl <duration>', `validity period, or "never" (default: ${byDefault})`, (text) =>
+    text === 'never' ? 0 : parseTtl(text),
   );
 }
 
 export const issueFlags = [
   ...fileFlags,
-  flag('--credential <kind>', 'by default a certificate, if the key of the CA is here').choices([
-    'certificate',
-    'token',
-  ]),
+  flag(
+    '--credential <kind>',
+    'credential type (default: certificate, if the CA key is available)',
+  ).choices(['certificate', 'token']),
   ttlFlag('365d for a certificate, 30d for a token'),
-  flag('--dir <dir>', 'where the key of the CA is (by default beside --cacert)'),
+  flag('--dir <dir>', 'directory containing the CA key (default: the directory of --cacert)'),
 ];
 
 export const tokenFlags = [
   ttlFlag('30d'),
-  flag('-m, --note <text>', 'what it is for'),
+  flag('-m, --note <text>', 'description of the token'),
   ...fileFlags,
 ];
 

@@ -35,14 +35,16 @@ export function refuseWithoutFile(
     ? 'public-ca'
     : ['address' as const, ...more].find((one) => options[one] !== undefined);
   if (name === undefined) return;
-  throw new MokvError('USAGE', `--${name} is for an access file`, { hint: 'name one with --out' });
+  throw new MokvError('USAGE', `--${name} only applies to access files`, {
+    hint: 'specify a file with --out',
+  });
 }
 
 interface Issued {
   readonly subject: mokv.v1.ISubject | null | undefined;
   readonly token?: mokv.v1.IToken | null | undefined;
   readonly secrets: Pick<Access, 'cert' | 'key' | 'token'>;
-  /** The credential in words. */
+  /** A human-readable description of the credential. */
   readonly summary: string;
   readonly warnings: readonly string[];
 }
@@ -54,7 +56,10 @@ interface Issue {
   readonly options: FileOptions;
 }
 
-/** Makes the change and a credential, and writes the access file. What can be foreseen fails before the change. */
+/**
+ * Applies the change, issues a credential and writes the access file. Validates as much as possible before changing
+ * anything.
+ */
 export async function issueFile(
   run: Run<FileOptions>,
   out: string,
@@ -71,24 +76,25 @@ export async function issueFile(
     });
     const isLocal =
       !run.options.address && place.endpoints.every((one) => isLoopback(parseEndpoint(one).host));
-    const local = `only this machine reaches ${place.endpoints[0]}; for others, issue with --address`;
+    const local = `${place.endpoints[0]} is only reachable from this machine; use --address to issue a file for remote use`;
     return isLocal ? { ...issued, warnings: [...issued.warnings, local] } : issued;
   });
 }
 
 async function checkOut({ options }: Run, out: string): Promise<void> {
   if (out === '-') {
-    if (isJson(options.output)) throw new MokvError('USAGE', '--out - and JSON both need stdout');
+    if (isJson(options.output))
+      throw new MokvError('USAGE', 'cannot use --out - with JSON output: both write to stdout');
   } else if (out === '' || out.endsWith('/')) {
-    throw new MokvError('USAGE', '--out needs the name of a file');
+    throw new MokvError('USAGE', '--out requires a file name');
   } else if (await lstat(out).catch(() => undefined)) {
-    throw new MokvError('ALREADY_EXISTS', `${out} exists already`, {
-      hint: 'give --out another name, or remove it',
+    throw new MokvError('ALREADY_EXISTS', `${out} already exists`, {
+      hint: 'choose another name for --out, or remove the file',
     });
   }
 }
 
-/** Runs `work` only when the file is open, so that no credential is made that cannot be saved. */
+/** Opens the output file before running `work`, to avoid issuing a credential that can't be saved. */
 function writing(
   { stdout }: Run,
   path: string,
@@ -110,8 +116,8 @@ async function issueCertificate(
   authority: Authority,
 ): Promise<Issued> {
   if (options.ttl === 0) {
-    throw new MokvError('USAGE', 'every certificate expires', {
-      hint: 'give --ttl a duration, or add --credential token',
+    throw new MokvError('USAGE', 'certificates must have an expiry', {
+      hint: 'set --ttl to a duration, or add --credential token',
     });
   }
   const { client: usual } = builtInProfiles;
@@ -139,7 +145,7 @@ async function issueToken({ client: { access }, call, change, options }: Issue):
     added?.subject ?? (await access.listSubjects(call)).subjects.find((one) => one.name === name);
   const answer = await orFailure(access.createToken(tokenRequest(name, options), call));
   if (answer instanceof MokvError) {
-    const message = `${name} was added, but has no file: ${answer.message}`;
+    const message = `${name} was added, but the access file could not be issued: ${answer.message}`;
     throw added
       ? reworded(answer, { message, hint: `mokv user issue ${name} --out FILE` })
       : answer;
@@ -161,7 +167,7 @@ export async function printIssued(
 ): Promise<void> {
   const { out: file = '-' } = run.options;
   if (file !== '-') {
-    const next = `next: hand it over in private, for: mokv context import ${shellWord(basename(file))}`;
+    const next = `next: share the file securely; the recipient runs: mokv context import ${shellWord(basename(file))}`;
     await printResult(run, {
       lines: [...lines, `made ${file} with ${summary}`, next],
       record: { ...record, file },

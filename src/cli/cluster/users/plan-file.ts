@@ -17,11 +17,11 @@ import type { FileOptions } from './credential-flags.ts';
 
 interface FilePlan {
   readonly place: Omit<Access, 'user' | 'cert' | 'key' | 'token'>;
-  /** Signs the certificate. Without it the file gets a token. */
+  /** The CA that signs the certificate. If undefined, a token is issued instead. */
   readonly authority: Authority | undefined;
 }
 
-/** Finds out where an access file leads, and which credential it can have. It changes nothing. */
+/** Determines the connection settings and credential type for an access file, without changing anything. */
 export async function planFile(
   run: Run<FileOptions>,
   client: KvClient,
@@ -29,14 +29,14 @@ export async function planFile(
 ): Promise<FilePlan> {
   const { address, publicCa, credential, dir } = run.options;
   const { security, endpoints, production } = await resolveConnection(run.environment, run.options);
-  // An old server, or a caller who is no administrator, is the first thing to hear of.
+  // Fail early if the server is too old or the caller is not an administrator.
   await client.access.listSubjects(call);
   if (security.type === 'insecure')
-    throw new MokvError('USAGE', 'without TLS there are no users, and no access files');
+    throw new MokvError('USAGE', 'users and access files require TLS');
   if (publicCa && (address === undefined || credential === 'certificate' || dir !== undefined)) {
     throw new MokvError(
       'USAGE',
-      '--public-ca needs the --address of a proxy, and only a token passes that',
+      '--public-ca requires the --address of a proxy and only works with tokens',
     );
   }
 
@@ -59,7 +59,7 @@ export async function planFile(
     cluster: clusterId || undefined,
     serverName: publicCa ? undefined : security.serverName.value,
     production,
-    // The file of the CA may hold its key, too.
+    // Copy only the certificates, because the CA file may also contain the private key.
     ca: trusted?.map(({ pem }) => pem).join(''),
   };
   return { place, authority };
@@ -70,10 +70,10 @@ function noCredential(node: string, wantsToken = false): MokvError {
   const [also, hint] = wantsToken
     ? ['', turnOn]
     : [
-        ', and the key of its CA is not here',
-        `name the directory of ca-key.pem with --dir, or ${turnOn}`,
+        ', and its CA key was not found',
+        `use --dir to specify the directory containing ca-key.pem, or ${turnOn}`,
       ];
-  return new MokvError('CONDITION_FAILED', `${node} takes no tokens${also}`, { hint });
+  return new MokvError('CONDITION_FAILED', `${node} does not accept tokens${also}`, { hint });
 }
 
 async function trustedBy({
@@ -84,7 +84,7 @@ async function trustedBy({
   return certificatesIn(content ? { name: value, content: content() } : await readPemFile(value));
 }
 
-/** Only a CA that this client trusts will do: ~/.mokv may belong to another cluster. */
+/** Finds the CA on disk. Only accepts a CA that this client trusts, because ~/.mokv may belong to another cluster. */
 async function authorityAtHand(
   { environment: { home }, options: { dir, credential } }: Run<FileOptions>,
   cacert: Sourced<string>,
@@ -99,12 +99,15 @@ async function authorityAtHand(
       return found;
   }
   if (dir === undefined && credential === undefined) return undefined;
-  throw new MokvError('CONFIG', `the key of this cluster's CA is not in ${dir ?? usual[0]}`, {
-    hint: 'name the directory of its ca-key.pem with --dir, or give --credential token',
+  throw new MokvError('CONFIG', `CA key for this cluster not found in ${dir ?? usual[0]}`, {
+    hint: 'use --dir to specify the directory containing ca-key.pem, or pass --credential token',
   });
 }
 
-/** The caller's own endpoints may be a load balancer that the cluster does not know of, or a forward on this machine. */
+/**
+ * Merges the caller's endpoints, which may include a load balancer, with the advertised ones. Drops loopback addresses,
+ * such as a local port forward, unless there are no others.
+ */
 function reachable(own: readonly string[], advertised: readonly string[]): string[] {
   const all = [...new Set([...own, ...advertised])].filter(parseHostPort);
   const remote = all.filter((one) => !isLoopback(parseHostPort(one)?.host ?? ''));

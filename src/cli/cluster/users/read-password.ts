@@ -3,24 +3,26 @@ import { MokvError } from '../../../shared/errors.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import type { CommandContext } from '../../command-context.ts';
 
-/** Reads a new password from the terminal, which does not show it, or else from stdin. */
+/** Reads a new password from the terminal with echo disabled, or from stdin if it is piped. */
 export async function readPassword(context: CommandContext, user: string): Promise<string> {
   if (context.clients !== undefined) {
-    throw new MokvError('USAGE', 'the shell would show the password', {
-      hint: `run 'mokv user passwd ${user}' outside of it`,
+    throw new MokvError('USAGE', 'cannot hide password input in the REPL', {
+      hint: `run 'mokv user passwd ${user}' outside the REPL`,
     });
   }
   const password = context.stdin.isTTY
     ? await askTwice(context, user)
     : (await readDocument(context, '-')).replace(/[\r\n]+$/, '');
   if (password.includes('\n'))
-    throw new MokvError('USAGE', 'a password is one line, and stdin has several');
+    throw new MokvError('USAGE', 'the password must be a single line, but stdin contains several');
   if (password !== '') return password;
-  throw new MokvError('USAGE', 'the password is empty', { hint: 'give --remove to take it away' });
+  throw new MokvError('USAGE', 'the password is empty', {
+    hint: 'use --remove to clear the password',
+  });
 }
 
 async function askTwice({ stdin, stderr, signal }: CommandContext, user: string): Promise<string> {
-  // The editor turns the echo of the terminal off, and has no output for its own. Ctrl-C and Ctrl-D close it.
+  // readline disables terminal echo and, without an output stream, prints nothing itself. Ctrl-C and Ctrl-D close it.
   const editor = createInterface({ input: stdin, terminal: true, historySize: 0, signal });
   const lines = editor[Symbol.asyncIterator]();
   const ask = async (prompt: string): Promise<string> => {
@@ -31,9 +33,9 @@ async function askTwice({ stdin, stderr, signal }: CommandContext, user: string)
     return value;
   };
   try {
-    const password = await ask(`New password of ${user}: `);
-    if (password === '' || password === (await ask('Once more: '))) return password;
-    throw new MokvError('USAGE', 'the passwords differ, and nothing was changed');
+    const password = await ask(`New password for ${user}: `);
+    if (password === '' || password === (await ask('Retype password: '))) return password;
+    throw new MokvError('USAGE', 'the passwords do not match; nothing was changed');
   } finally {
     editor.close();
   }

@@ -2,7 +2,7 @@ import type { GroupDeclaration } from '../../command-context.ts';
 import { subjectCommands } from './subject-commands.ts';
 
 export const command: GroupDeclaration = {
-  sentence: 'Keep rights that several users share under a name.',
+  sentence: 'Manage roles: named sets of permissions that users can share.',
   examples: [
     'mokv role add readers --read config/',
     'mokv user grant bob --role readers',

@@ -27,9 +27,9 @@ export function permissionFlags(kind: Kind) {
   return [
     flag('--read <keys>', 'get, list and watch these keys', repeatable),
     flag('--write <keys>', 'set and delete these keys', repeatable),
-    flag('--observe', 'see the state of the cluster, but no keys'),
-    flag('--admin', 'change the cluster and its users'),
-    ...(kind === 'role' ? [] : [flag('--role <role>', 'all that this role may do', repeatable)]),
+    flag('--observe', 'view cluster state, but not keys'),
+    flag('--admin', 'manage the cluster and its users'),
+    ...(kind === 'role' ? [] : [flag('--role <role>', 'all permissions of this role', repeatable)]),
   ];
 }
 type RightOptions = OptionsOf<ReturnType<typeof permissionFlags>>;
@@ -37,23 +37,23 @@ type RightOptions = OptionsOf<ReturnType<typeof permissionFlags>>;
 /** The subcommands that `mokv user` and `mokv role` share. */
 export function subjectCommands(kind: Kind, example: string) {
   const isRole = kind === 'role';
-  const named = { arguments: [argument(`<${kind}>`, 'the name')], schema: subjectSchema };
+  const named = { arguments: [argument(`<${kind}>`, `${kind} name`)], schema: subjectSchema };
   const change = {
     ...named,
     exitCodes: [0, 2, 3, 4, 5, 6, 7],
-    notes: `<keys> is a key, a prefix that ends in / or *, or '*' for all keys.\nFlags with rights may repeat. To write does not include to read.`,
+    notes: `<keys> is a key, a prefix that ends in / or *, or '*' for all keys.\nPermission flags can be repeated. --write does not imply --read.`,
     flags: permissionFlags(kind),
   } as const;
   return {
     add: defineCommand({
       ...change,
-      sentence: `Add a ${kind} with these rights.`,
+      sentence: `Add a ${kind} with the given permissions.`,
       examples: [`mokv ${kind} add ${example} --read config/prod/ --write jobs/`],
       action: (run, name: string) =>
         changeSubject(run, { name, isRole, add: true, ...grantOf(run.options) }),
     }),
     list: defineCommand({
-      sentence: `List the ${kind}s of the cluster, without those of the policy file.`,
+      sentence: `List the ${kind}s stored in the cluster (not those in the policy file).`,
       examples: [`mokv ${kind} list`, `mokv ${kind} list -o name`],
       exitCodes: [0, 2, 5, 6],
       formats: listFormats,
@@ -62,7 +62,7 @@ export function subjectCommands(kind: Kind, example: string) {
     }),
     show: defineCommand({
       ...named,
-      sentence: `Show the rights${isRole ? '' : ' and credentials'} of a ${kind}.`,
+      sentence: `Show a ${kind}'s permissions${isRole ? '' : ' and credentials'}.`,
       examples: [`mokv ${kind} show ${example}`],
       exitCodes: [0, 2, 3, 5, 6],
       action: (run, name: string) => showSubject(run, kind, name),
@@ -70,8 +70,8 @@ export function subjectCommands(kind: Kind, example: string) {
     remove: defineCommand({
       ...named,
       sentence: isRole
-        ? 'Remove a role that no user has.'
-        : 'Remove a user, and end its tokens, connections and watches.',
+        ? 'Remove a role that is not assigned to any user.'
+        : 'Remove a user, revoke its tokens, and close its connections and watches.',
       examples: [`mokv ${kind} remove ${example}`],
       exitCodes: change.exitCodes,
       flags: confirmFlags,
@@ -79,14 +79,14 @@ export function subjectCommands(kind: Kind, example: string) {
     }),
     grant: defineCommand({
       ...change,
-      sentence: `Give a ${kind} more rights.`,
+      sentence: `Grant permissions to a ${kind}.`,
       examples: [`mokv ${kind} grant ${example} --read jobs/ --read motd`],
       action: (run, name: string) =>
         changeSubject(run, { name, isRole, ...grantOf(withSomeRight(run.options)) }),
     }),
     revoke: defineCommand({
       ...change,
-      sentence: `Take rights from a ${kind}, as they were granted.`,
+      sentence: `Revoke permissions from a ${kind}; specify them exactly as granted.`,
       examples: [`mokv ${kind} revoke ${example} --write jobs/`],
       action: (run, name: string) => revokeRights(run, kind, name),
     }),
@@ -111,15 +111,16 @@ export function grantOf({ read = [], write = [], admin, observe, role = [] }: Ri
 function withSomeRight(options: RightOptions): RightOptions {
   const { read, write, admin, observe, role } = options;
   if (read || write || admin || observe || role) return options;
-  throw new MokvError('USAGE', 'no right is named', {
-    hint: 'give one, such as --read config/ or --observe',
+  throw new MokvError('USAGE', 'no permissions specified', {
+    hint: 'specify at least one, such as --read config/ or --observe',
   });
 }
 
 async function revokeRights(run: Run<RightOptions>, kind: Kind, name: string): Promise<void> {
   const { grant, grantRoles } = grantOf(withSomeRight(run.options));
   const [subject] = await readSubjects(run, kind, name);
-  // Through the API, a rule can be for the one key `a/`. Then `a/` names that rule, unless there is also `a/*`.
+  // The CLI expands `a/` to `a/*`, but the API can create a rule for the literal key `a/`. Fall back to that rule if
+  // there is none for `a/*`.
   const revoke = grant.map((rule) => {
     const find = (object: string) =>
       subject?.rules.find((one) => one.action === rule.action && one.object === object);
@@ -177,14 +178,14 @@ async function showSubject(run: Run, kind: Kind, name: string): Promise<void> {
   }
 }
 
-/** Only a person is asked: a script that locks somebody out must not fail for the lack of a flag. */
+/** Prompts only on a terminal, so that a script that revokes access doesn't fail for a missing -y. */
 async function removeSubject(run: Run<ConfirmOptions>, kind: Kind, name: string): Promise<void> {
   if (run.stdin.isTTY && !run.options.yes) {
     requireAnswer(run, `removing a ${kind}`);
     await readSubjects(run, kind, name);
     await confirm(
       run,
-      `Remove the ${kind} ${name}${kind === 'user' ? ', and end its tokens and watches' : ''}?`,
+      `Remove the ${kind} ${name}${kind === 'user' ? ', revoke its tokens and cancel its watches' : ''}?`,
     );
   }
   const { subject, warnings } = await withClient(run, ({ access }, call) =>
@@ -198,11 +199,13 @@ async function removeSubject(run: Run<ConfirmOptions>, kind: Kind, name: string)
 function remainsOf({ name, file_rules, certificates }: SubjectRecord): string[] {
   const serials = certificates.filter(isValid).map(({ serial }) => serial);
   const rules = [
-    "These rules remain in the policy file, which 'mokv acl policy set' replaces:",
+    "These rules remain in the policy file; update it with 'mokv acl policy set':",
     ...file_rules.map((line) => `  ${line}`),
   ];
   const rights =
-    file_rules.length > 0 ? 'with these rights' : `without rights until ${name} is added again`;
+    file_rules.length > 0
+      ? 'with these permissions'
+      : `with no permissions unless ${name} is added again`;
   const revocation = [
     `Still valid, ${rights}: ${count(serials.length, 'certificate')}. To revoke:`,
     `  mokv cert revoke ${serials.join(' ')}`,

@@ -11,7 +11,7 @@ export type Kind = 'user' | 'role';
 
 export type SubjectRecord = ReturnType<typeof subjectRecord>;
 
-/** All users or roles, or the one with this name. Rejects with NOT_FOUND if it is not there. */
+/** Returns all users or roles, or only the one called `name`. Rejects with NOT_FOUND if it doesn't exist. */
 export async function readSubjects(run: Run, kind: Kind, name?: string): Promise<SubjectRecord[]> {
   const { subjects } = await withClient(run, ({ access }, call) => access.listSubjects(call));
   const all = subjects
@@ -20,8 +20,8 @@ export async function readSubjects(run: Run, kind: Kind, name?: string): Promise
   if (name === undefined) return all;
   const found = all.filter((one) => one.name === name);
   if (found.length > 0) return found;
-  throw new MokvError('NOT_FOUND', `the cluster has no ${kind} ${quoted(name)}`, {
-    hint: `'mokv ${kind} list' shows them, and 'mokv acl policy get' those of the policy file`,
+  throw new MokvError('NOT_FOUND', `${kind} ${quoted(name)} not found in the cluster`, {
+    hint: `run 'mokv ${kind} list', or 'mokv acl policy get' for ${kind}s defined in the policy file`,
   });
 }
 
@@ -51,10 +51,10 @@ export function subjectSchema(parts: SchemaParts) {
     name: z.string(),
     rules: z.array(z.object({ action: z.string(), object: z.string() })),
     roles: z.array(z.string()),
-    password: z.boolean().describe('whether there is one'),
+    password: z.boolean().describe('whether a password is set'),
     tokens: z.array(tokenSchema(parts)),
     certificates: z.array(z.object({ serial: z.string(), expires_ms: z.int() })),
-    file_rules: z.array(z.string()).describe('lines of the policy file with this name'),
+    file_rules: z.array(z.string()).describe('policy file lines that refer to this name'),
     created_ms: z.int(),
   });
 }
@@ -69,7 +69,7 @@ export function tokenSchema({ z }: SchemaParts) {
     id: z.string(),
     user: z.string(),
     created_ms: z.int(),
-    expires_ms: z.int().nullable().describe('null: never'),
+    expires_ms: z.int().nullable().describe('null if the token never expires'),
     note: z.string(),
   });
 }

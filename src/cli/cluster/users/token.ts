@@ -25,7 +25,7 @@ import {
 } from './subject-output.ts';
 
 export const command: GroupDeclaration = {
-  sentence: 'Make, list and revoke tokens, which stand in for certificates.',
+  sentence: 'Manage tokens, an alternative to client certificates.',
   examples: [
     'mokv token create bob --ttl 30d',
     'mokv token list',
@@ -33,34 +33,37 @@ export const command: GroupDeclaration = {
   ],
   subcommands: {
     create: defineCommand({
-      sentence: 'Print a new token of a user, this one time.',
+      sentence: 'Create a token for a user; the secret is shown only once.',
       examples: [
         'mokv token create bob --ttl 30d',
         "mokv token create ci -m 'deploy job' --out ci.mokv",
       ],
       exitCodes: [0, 2, 3, 4, 5, 6, 7],
       notes:
-        'Nodes take tokens with client-auth: [certificate, token]. Commands take one\nfrom MOKV_TOKEN, --token-file or a context.',
-      arguments: [argument('<user>', 'a user of the cluster')],
+        'Nodes accept tokens with client-auth: [certificate, token]. Commands read the\ntoken from MOKV_TOKEN, --token-file or a context.',
+      arguments: [argument('<user>', 'user name')],
       flags: tokenFlags,
       schema: (parts) =>
         tokenSchema(parts).extend({
-          token: parts.z.string().optional().describe('the secret, unless it went into a file'),
+          token: parts.z
+            .string()
+            .optional()
+            .describe('the secret; omitted if it was written to a file'),
           file: parts.z.string().optional(),
         }),
       action: createToken,
     }),
     list: defineCommand({
-      sentence: 'List the ids of the tokens, and when they expire.',
+      sentence: 'List token IDs and their expiry times.',
       examples: ['mokv token list', 'mokv token list bob -o name'],
       exitCodes: [0, 2, 3, 5, 6],
-      arguments: [argument('[user]', 'only those of this user')],
+      arguments: [argument('[user]', "only this user's tokens")],
       formats: listFormats,
       schema: (parts) => parts.listSchemas('tokens', tokenSchema(parts)),
       action: listTokens,
     }),
     revoke: defineCommand({
-      sentence: 'End a token, and its connections and watches.',
+      sentence: 'Revoke a token and close its connections and watches.',
       examples: ['mokv token revoke 3f9a1c07b2e4'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [argument('<token-id>', 'the part of the token between its underscores')],
@@ -89,7 +92,7 @@ async function createToken(run: Run<typeof tokenFlags>, user: string): Promise<v
   if (run.stderr.isTTY || options.ttl === undefined) {
     await printNote(
       run,
-      `token ${record.id} ${expiryText(record.expires_ms)}, and is not shown again`,
+      `token ${record.id} ${expiryText(record.expires_ms)} and will not be shown again`,
     );
   }
   await printWarnings(run, warnings);

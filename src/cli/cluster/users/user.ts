@@ -18,29 +18,29 @@ import { readSubjects, subjectRecord, subjectSchema } from './subject-output.ts'
 
 const shared = subjectCommands('user', 'bob');
 
-const userArgument = argument('<user>', 'the name');
+const userArgument = argument('<user>', 'user name');
 
 const addFlags = [...permissionFlags('user'), ...issueFlags];
 
 const example = 'mokv user add bob --read config/prod/ --write jobs/ --out bob.mokv';
 
-const passwdFlags = [flag('--remove', 'leave the user without a password')];
+const passwdFlags = [flag('--remove', "remove the user's password")];
 
 export const command: GroupDeclaration = {
-  sentence: 'Let people and programs in, and say what they may do.',
+  sentence: 'Manage users and their permissions.',
   examples: [example, 'mokv user list', 'mokv user remove bob'],
   subcommands: {
     ...shared,
     add: defineCommand({
       ...shared.add,
-      sentence: 'Add a user with these rights; --out writes the file to hand over.',
+      sentence: 'Add a user with the given permissions; --out also writes an access file.',
       examples: [example, 'mokv user add ci --role workers --out ci.mokv --credential token'],
       flags: addFlags,
       schema: schemaWithFile,
       action: addUser,
     }),
     issue: defineCommand({
-      sentence: 'Write a new access file for a user; earlier ones stay valid.',
+      sentence: 'Issue a new access file for a user; existing files remain valid.',
       examples: ['mokv user issue bob --out bob.mokv'],
       exitCodes: shared.add.exitCodes,
       arguments: [userArgument],
@@ -49,10 +49,10 @@ export const command: GroupDeclaration = {
       action: (run, name: string) => changeWithFile(run, { name }),
     }),
     passwd: defineCommand({
-      sentence: 'Set the password with which clients of etcd log in.',
+      sentence: 'Set the password that etcd clients use to log in.',
       examples: ['mokv user passwd bob', 'mokv user passwd bob < password.txt'],
       exitCodes: [0, 2, 3, 5, 6, 7],
-      notes: 'It asks twice at a terminal, and else reads one line from stdin.',
+      notes: 'On a terminal, prompts twice. Otherwise, reads one line from stdin.',
       arguments: [userArgument],
       flags: passwdFlags,
       schema: subjectSchema,
@@ -67,24 +67,31 @@ function schemaWithFile(parts: SchemaParts) {
 
 async function addUser(run: Run<typeof addFlags>, name: string): Promise<void> {
   if (name.includes(':')) {
-    // etcdctl takes NAME:PASSWORD, which no error may repeat.
-    throw new MokvError('USAGE', 'a name has no colon, and a password is no argument', {
-      hint: "add the user first; 'mokv user passwd NAME' then asks for it",
-    });
+    // The user may have typed etcdctl's NAME:PASSWORD, so don't echo the argument in the error.
+    throw new MokvError(
+      'USAGE',
+      'user names cannot contain a colon; NAME:PASSWORD is not supported',
+      {
+        hint: "add the user first, then set the password with 'mokv user passwd NAME'",
+      },
+    );
   }
   const change = { name, add: true, ...grantOf(run.options) };
   if (run.options.out !== undefined) return changeWithFile(run, change);
   refuseWithoutFile(run.options, ['credential', 'ttl', 'dir']);
   await changeSubject(run, change);
   if (run.stderr.isTTY)
-    await printNote(run, `to let ${name} in: mokv user issue ${name} --out ${name}.mokv`);
+    await printNote(
+      run,
+      `to issue credentials for ${name}: mokv user issue ${name} --out ${name}.mokv`,
+    );
 }
 
 async function changeWithFile(run: Run<typeof issueFlags>, change: SubjectChange): Promise<void> {
   const { out } = run.options;
   if (out === undefined)
-    throw new MokvError('USAGE', 'no file is named', {
-      hint: 'give --out FILE, or --out - for stdout',
+    throw new MokvError('USAGE', 'no output file specified', {
+      hint: 'pass --out FILE, or --out - for stdout',
     });
   const issued = await issueFile(run, out, change);
   const record = subjectRecord(issued.subject);
@@ -92,7 +99,7 @@ async function changeWithFile(run: Run<typeof issueFlags>, change: SubjectChange
 }
 
 async function setPassword(run: Run<typeof passwdFlags>, name: string): Promise<void> {
-  // Nobody shall type a password twice for a user who is not there.
+  // Check that the user exists before prompting for a password.
   await readSubjects(run, 'user', name);
   const password = run.options.remove ? '' : await readPassword(run, name);
   await changeSubject(run, { name, password });
