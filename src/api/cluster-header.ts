@@ -1,9 +1,9 @@
 /**
- * The header in which a client names its cluster, so that servers of other clusters refuse the call. A client that does
- * not know the id yet sends `unknown`, and finds the id in the same header of the answer.
+ * The header that carries the client's cluster ID, so that servers in other clusters reject the call. A client that
+ * does not have the ID yet sends `unknown` and reads the ID from the same header in the response.
  *
- * A follower does not forward such a call, unless the id comes under the name `forwardName` instead. It is not a header
- * beside the first, because a node of 0.2.0 forwards only calls without that one.
+ * Followers do not forward calls with this header. To allow forwarding, the client sends the ID in `forwardName`
+ * instead. The two headers are mutually exclusive because 0.2.0 nodes only forward calls without the `name` header.
  */
 export const clusterHeader = {
   name: 'mokv-cluster-id',
@@ -11,5 +11,5 @@ export const clusterHeader = {
   unknown: '?',
 } as const;
 
-/** The `reason` in the metadata of a refusal: the server belongs to another cluster, or to none yet. */
+/** Values of `reason` in the error metadata when the server belongs to another cluster or has not joined one yet. */
 export const clusterReasons = { other: 'other-cluster', none: 'no-cluster' } as const;

@@ -1,8 +1,8 @@
 import type { Reader } from 'protobufjs/minimal.js';
 
-// Varints of 64 bits as bigints, for the generated code of etcd's messages.
+// Reads and writes 64-bit varints as bigints, for the generated etcd message code.
 
-/** @throws RangeError when the bytes end before the number, or it has more than ten. */
+/** @throws RangeError if the varint is truncated or longer than 10 bytes. */
 export function readUint64(reader: Reader): bigint {
   let number = 0n;
   for (let shift = 0n; shift < 70n && reader.pos < reader.len; shift += 7n) {
@@ -11,16 +11,16 @@ export function readUint64(reader: Reader): bigint {
     number |= BigInt(byte & 127) << shift;
     if (byte < 128) return BigInt.asUintN(64, number);
   }
-  throw new RangeError('an integer has no end');
+  throw new RangeError('unterminated varint');
 }
 
 export function readInt64(reader: Reader): bigint {
   return BigInt.asIntN(64, readUint64(reader));
 }
 
-/** The two halves, as the writer of protobufjs takes them. */
+/** Splits a bigint into the 32-bit halves that the protobufjs writer expects. */
 export function longOf(number: bigint): { readonly low: number; readonly high: number } {
-  // Every response has two ids, and shifts would make new bigints.
+  // Hot path (two IDs per response): the DataView avoids the bigint allocations that shifts would cause.
   scratch.setBigUint64(0, number);
   return { low: scratch.getUint32(4), high: scratch.getUint32(0) };
 }

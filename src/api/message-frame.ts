@@ -1,7 +1,7 @@
-/** Before each message stand a flag byte and the length, big-endian (gRPC over HTTP/2, "Length-Prefixed-Message"). */
+/** Each message is prefixed with a flag byte and a big-endian length (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const prefixBytes = 5;
 
-/** The message with its prefix, not compressed. */
+/** Encodes a message as an uncompressed, length-prefixed frame. */
 export function frameOf(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(prefixBytes + message.length);
   frame[0] = 0;
@@ -10,25 +10,25 @@ export function frameOf(message: Uint8Array): Buffer {
   return frame;
 }
 
-/** Cuts an answer that arrives in pieces of any size into its messages. */
+/** Splits a response body that arrives in arbitrary chunks into gRPC messages. */
 export class MessageSplitter {
   readonly #take: (message: Buffer) => void;
   #pieces: Buffer[] = [];
   #heldBytes = 0;
-  /** The size of the next frame; that of its prefix, until the prefix is there. */
+  /** The size of the next frame, or the prefix size until the whole prefix has arrived. */
   #wantedBytes = prefixBytes;
 
-  /** `take` may keep the bytes: nothing else writes to them. */
+  /** The callback may retain the buffer, which is never overwritten. */
   constructor(take: (message: Buffer) => void) {
     this.#take = take;
   }
 
-  /** Whether the answer may end here: no part of a message waits for the rest. */
+  /** True if no partial message is buffered, so the response can validly end here. */
   get isBetweenMessages(): boolean {
     return this.#heldBytes === 0;
   }
 
-  /** @throws RangeError for a compressed message: the client accepts none. */
+  /** @throws RangeError if a message is compressed. The client does not support compression. */
   push(piece: Buffer): void {
     this.#pieces.push(piece);
     this.#heldBytes += piece.length;
@@ -37,13 +37,13 @@ export class MessageSplitter {
     this.#keep(bytes.subarray(this.#takeWhole(bytes)));
   }
 
-  /** @returns where the first incomplete frame begins. */
+  /** Emits all complete messages and returns the offset of the first incomplete frame. */
   #takeWhole(bytes: Buffer): number {
     let at = 0;
     for (;;) {
       this.#wantedBytes = prefixBytes;
       if (bytes.length - at < prefixBytes) return at;
-      if (bytes[at] !== 0) throw new RangeError('a message is compressed');
+      if (bytes[at] !== 0) throw new RangeError('compressed messages are not supported');
       this.#wantedBytes += bytes.readUInt32BE(at + 1);
       if (bytes.length - at < this.#wantedBytes) return at;
       const end = at + this.#wantedBytes;

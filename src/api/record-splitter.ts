@@ -1,40 +1,43 @@
 const limits = {
-  /** More than the largest record has, which holds the remembered answers of one client. */
+  /** Exceeds the largest possible record, which holds the stored write outcomes of one client. */
   recordBytesMax: 16 * 1024 * 1024,
 } as const;
 
-/** Before each record of a snapshot stands its length, big-endian, as mökv reads it. */
+/** Each snapshot record is prefixed with its big-endian length, as mökv expects. */
 export const lengthBytes = 8;
 
-/** Writes the length before a record. Its first 4 bytes are 0: a record is below 4 GiB. */
+/** Writes a record's length prefix. The high 4 bytes are 0 because records are smaller than 4 GiB. */
 export function writeLength(bytes: Buffer, start: number, end: number): void {
   bytes.writeUInt32BE(0, start - lengthBytes);
   bytes.writeUInt32BE(end - start, start - lengthBytes / 2);
 }
 
-/** Gets a record, which lies from `start` to before `end`. A view of each would cost as much as reading it. */
+/**
+ * Receives a record as the range [start, end) of `bytes`. Allocating a subarray per record would cost as much as
+ * parsing it.
+ */
 type TakeRecord = (bytes: Buffer, start: number, end: number) => void;
 
-/** Cuts a snapshot that arrives in pieces of any size into its records. */
+/** Splits a snapshot that arrives in arbitrary chunks into records. */
 export class RecordSplitter {
   readonly #take: TakeRecord;
   #expected: 'length' | 'record' = 'length';
-  /** The size of the expected part, and how much of it earlier pieces brought. */
+  /** The size of the length prefix or record being read, and how many of its bytes are already buffered. */
   #wanted = lengthBytes;
   #held = 0;
   #partial = Buffer.alloc(0);
 
-  /** `take` must copy what it keeps: a record may share the memory of its piece. */
+  /** The callback must copy any bytes it retains, because a record may share memory with the input chunk. */
   constructor(take: TakeRecord) {
     this.#take = take;
   }
 
-  /** Whether the snapshot may end here: no part of a record waits for the rest. */
+  /** True if no partial record is buffered, so the snapshot can validly end here. */
   get isBetweenRecords(): boolean {
     return this.#expected === 'length' && this.#held === 0;
   }
 
-  /** @throws RangeError for a record whose length is above the limit. */
+  /** @throws RangeError if a record exceeds the size limit. */
   push(piece: Uint8Array): void {
     const bytes = Buffer.from(piece.buffer, piece.byteOffset, piece.byteLength);
     let at = 0;
@@ -48,7 +51,7 @@ export class RecordSplitter {
     }
   }
 
-  /** Takes the records that lie in the piece whole, as nearly all do, and returns where they end. */
+  /** Fast path: emits the records that are fully contained in the chunk and returns the offset after the last one. */
   #takeWhole(bytes: Buffer, from: number): number {
     let at = from;
     while (at + lengthBytes <= bytes.length && bytes.readUInt32BE(at) === 0) {
@@ -61,7 +64,7 @@ export class RecordSplitter {
     return at;
   }
 
-  /** @returns the expected part once it is complete. Only a part that came in several pieces is copied. */
+  /** Returns the length prefix or record once it is complete. Copies only if it spans several chunks. */
   #assemble(piece: Buffer): Buffer | undefined {
     if (this.#held === 0 && piece.length === this.#wanted) return piece;
     if (this.#held === 0) this.#partial = Buffer.allocUnsafeSlow(this.#wanted);
@@ -78,7 +81,8 @@ export class RecordSplitter {
       return;
     }
     const length = part.readBigUInt64BE();
-    if (length > limits.recordBytesMax) throw new RangeError(`a record declares ${length} bytes`);
+    if (length > limits.recordBytesMax)
+      throw new RangeError(`record length of ${length} bytes exceeds the limit`);
     if (length === 0n) this.#take(part, 0, 0);
     else this.#expect('record', Number(length));
   }

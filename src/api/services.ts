@@ -4,14 +4,15 @@ import { bufferOf } from '../shared/keys/byte-string.ts';
 import { api, google, grpc, mokv } from './gen/messages.js';
 import { StrictReader } from './strict-reader.ts';
 
-/** The definition of a method, as grpc-js needs it for clients and servers, with its types. */
+/** A typed method definition in the form that grpc-js clients and servers expect. */
 export interface Method<RequestShape, Request, ResponseShape, Response> {
   readonly path: string;
   readonly requestStream: boolean;
   readonly responseStream: boolean;
   requestSerialize(message: RequestShape): Buffer;
   /**
-   * The request, or an INVALID_ARGUMENT for the handler to answer with. If this threw, grpc-js would answer INTERNAL.
+   * Returns the request, or an INVALID_ARGUMENT error for the handler to send. Throwing here would make grpc-js respond
+   * with INTERNAL.
    */
   requestDeserialize(bytes: Buffer): Request | MokvError;
   responseSerialize(message: ResponseShape): Buffer;
@@ -27,7 +28,7 @@ const serverStream = streaming({ responseStream: true });
 const clientStream = streaming({ requestStream: true });
 const bidiStream = streaming({ requestStream: true, responseStream: true });
 
-/** api.KV, the client API of mökv. */
+/** api.KV, mökv's client API. */
 export const kvService = {
   get: method('/api.KV/Get', api.GetRequest, api.GetResponse),
   set: method('/api.KV/Set', api.SetRequest, api.SetResponse),
@@ -36,7 +37,7 @@ export const kvService = {
   getServers: method('/api.KV/GetServers', google.protobuf.Empty, api.GetServersResponse),
 };
 
-/** The calls for keys that mökv does not have. */
+/** Key-value RPCs that mokv adds to mökv's API. */
 export const keysService = {
   range: serverStream('/mokv.v1.KV/Range', mokv.v1.RangeRequest, mokv.v1.RangeResponse),
   deleteRange: method(
@@ -85,7 +86,7 @@ export const keysService = {
   purge: method('/mokv.v1.KV/Purge', mokv.v1.PurgeRequest, mokv.v1.ForgetResponse),
 };
 
-/** Who may do what, and the policy that says so. */
+/** RPCs for querying permissions and managing the policy, users, roles and tokens. */
 export const accessService = {
   whoAmI: method('/mokv.v1.Access/WhoAmI', mokv.v1.WhoAmIRequest, mokv.v1.WhoAmIResponse),
   explain: method('/mokv.v1.Access/Explain', mokv.v1.ExplainRequest, mokv.v1.ExplainResponse),
@@ -185,7 +186,7 @@ export const clusterService = {
   stepDown: method('/mokv.v1.Cluster/StepDown', mokv.v1.StepDownRequest, mokv.v1.StepDownResponse),
 };
 
-/** The Serf pool. */
+/** RPCs for the Serf gossip pool. */
 export const gossipService = {
   members: method('/mokv.v1.Gossip/Members', mokv.v1.MembersRequest, mokv.v1.MembersResponse),
   rtt: method('/mokv.v1.Gossip/Rtt', mokv.v1.RttRequest, mokv.v1.RttResponse),

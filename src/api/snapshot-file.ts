@@ -18,41 +18,42 @@ import { RecordSplitter } from './record-splitter.ts';
 import { magic, type SnapshotOrigin, snapshotHead } from './snapshot-head.ts';
 import { StrictReader } from './strict-reader.ts';
 
-/** The first bytes of the snapshots in a data directory, which are another format. */
+/** Magic bytes of the internal snapshots in a data directory, which use a different format from backups. */
 const magicOfNode = 'MOKVSNAP';
 
 const limits = {
   digestBytes: 32,
-  /** The size of the first two lines together. */
+  /** Maximum combined size of the two header lines. */
   headBytesMax: 64 * 1024,
   readBytes: 256 * 1024,
-  /** A backup may share its disk with the log, whose syncs wait for all that the disk was given. */
+  /**
+   * Limits dirty data because a backup may share a disk with the Raft log, whose fsyncs wait for all pending writes.
+   */
   unsyncedBytesMax: 1024 * 1024,
 } as const;
 
-/** What a file holds, once all of it was read and checked. */
+/** Summary of a snapshot file that has been fully read and verified. */
 export interface SnapshotContents {
   readonly origin: SnapshotOrigin;
   readonly fileBytes: number;
   readonly keyBytes: number;
   readonly valueBytes: number;
   readonly expiringKeys: number;
-  /** The size of the rules of retention and the kept versions. */
+  /** Total size of the retention rules and retained versions. */
   readonly keptBytes: number;
   readonly size: BackupSize;
   readonly users: number;
   readonly roles: number;
-  /** The SHA-256 of all data, as RestoreSnapshot takes it. */
+  /** SHA-256 of the data section, as expected by RestoreSnapshot. */
   readonly digest: Uint8Array;
 }
 
-/** The messages of Cluster.SaveSnapshot, from a server or from a data directory. */
+/** Cluster.SaveSnapshot messages, streamed from a server or generated from a data directory. */
 export type SnapshotParts = AsyncIterable<mokv.v1.ISnapshotPart> | Iterable<mokv.v1.ISnapshotPart>;
 
 /**
- * The bytes of a file, made from what the server sends. `taken` is called with the origin and the number of records so
- * far.
- * @throws CORRUPT when the data do not have the digest that the server gives.
+ * Encodes the server's messages as a snapshot file. The callback receives the origin and the number of records so far.
+ * @throws CORRUPT if the data does not match the server's digest.
  */
 export async function* snapshotBytes(
   parts: SnapshotParts,
@@ -74,25 +75,25 @@ export async function* snapshotBytes(
       origin = new mokv.v1.SnapshotSummary(summary);
       yield hashed(snapshotHead(origin));
     } else if (origin === undefined) {
-      throw incomplete('it does not begin with its summary');
+      throw incomplete('the stream does not start with a summary');
     } else if (data) {
       ofData.update(data);
       splitter.push(data);
-      // Kept versions follow the header and the keys.
+      // Cap progress at the header plus the keys. The remaining records are retained versions.
       taken(origin, Math.min(records, origin.keys + 1));
       yield hashed(data);
     } else if (digest) {
-      if (!ofData.digest().equals(digest)) throw incomplete('it was damaged on the way');
+      if (!ofData.digest().equals(digest)) throw incomplete('the data was corrupted in transit');
       yield whole.digest();
       return;
     }
   }
-  throw incomplete('it ends early');
+  throw incomplete('unexpected end of data');
 }
 
 /**
- * Writes FILE.part and renames it when everything is on disk and `verify` has accepted it. After a failure no file is
- * left. @returns its size.
+ * Writes to FILE.part and renames it once it is synced and passes `verify`. Leaves no file behind on failure.
+ * @returns the file size in bytes.
  */
 export async function writeSnapshotFile(
   path: string,
@@ -112,7 +113,7 @@ export async function writeSnapshotFile(
   return bytes;
 }
 
-/** The same bytes in blocks that are written and synced at once. Each overwrites the one before. */
+/** Regroups the chunks into blocks, one per write and sync. All blocks reuse the same buffer. */
 async function* blocksOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   const block = Buffer.allocUnsafeSlow(limits.unsyncedBytesMax);
   let used = 0;
@@ -130,8 +131,8 @@ async function* blocksOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Buff
 }
 
 /**
- * Reads a whole file: digest, records and the number of keys.
- * @throws CORRUPT for one that is damaged, INVALID_ARGUMENT for one that is no snapshot.
+ * Reads a whole snapshot file and verifies its digest, records and key count.
+ * @throws CORRUPT if the file is corrupt, or INVALID_ARGUMENT if it is not a snapshot.
  */
 export async function readSnapshotFile(
   path: string,
@@ -148,11 +149,11 @@ export async function readSnapshotFile(
     records.push(piece);
   }
   const digest = await buffer(readRange(path, fileBytes - limits.digestBytes, fileBytes));
-  if (!whole.digest().equals(digest)) throw damaged(path, 'its bytes do not have its SHA-256');
+  if (!whole.digest().equals(digest)) throw damaged(path, 'SHA-256 checksum mismatch');
   return { origin, fileBytes, ...records.finish(origin.keys), digest: ofData.digest() };
 }
 
-/** The data of a file that readSnapshotFile has checked. */
+/** Yields the data section of a file that `readSnapshotFile` has already verified. */
 export async function* snapshotData(path: string): AsyncGenerator<Uint8Array, void, undefined> {
   const { headBytes, fileBytes } = await headOf(path);
   yield* dataOf(path, headBytes, fileBytes);
@@ -164,7 +165,7 @@ async function* dataOf(
   fileBytes: number,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const end = fileBytes - limits.digestBytes;
-  if (end <= headBytes) throw damaged(path, 'it ends early');
+  if (end <= headBytes) throw damaged(path, 'unexpected end of data');
   yield* readRange(path, headBytes, end);
 }
 
@@ -176,19 +177,19 @@ async function headOf(path: string): Promise<{
   const head = await buffer(readRange(path, 0, limits.headBytesMax));
   checkMagic(head, path);
   const lineEnd = head.indexOf('\n', magic.length);
-  if (lineEnd === -1) throw damaged(path, 'its summary has no end');
+  if (lineEnd === -1) throw damaged(path, 'unterminated summary line');
   const origin = parseOrigin(path, head.toString('utf8', magic.length, lineEnd));
   const { size } = await stat(path);
   return { headBytes: lineEnd + 1, origin, fileBytes: size };
 }
 
-/** Throws INVALID_ARGUMENT unless a snapshot begins with these bytes. */
+/** Throws INVALID_ARGUMENT unless `head` starts with the snapshot magic. */
 export function checkMagic(head: Buffer, name: string): void {
   if (head.subarray(0, magic.length).equals(Buffer.from(magic))) return;
   if (head.subarray(0, magicOfNode.length).equals(Buffer.from(magicOfNode))) throw ofNode(name);
   refuseDatabaseOfEtcd(head, { name, code: 'INVALID_ARGUMENT' });
-  throw new MokvError('INVALID_ARGUMENT', `${name} is no snapshot of mokv`, {
-    hint: "'mokv snapshot save FILE' makes one",
+  throw new MokvError('INVALID_ARGUMENT', `${name} is not a mokv snapshot`, {
+    hint: "create a snapshot with 'mokv snapshot save FILE'",
   });
 }
 
@@ -203,7 +204,7 @@ async function* readRange(path: string, start: number, end: number): AsyncGenera
   }
 }
 
-/** Counts the records and checks each of them. */
+/** Counts and validates snapshot records. */
 class RecordCounter {
   readonly #path: string;
   readonly #splitter = new RecordSplitter((bytes, start, end) =>
@@ -231,11 +232,11 @@ class RecordCounter {
   }
 
   finish(keys: number): Omit<SnapshotContents, 'origin' | 'fileBytes' | 'digest'> {
-    if (!this.#splitter.isBetweenRecords) throw damaged(this.#path, 'it ends within a record');
+    if (!this.#splitter.isBetweenRecords) throw damaged(this.#path, 'the last record is truncated');
     if (this.#announcedKeys !== this.#keys || keys !== this.#keys) {
       throw damaged(
         this.#path,
-        `it has ${this.#keys} keys, and announces ${this.#announcedKeys ?? keys}`,
+        `found ${this.#keys} keys, expected ${this.#announcedKeys ?? keys}`,
       );
     }
     return {
@@ -252,7 +253,7 @@ class RecordCounter {
   #take(bytes: Buffer): void {
     const record = mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes));
     if (this.#announcedKeys === undefined) {
-      if (!record.header) throw damaged(this.#path, 'it does not begin with a header');
+      if (!record.header) throw damaged(this.#path, 'missing header record');
       this.#announcedKeys = record.header.keys ?? 0;
       this.#subjects = record.header.subjects?.subjects ?? [];
       return;
@@ -269,7 +270,7 @@ class RecordCounter {
     countItem(this.#size, key.length + value.length, stamp.length, expiresAtMs > 0);
   }
 
-  /** A node stores the record of a version under its key and revision. */
+  /** Counts a retained version at its in-memory size: the record, plus the key and revision that it is stored under. */
   #takeKept(record: Uint8Array): void {
     this.#keptBytes += record.length;
     const { version } = mokv.v1.Kept.decode(StrictReader.over(bufferOf(record)));
@@ -284,12 +285,12 @@ function parseOrigin(path: string, line: string): SnapshotOrigin {
   try {
     record = JSON.parse(line) as Partial<Record<string, unknown>>;
   } catch (error) {
-    throw damaged(path, 'its summary is not JSON', error);
+    throw damaged(path, 'the summary is not valid JSON', error);
   }
   const number = (name: string): number => {
     const value = record[name];
     if (typeof value === 'number') return value;
-    throw damaged(path, `its summary has no number "${name}"`);
+    throw damaged(path, `summary field "${name}" is missing or not a number`);
   };
   const { node, version } = record;
   return {
@@ -303,7 +304,10 @@ function parseOrigin(path: string, line: string): SnapshotOrigin {
   };
 }
 
-/** To take such a backup at its word would remove every user, and it may just be of an older release. */
+/**
+ * Restoring users from a backup that has none would delete every user, although the backup may simply be from an older
+ * release.
+ */
 export function noUsersToRestore(): MokvError {
   return new MokvError('INVALID_ARGUMENT', 'the backup has no users or roles', {
     hint: 'nothing was changed; restore it without --with-users',
@@ -311,21 +315,21 @@ export function noUsersToRestore(): MokvError {
 }
 
 function ofNode(path: string): MokvError {
-  const message = `${path} is no backup, but a part of the data directory of a node`;
+  const message = `${path} is an internal file from a node's data directory, not a backup`;
   return new MokvError('INVALID_ARGUMENT', message, {
-    hint: "'mokv data info --data-dir DIR' checks that directory, and 'mokv data save FILE --data-dir DIR' makes a backup of it",
+    hint: "check the directory with 'mokv data info --data-dir DIR', or back it up with 'mokv data save FILE --data-dir DIR'",
   });
 }
 
 function damaged(path: string, reason: string, cause?: unknown): MokvError {
-  return new MokvError('CORRUPT', `${path} is damaged: ${reason}`, {
-    hint: 'take another backup; nothing was restored from this one',
+  return new MokvError('CORRUPT', `${path} is corrupt: ${reason}`, {
+    hint: 'nothing was restored; use a different backup',
     cause,
   });
 }
 
 function incomplete(reason: string): MokvError {
-  return new MokvError('CORRUPT', `the snapshot did not arrive: ${reason}`, {
+  return new MokvError('CORRUPT', `snapshot download failed: ${reason}`, {
     hint: 'nothing was saved; try again',
   });
 }

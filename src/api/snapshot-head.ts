@@ -1,11 +1,10 @@
 /**
- * A snapshot in a file: a line with the name of the format, a line of JSON with where it comes from, the data
- * as Cluster.SaveSnapshot gives them (records, each after its length), and last 32 bytes, the SHA-256 of
- * everything before.
+ * Snapshot file layout: this magic line, a JSON line describing the origin, the length-prefixed records from
+ * Cluster.SaveSnapshot, and a 32-byte SHA-256 of all preceding bytes.
  */
 export const magic = 'mokv snapshot 1\n';
 
-/** Where a snapshot comes from. */
+/** Describes where and when a snapshot was taken. */
 export interface SnapshotOrigin {
   readonly index: number;
   readonly term: number;
@@ -14,17 +13,17 @@ export interface SnapshotOrigin {
   /** Unix milliseconds. */
   readonly timeMs: number;
   readonly nodeId: string;
-  /** The version of mokv. */
+  /** The mokv version that created the snapshot. */
   readonly version: string;
 }
 
-/** The two lines before the data. `paddingBytes` spaces follow the JSON. */
+/** Encodes the two header lines, padding the JSON with `paddingBytes` spaces. */
 export function snapshotHead(origin: SnapshotOrigin, paddingBytes = 0): Buffer {
   const line = JSON.stringify(originRecord(origin));
   return Buffer.from(`${magic}${line}${' '.repeat(paddingBytes)}\n`);
 }
 
-/** The origin as the file has it. */
+/** Converts the origin to the JSON object stored in the file. */
 export function originRecord(origin: SnapshotOrigin) {
   const { index, term, revision, keys, timeMs, nodeId, version } = origin;
   return { index, term, rev: revision, keys, time_ms: timeMs, node: nodeId, version };

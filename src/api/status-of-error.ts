@@ -2,17 +2,17 @@ import { type ErrorCode, MokvError } from '../shared/errors.ts';
 import { google } from './gen/messages.js';
 import { errorOfStatus, statusCodes as status, statusDetails } from './status.ts';
 
-/** How a call ends. */
+/** The final gRPC status of a call. */
 export interface CallStatus {
   readonly code: number;
   readonly details: string;
-  /** What is sent beside the code and the details. */
+  /** Trailers to send in addition to the code and details. */
   readonly trailers?: readonly (readonly [name: string, value: string])[];
 }
 
 /**
- * The gRPC status of each code. Any client may retry a call that ends with UNAVAILABLE, so a code has it only when
- * nothing was applied.
+ * Maps error codes to gRPC status codes. Any client may retry on UNAVAILABLE, so it is used only when nothing was
+ * applied.
  */
 const statusOfCode: Record<ErrorCode, number> = {
   USAGE: status.INVALID_ARGUMENT,
@@ -40,7 +40,10 @@ const statusOfCode: Record<ErrorCode, number> = {
   INTERNAL: status.INTERNAL,
 };
 
-/** The status to answer with. An error that is no MokvError is a bug, and clients see no details of it. */
+/**
+ * Converts an error to a gRPC status. Anything other than a MokvError is a bug, and its details are hidden from
+ * clients.
+ */
 export function statusOf(error: unknown): CallStatus {
   const known =
     error instanceof MokvError ? error : new MokvError('INTERNAL', 'internal error, see the log');
@@ -63,7 +66,7 @@ export function statusOf(error: unknown): CallStatus {
   return { code, details: known.message, trailers };
 }
 
-/** The error that a status was made of. */
+/** Converts a gRPC status back to the original error. */
 export function errorOfCallStatus({ code, details, trailers = [] }: CallStatus): MokvError {
   const metadata = {
     get: (key: string) =>

@@ -2,7 +2,7 @@ import { type ErrorCode, errorCodes, MokvError } from '../shared/errors.ts';
 import { google, type mokv } from './gen/messages.js';
 import { StrictReader } from './strict-reader.ts';
 
-/** The status codes of gRPC. */
+/** gRPC status codes. */
 export const statusCodes = {
   OK: 0,
   CANCELLED: 1,
@@ -30,7 +30,7 @@ export function nameOfStatus(code: number): string {
   return statusNames.get(code) ?? `${code}`;
 }
 
-/** How a status of mokv carries an ErrorInfo in its metadata (google.rpc.Status, "richer error model"). */
+/** Constants for encoding mokv errors as an ErrorInfo in the trailers (google.rpc.Status, "richer error model"). */
 export const statusDetails = {
   key: 'grpc-status-details-bin',
   domain: 'mokv',
@@ -38,7 +38,7 @@ export const statusDetails = {
   hintField: 'hint',
 } as const;
 
-/** A call that ended with an error, as grpc-js and the client of mokv give it. */
+/** The error for a failed call, as produced by both grpc-js and the mokv client. */
 export interface EndedCall extends Error {
   readonly code: number;
   readonly details: string;
@@ -49,7 +49,7 @@ interface StatusMetadata {
   get(key: string): readonly (string | Buffer)[];
 }
 
-/** The codes for statuses without such an ErrorInfo, which other programs send. */
+/** Fallback mapping for statuses without a mokv ErrorInfo, such as those from proxies or other servers. */
 const codeOfStatus: Partial<Record<number, ErrorCode>> = {
   [statusCodes.CANCELLED]: 'CANCELLED',
   [statusCodes.INVALID_ARGUMENT]: 'INVALID_ARGUMENT',
@@ -66,7 +66,7 @@ const codeOfStatus: Partial<Record<number, ErrorCode>> = {
   [statusCodes.UNAUTHENTICATED]: 'UNAUTHENTICATED',
 };
 
-/** The error that a call ended with, as the server meant it. */
+/** Reconstructs the server's MokvError from a failed call. */
 export function errorOfStatus(error: EndedCall): MokvError {
   const info = errorInfoOf(error.metadata);
   const { [statusDetails.hintField]: hint, ...metadata } = info?.metadata ?? {};
@@ -74,16 +74,16 @@ export function errorOfStatus(error: EndedCall): MokvError {
   return new MokvError(code, error.details, { hint, metadata, cause: error });
 }
 
-/** The error that the operation would have ended with in a call of its own. */
+/** Converts a batched operation's failure to the error that a standalone call would have thrown. */
 export function errorOfFailure({ code, message, hint, metadata }: mokv.v1.IFailure): MokvError {
   const known = errorCodes.find((candidate) => candidate === code) ?? 'INTERNAL';
-  return new MokvError(known, message || 'the server gave no result', {
+  return new MokvError(known, message || 'the server returned no result', {
     hint: hint || undefined,
     metadata: metadata ?? {},
   });
 }
 
-/** Whether a server of mokv gave this status, and not the client itself or a proxy. */
+/** Whether the status came from a mokv server rather than from a proxy or the client itself. */
 export function isAnswerOfMokv(error: EndedCall): boolean {
   return errorInfoOf(error.metadata) !== undefined;
 }
@@ -101,7 +101,7 @@ function errorInfoOf(metadata: StatusMetadata): Pick<MokvError, 'code' | 'metada
       ? { code, metadata: info.metadata }
       : undefined;
   } catch {
-    // Another server may put anything here. Then the plain status counts.
+    // Other servers may put anything in this trailer, so fall back to the plain status.
     return undefined;
   }
 }

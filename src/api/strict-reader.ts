@@ -5,9 +5,8 @@ import { bufferOf } from '../shared/keys/byte-string.ts';
 type Uint64 = ReturnType<protobuf.Reader['uint64']>;
 
 /**
- * A protobuf reader that refuses what protobufjs accepts: strings that are not UTF-8 (it would
- * replace the bytes, and two different keys would become one), lengths past the end, and integers
- * that a number cannot hold.
+ * A stricter protobuf reader. Unlike protobufjs, it rejects invalid UTF-8 (replacing the bytes could make two distinct
+ * keys collide), out-of-bounds lengths, and integers too large for a number.
  */
 export class StrictReader extends protobuf.BufferReader {
   static over(bytes: Buffer): StrictReader {
@@ -35,12 +34,12 @@ export class StrictReader extends protobuf.BufferReader {
 }
 
 /**
- * A 64-bit field as a number, as messages.d.ts declares it. When another dependency has installed the package `long`,
- * protobufjs gives a Long.
+ * Converts a 64-bit field to a number, as declared in messages.d.ts. protobufjs returns a Long if another dependency
+ * has installed the `long` package.
  */
 function asNumber(value: Uint64 | number): Uint64 {
   const number =
     typeof value === 'number' ? value : (value.high >>> 0) * 2 ** 32 + (value.low >>> 0);
-  if (number > Number.MAX_SAFE_INTEGER) throw new RangeError('an integer is above 2^53 - 1');
+  if (number > Number.MAX_SAFE_INTEGER) throw new RangeError('integer exceeds 2^53 - 1');
   return number as Uint64 & number;
 }

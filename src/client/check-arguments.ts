@@ -66,7 +66,7 @@ export const isRequestId: Check = (value) => {
   return undefined;
 };
 
-/** Also accepts Infinity and Number.MAX_VALUE, by which programs say that there is no bound. */
+/** Extends a check to accept Infinity and Number.MAX_VALUE, which callers use to mean "unlimited". */
 const orEndless =
   (check: Check): Check =>
   (value) =>
@@ -76,25 +76,25 @@ function isEndless(value: unknown): boolean {
   return typeof value === 'number' && value >= Number.MAX_VALUE;
 }
 
-/** A limit, a time or a revision as a request has it: whole, and 0 for none. */
+/** Converts a limit, duration or revision to its wire form: an integer, with 0 meaning unlimited. */
 export function wireNumber(value: number): number {
   return isEndless(value) ? 0 : Math.floor(value);
 }
 
-/** A fraction is rounded down, but not to 0, which stands for no limit. */
+/** Fractions are rounded down. Fractions below 1 are rejected, because 0 means unlimited. */
 const isLimit = orEndless((value) =>
   isWholeNumber(typeof value === 'number' && value > 1 ? Math.floor(value) : value),
 );
 
-/** A number beyond 2^53 has lost digits already. */
+/** Rejects numbers beyond 2^53, which have already lost precision. */
 export const isAmount: Check = (value) =>
   Number.isSafeInteger(value) || (typeof value === 'bigint' && counterOf(`${value}`) !== undefined)
     ? undefined
-    : 'a safe integer or a signed bigint of 64 bits';
+    : 'a safe integer or a signed 64-bit bigint';
 
 export const isDuration = orEndless(isMilliseconds);
 
-/** An option without a check would never reach its call, so the compiler asks for one for each. */
+/** Requires a check for every option at compile time, because unchecked options are silently dropped. */
 type ChecksOf<Fields> = Readonly<Record<keyof Fields, Check>>;
 
 const ofCall: ChecksOf<CallOptions> = {
@@ -152,16 +152,16 @@ const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
   leaseId: isWholeNumber,
 };
 
-/** A call that ignored one of these would take all keys for those that match. */
+/** Filter options. A call that silently ignored one would treat every key as a match. */
 const ofPatterns = ['match', 'ignoreCase', 'valueContains'];
 
-/** A write that ignored one of these would do more than was meant. */
+/** Options that restrict a write. Silently ignoring one would change more data than intended. */
 const restraints = [...ofPatterns, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
 
-/** An increment that ignored a time to live would leave a counter that never ends. */
+/** An increment also rejects TTLs and leases: ignoring them would leave a counter that never expires. */
 const notOfIncrement = [...restraints, 'ttlMs', 'leaseId'];
 
-/** The names by which other libraries narrow a range. A delete that ignored one would take too many keys. */
+/** Option names that other libraries use to narrow a range. Silently ignoring one would delete too many keys. */
 const narrowings = [
   'limit',
   'suffix',
@@ -184,7 +184,7 @@ const narrowings = [
 
 interface Options {
   readonly known: Checks;
-  /** The options that the method refuses. It ignores other unknown ones, so that one object can serve several calls. */
+  /** Options that the method rejects. Other unknown options are ignored, so one object can be shared between calls. */
   readonly refused: readonly string[];
 }
 
@@ -231,26 +231,29 @@ const methods = {
   lock: optionsOf({ ...ofCall, ...ofContact, ttlMs: isMilliseconds }),
   observe: optionsOf({ ...ofContact, signal: isSignal }),
   getServers: optionsOf(ofCall),
-  /** Every call of `cluster`, `access` and `gossip`. */
+  /** Shared by all `cluster`, `access` and `gossip` methods. */
   node: optionsOf({ ...ofCall, at: isObject }),
 };
 
 export type Method = keyof typeof methods;
 
-/** Checks the options, and returns those that the method has. */
+/** Validates the options and returns only those that the method supports. */
 export function checkedOptions<Given extends object>(method: Method, given: Given): Partial<Given> {
   const { known, refused } = methods[method];
   const options = knownFields('the options', given, known);
   const name = restraintIn(given, refused);
   if (name === undefined) return options;
-  throw new MokvError('USAGE', `this call has no option ${quoted(name)}`, {
+  throw new MokvError('USAGE', `this method does not support the option ${quoted(name)}`, {
     hint: ofPatterns.includes(name)
-      ? 'only range, rangeAll, count and entries of a view take a pattern'
-      : `it has ${Object.keys(known).join(', ')}`,
+      ? "patterns are only supported by range, rangeAll, count and a view's entries"
+      : `supported options: ${Object.keys(known).join(', ')}`,
   });
 }
 
-/** The field with one of these names, in any spelling. `dryRun: false` and `limit: Infinity` do not count. */
+/**
+ * Finds a field that matches one of `names` in any spelling. Skips no-op values such as `dryRun: false` and `limit:
+ * Infinity`.
+ */
 function restraintIn(fields: object, names: readonly string[]): string | undefined {
   for (const written in fields) {
     if (!names.some((name) => isOtherSpelling(written, name))) continue;
@@ -263,12 +266,12 @@ function restraintIn(fields: object, names: readonly string[]): string | undefin
 function refuseFields(what: string, fields: object, names: readonly string[]): void {
   const name = restraintIn(fields, names);
   if (name === undefined) return;
-  throw new MokvError('USAGE', `there is no ${quoted(name)} in ${what}`, {
-    hint: 'a write that ignored it would do more than it says; leave it out if that is meant',
+  throw new MokvError('USAGE', `${quoted(name)} is not supported in ${what}`, {
+    hint: 'ignoring this field could change more data than intended; remove it to proceed anyway',
   });
 }
 
-/** Checks an argument that is required. */
+/** Validates a required argument. */
 export function checkGiven(name: string, value: unknown, check: Check): void {
   const expected = check(value);
   if (expected !== undefined) throw mustBe(name, expected, value);
@@ -276,11 +279,11 @@ export function checkGiven(name: string, value: unknown, check: Check): void {
 
 export function checkKey(key: unknown): void {
   if (typeof key !== 'string') throw mustBe('the key', 'a string', key);
-  // In UTF-8 every unpaired surrogate becomes the same character, so two different keys would become one.
-  if (!key.isWellFormed()) throw new MokvError('USAGE', 'the key holds half of a character');
+  // UTF-8 encoding replaces every unpaired surrogate with U+FFFD, so distinct keys could collide.
+  if (!key.isWellFormed()) throw new MokvError('USAGE', 'the key contains an unpaired surrogate');
 }
 
-/** The value as bytes. Bytes are copied, because the caller may change them while the operation waits. */
+/** Converts a value to bytes. Buffers are copied because the caller may modify them while the operation is queued. */
 export function bytesOf(value: string | Uint8Array): Uint8Array {
   const expected = isBytes(value);
   if (expected === undefined) return Buffer.from(value);
@@ -288,42 +291,45 @@ export function bytesOf(value: string | Uint8Array): Uint8Array {
     'the value',
     expected,
     value,
-    'json() of the client takes any value that JSON can hold',
+    "use the client's json() view to store any JSON-serializable value",
   );
 }
 
 const boundNames = ['prefix', 'start', 'end'] as const satisfies (keyof KeyRange)[];
 const bounds: Checks = { prefix: isText, start: isText, end: isText };
 
-/** The bounds of a range that is read. One that is undefined is no bound, as `start` on the first page of a loop. */
+/**
+ * Validates the bounds of a range read. An undefined bound is ignored, e.g. `start` on the first page of a pagination
+ * loop.
+ */
 export function checkedRange(range: KeyRange): KeyRange {
   return knownFields('the range', range, bounds);
 }
 
 /**
- * The bounds of a range that is deleted. Refuses everything by which it would take more keys than were meant. `beside`
- * is the operation or the options, and may be the same object as the range.
+ * Validates the bounds of a range delete, rejecting anything that could delete more keys than intended. `beside` is the
+ * enclosing operation or the call options, and may be the same object as the range.
  */
 export function checkedDeleteRange(given: KeyRange, beside: object): KeyRange {
   const range = checkedRange(given);
   for (const name of boundNames) {
     if (given[name] === null) throw mustBe(name, 'a string', null);
     if (name in given && given[name] === undefined) {
-      throw new MokvError('USAGE', `${name} of the range is undefined`, {
-        hint: `leave it out when keys are meant without regard to their ${name}; {} is all keys`,
+      throw new MokvError('USAGE', `the range's ${name} is undefined`, {
+        hint: `omit ${name} if the range should not be limited by it; {} selects all keys`,
       });
     }
   }
-  // A field that also stands beside the range is checked there.
+  // Skip fields that are also set on the operation or options, where they are validated separately.
   const unheeded = restraints.filter((name) => !Reflect.get(beside, name));
   refuseFields('the range', given, [...unheeded, ...narrowings]);
   refuseFields('the options', beside, narrowings);
-  // Any further field may be meant to close a range that is open.
+  // If the range is open-ended, reject unknown fields: they may be misnamed bounds.
   if (!range.prefix && !(range.start && range.end)) checkFields('the range', given, bounds);
   const missing = boundNames.filter((name) => !range[name]);
   const misplaced = restraintIn(beside, missing);
   if (misplaced !== undefined) {
-    throw new MokvError('USAGE', `${misplaced} stands beside the range, and belongs in it`);
+    throw new MokvError('USAGE', `${misplaced} must be specified inside the range`);
   }
   return range;
 }
@@ -361,7 +367,7 @@ export function checkOperation(operation: AnyOperation<Bytes>): void {
   const shape = typeof type === 'string' ? operations[type] : undefined;
   if (shape === undefined) {
     const expected = isOneOf(...Object.keys(operations))(undefined) ?? '';
-    throw mustBe('type of the operation', expected, type);
+    throw mustBe('the operation type', expected, type);
   }
   checkParts('the operation', operation, shape.required, shape.known);
   refuseFields('the operation', operation, shape.refused);
@@ -374,7 +380,7 @@ const lists: Checks = { compares: isList, success: isList, failure: isList };
 
 export function checkTransaction(transaction: Partial<AnyTransaction<Bytes>>): void {
   const { compares, success, failure } = knownFields('the transaction', transaction, lists);
-  // While a list is missing, any further field may be meant for it: `if` for `compares`.
+  // If a list is missing, reject unknown fields: the list may be misnamed, e.g. `if` for `compares`.
   if (!(compares && success && failure)) checkFields('the transaction', transaction, lists);
   refuseFields('the transaction', transaction, restraints);
   for (const one of compares ?? []) checkParts('a comparison', one, comparison);

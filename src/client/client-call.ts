@@ -4,20 +4,20 @@ import type { CallOptions } from './kv-api.ts';
 import { ofOlderServer } from './older-servers.ts';
 import { errorForCaller } from './routing/call-errors.ts';
 
-/** What subscribers of the channel `mokv:call` get of each call, besides its result or error. */
+/** The context published to the `mokv:call` tracing channel for each call, along with its result or error. */
 export interface CallRecord {
-  /** The method of the client, e.g. `get`. */
+  /** The name of the client method, e.g. `get`. */
   readonly method: string;
-  /** The key or the prefix, where the call is about one. */
+  /** The key or prefix that the call operates on, if any. */
   readonly key?: string | undefined;
 }
 
-/** A diagnostics channel of Node, to which OpenTelemetry and others subscribe. Without subscribers it costs nothing. */
+/** A Node.js diagnostics channel for tracers such as OpenTelemetry. Has no overhead without subscribers. */
 const callChannel = tracingChannel<string, CallRecord>('mokv:call');
 
 /**
- * Runs a call of a program: checks its options, publishes a record of it, and gives the program an error of its own.
- * `run` gets only the options that the method has.
+ * Wraps a public client method: validates its options, publishes a trace record, and throws a separate error instance
+ * for each caller. `run` receives only the options that the method supports.
  */
 export async function clientCall<Options extends CallOptions, Result>(
   record: CallRecord & { readonly method: Method },

@@ -20,33 +20,36 @@ import {
 } from './connection/credentials.ts';
 import { type ClientOptions, KvClient } from './kv-client.ts';
 
-/** The path of a PEM file, which is read again when it is renewed, or its bytes. */
+/** The path to a PEM file, or its contents as bytes. A file is reloaded when it changes. */
 export type Pem = string | Uint8Array;
 
 export interface TlsOptions {
   readonly tls?: true | undefined;
-  /** The CA that signed the certificates of the servers. */
+  /** The CA certificate used to verify the servers. */
   readonly ca: Pem;
-  /** The certificate of the caller. Its CN is the user. */
+  /** The client certificate. Its common name (CN) is the user name. */
   readonly cert: Pem;
   readonly key: Pem;
-  /** The name that the servers' certificates have, in place of the host that is dialled. */
+  /** The name to verify in server certificates, instead of the dialed host name. */
   readonly serverName?: string | undefined;
 }
 
-/** For nodes whose `client-auth` takes tokens. No certificate is sent. */
+/**
+ * Options for token authentication, which must be enabled in the nodes' `client-auth` setting. No client certificate is
+ * sent.
+ */
 export type TokenOptions = {
   readonly tls?: true | undefined;
-  /** The CA that signed the certificates of the servers, or `'system'` for the public ones. */
+  /** The CA certificate used to verify the servers, or `'system'` to trust public CAs. */
   readonly ca?: Pem | undefined;
   readonly serverName?: string | undefined;
 } & (
   | { readonly token: string }
-  /** The file is read again when it is replaced. The new token must be one of the same user. */
+  /** The file is reloaded when it changes. The new token must belong to the same user. */
   | { readonly tokenFile: string }
 );
 
-/** For nodes that run with --insecure. Nothing is encrypted, and neither side proves who it is. */
+/** Options for nodes that run with --insecure. The connection is neither encrypted nor authenticated. */
 export interface PlainTextOptions {
   readonly tls: false;
   readonly ca?: undefined;
@@ -57,9 +60,12 @@ export interface PlainTextOptions {
 
 export type ConnectOptions = ClientOptions & (TlsOptions | PlainTextOptions);
 
-/** The certificates come from the environment or from a context, as for the command line. */
+/** Options for loading credentials from environment variables or a saved context, as the CLI does. */
 export type ContextOptions = ClientOptions & {
-  /** A context of `mokv context`, in place of the one in use. It takes precedence over the environment. */
+  /**
+   * The saved context to use instead of the current one (see `mokv context`). Takes precedence over environment
+   * variables.
+   */
   readonly context?: string | undefined;
   readonly ca?: undefined;
 };
@@ -77,7 +83,7 @@ interface Identity {
 type AnyOptions = ClientOptions & Identity & { readonly context?: string | undefined };
 
 const isPem = (value: unknown): string | undefined =>
-  typeof value === 'string' || types.isUint8Array(value) ? undefined : 'a file name or its bytes';
+  typeof value === 'string' || types.isUint8Array(value) ? undefined : 'a file path or a Buffer';
 
 const tokenChecks = { token: isText, tokenFile: isText } as const;
 
@@ -101,11 +107,14 @@ const known: Readonly<
 };
 
 /**
- * Creates a client of the cluster that has these servers, e.g. `mokv:///a:8400,b:8400`; one of them is enough. What is
- * not given comes from where the command line takes it: the variables MOKV_ENDPOINTS, MOKV_CERT and so on, then the
- * context in use, then 127.0.0.1:8400 and the certificates in ~/.mokv. The first call makes the connection. Rejects
- * with USAGE for a wrong address and for certificates beside `tls: false`, with CONFIG or FILE_PERMISSION for a
- * certificate that is missing or wrong.
+ * Creates a client for a cluster. The connection is opened lazily, on the first call.
+ *
+ * `target` lists one or more of the cluster's servers, e.g. `mokv:///a:8400,b:8400`. Omitted settings are resolved as
+ * in the CLI: from environment variables (MOKV_ENDPOINTS, MOKV_CERT, etc.), then the current context, then the defaults
+ * (127.0.0.1:8400 and the certificates in ~/.mokv).
+ *
+ * Rejects with USAGE if an address is invalid or certificates are combined with `tls: false`, and with CONFIG or
+ * FILE_PERMISSION if a certificate is missing, unreadable or invalid.
  */
 export function connect(target: string, options: ConnectOptions): Promise<KvClient>;
 export function connect(target: string, options: ClientOptions & TokenOptions): Promise<KvClient>;
@@ -113,11 +122,11 @@ export function connect(options: Omit<ContextOptions, 'ca'> & TokenOptions): Pro
 export function connect(target: string, options?: ContextOptions): Promise<KvClient>;
 export function connect(options?: ContextOptions): Promise<KvClient>;
 export async function connect(first?: string | AnyOptions, second?: AnyOptions): Promise<KvClient> {
-  // An address that is undefined by mistake must not lead to the cluster that the environment names.
+  // An accidentally undefined address must not fall back to the cluster configured in the environment.
   const isTarget = typeof first === 'string';
   if (!isTarget && second !== undefined) throw mustBe('the address', 'a string', first);
   const options = (isTarget ? second : first) ?? {};
-  // The client keeps `rest`, which has no private key.
+  // Separate the private key from `rest`, which the client retains.
   const { tls, ca, cert, key, serverName, ...rest } = knownFields('the options', options, known);
   const target = isTarget ? first.replace(/^mokv:\/\/\//, '') : undefined;
   const endpoints = target?.split(',').map(endpointOf);
@@ -126,8 +135,8 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   if (endpoints !== undefined && identity !== undefined) {
     return new KvClient(endpoints, identity, rest);
   }
-  // A further field may be meant for what is missing. To ignore `servers` or `certFile` would lead to the cluster or to
-  // the user that the environment names.
+  // Reject unknown options before falling back to the environment. Ignoring a misnamed option such as `servers` or
+  // `certFile` could connect to the wrong cluster or as the wrong user.
   checkFields('the options', options, { ...known, ...tokenChecks, context: isText });
   const [{ readConnectionEnvironment }, { resolveConnection }] = await Promise.all([
     import('./contexts/connection-environment.ts'),
@@ -142,7 +151,7 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   });
   if (tls && identity === undefined && resolved.security.type === 'insecure') {
     const { source } = resolved.security;
-    throw new MokvError('USAGE', `the option "tls: true" and ${source} contradict each other`);
+    throw new MokvError('USAGE', `the option "tls: true" conflicts with ${source}`);
   }
   const security = identity ?? (await readSecurity(resolved));
   const servers = resolved.endpoints.value.map(endpointOf);
@@ -158,20 +167,20 @@ function endpointOf(text: string): HostPort {
 
 function givenToken(options: Identity): Pick<Identity, 'token' | 'tokenFile'> {
   const other = options.tls === false ? 'tls: false' : (options.cert ?? options.key) && 'cert';
-  // A program may pass all its settings, among them the token of something else.
+  // Ignore a non-mokv token: the application may be passing its whole config, including another service's token.
   if (other && !options.tokenFile && !String(options.token).startsWith('mokv_')) return {};
   const given = knownFields('the options', options, tokenChecks);
   const [first, second = other] = Object.keys(given);
   if (first && second) {
-    throw new MokvError('USAGE', `the options "${first}" and "${second}" contradict each other`);
+    throw new MokvError('USAGE', `the options "${first}" and "${second}" are mutually exclusive`);
   }
-  // A token that is undefined by mistake must not lead to the default certificate.
+  // An accidentally undefined token must not fall back to the default certificate.
   const named = Object.keys(tokenChecks).find((name) => name in options);
   if (named && !first) throw mustBe(named, 'a string', undefined);
   return given;
 }
 
-/** The identity in the options; undefined when they have none. */
+/** Builds credentials from the options. Returns undefined if the options specify none. */
 function givenSecurity(options: Identity): ClientSecurity | undefined {
   const { tls, serverName } = options;
   const files = ['ca', 'cert', 'key'] as const;
@@ -179,8 +188,8 @@ function givenSecurity(options: Identity): ClientSecurity | undefined {
   if (tls === false) {
     const one = [...files, 'serverName' as const].find((name) => options[name]);
     if (one === undefined) return 'insecure';
-    throw new MokvError('USAGE', `the options "tls: false" and "${one}" contradict each other`, {
-      hint: 'leave out tls to connect with certificates',
+    throw new MokvError('USAGE', `the options "tls: false" and "${one}" are mutually exclusive`, {
+      hint: 'omit tls to connect with certificates',
     });
   }
   if (!isGiven) return undefined;
@@ -201,7 +210,7 @@ function givenSecurity(options: Identity): ClientSecurity | undefined {
 }
 
 function sourceOf(name: string, pem: Pem | undefined): string | Buffer {
-  if (pem === undefined) throw mustBe(name, 'a file name or its bytes', pem);
+  if (pem === undefined) throw mustBe(name, 'a file path or a Buffer', pem);
   return typeof pem === 'string' ? pem : Buffer.from(pem);
 }
 

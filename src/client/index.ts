@@ -1,5 +1,5 @@
-// biome-ignore-all lint/performance/noBarrelFile: what `import ... from 'mokv'` gives is decided here, in one place.
-/** The client library of mokv. */
+// biome-ignore-all lint/performance/noBarrelFile: this file defines the package's public exports.
+/** The mokv client library. */
 export type { MemberState } from '../shared/cluster/member-state.ts';
 export { type ErrorCode, MokvError } from '../shared/errors.ts';
 export { escapePattern } from '../shared/keys/key-pattern.ts';

@@ -22,19 +22,22 @@ interface Rule {
   readonly object: string;
 }
 
-/** What happens to a user or a role, in one step. */
+/** A set of changes to one user or role, applied atomically. */
 export interface SubjectChange {
   readonly name: string;
   readonly isRole?: boolean;
-  /** Adds it, or rejects with CONDITION_FAILED. Without this, an unknown name is NOT_FOUND. */
+  /**
+   * Creates the user or role, and fails with CONDITION_FAILED if it already exists. Without this option, an unknown
+   * name fails with NOT_FOUND.
+   */
   readonly add?: boolean;
   readonly grant?: Rule[];
   readonly revoke?: Rule[];
   readonly grantRoles?: string[];
   readonly revokeRoles?: string[];
-  /** For the clients of etcd. An empty one removes it. */
+  /** The password for etcd clients. An empty string removes the password. */
   readonly password?: string;
-  /** Notes a certificate of the user, as a reminder of what to revoke. */
+  /** Records a certificate issued to the user, so that it can be looked up for revocation later. */
   readonly certificate?: { readonly serial: string; readonly expiresMs: number };
 }
 
@@ -62,8 +65,8 @@ const changeChecks: Record<keyof SubjectChange, Check> = {
 };
 
 /**
- * Reads and changes the users of the cluster, and the policy file of one node: the one at `at`, or else the first that
- * answers. A change whose answer is lost is not repeated, and rejects with OUTCOME_UNKNOWN.
+ * Manages the cluster's users and each node's policy file. Per-node calls go to `at`, or by default to the first node
+ * that responds. If the response to a change is lost, the call rejects with OUTCOME_UNKNOWN and is not retried.
  */
 export class AccessClient {
   readonly #calls: NodeCalls;
@@ -76,7 +79,7 @@ export class AccessClient {
     return this.#calls.unary(accessService.whoAmI, {}, callKinds.query, options);
   }
 
-  /** Says whether a user may do something, and why. */
+  /** Explains whether a user is allowed to perform an action, and why. */
   explain(
     question: { readonly user: string; readonly action: string; readonly object: string },
     options: NodeCallOptions = {},
@@ -89,7 +92,7 @@ export class AccessClient {
     );
   }
 
-  /** Lists the users of the policy who may do something. */
+  /** Lists the users who are allowed to perform an action. */
   async whoCan(
     question: { readonly action: string; readonly object: string },
     options: NodeCallOptions = {},
@@ -97,7 +100,7 @@ export class AccessClient {
     return (await this.whoCanAndWhy(question, options)).users;
   }
 
-  /** The same, and whether the rules of each user are in the policy file or in the cluster. */
+  /** Like `whoCan`, but also reports whether each user's rules come from the policy file or the cluster. */
   whoCanAndWhy(question: Rule, options: NodeCallOptions = {}): Promise<mokv.v1.WhoCanResponse> {
     return this.#calls.unary(
       accessService.whoCan,
@@ -112,8 +115,8 @@ export class AccessClient {
   }
 
   /**
-   * Changes the policy of one node: each has a file of its own. Rejects with CONDITION_FAILED if the policy in force
-   * has another digest.
+   * Replaces the policy on one node (each node has its own file). Rejects with CONDITION_FAILED if the active policy
+   * does not match `expectedDigest`.
    */
   setPolicy(
     change: {
@@ -129,7 +132,7 @@ export class AccessClient {
     return this.#calls.unary(accessService.setPolicy, request, callKinds.change, options);
   }
 
-  /** The users and roles of the cluster. */
+  /** Lists the cluster's users and roles. */
   listSubjects(options: NodeCallOptions = {}): Promise<mokv.v1.ListSubjectsResponse> {
     return this.#calls
       .unary(accessService.listSubjects, {}, callKinds.leaderQuery, options)
@@ -146,7 +149,7 @@ export class AccessClient {
       .catch(explainAge);
   }
 
-  /** Resolves with the subject as it was. */
+  /** Removes a user or role and resolves with its last state. */
   async removeSubject(
     subject: Pick<SubjectChange, 'name' | 'isRole'>,
     options: CallOptions = {},
@@ -157,21 +160,25 @@ export class AccessClient {
       .catch(explainAge);
   }
 
-  /** `secret` in the answer is the token, which nobody can ask for again. With a `ttlMs` of 0 it never expires. */
+  /**
+   * Creates a token. It is returned in `secret` and cannot be retrieved again. A token with a `ttlMs` of 0 never
+   * expires.
+   */
   async createToken(
     token: { readonly user: string; readonly ttlMs: number; readonly note?: string },
     options: CallOptions = {},
   ): Promise<mokv.v1.TokenResponse> {
     checkFields('the token', token, { user: isText, ttlMs: isWholeNumber, note: isText });
-    if (token.ttlMs === undefined) throw mustBe('ttlMs', 'a whole number, 0 for never', undefined);
+    if (token.ttlMs === undefined)
+      throw mustBe('ttlMs', 'a whole number (0 for no expiry)', undefined);
     return this.#calls
       .unary(accessService.createToken, token, callKinds.subjectChange, options)
       .catch(explainAge);
   }
 
-  /** Takes the id of a token. Of a whole token, only the id is sent. */
+  /** Revokes a token by ID. Also accepts a full token, in which case only its ID is sent. */
   async revokeToken(id: string, options: CallOptions = {}): Promise<mokv.v1.TokenResponse> {
-    if (typeof id !== 'string') throw mustBe('the id', 'a string', id);
+    if (typeof id !== 'string') throw mustBe('the ID', 'a string', id);
     const request = { id: /mokv_([^_]*)_/.exec(id)?.[1] ?? id };
     return this.#calls
       .unary(accessService.revokeToken, request, callKinds.subjectChange, options)
@@ -188,7 +195,7 @@ const releasedActions = new Map([
   ['write', 'produce'],
 ]);
 
-/** Released servers know `read` and `write` only by their other names. */
+/** Translates `read` and `write` to `consume` and `produce`, the only names that older servers accept. */
 function inReleasedWords<Question extends Rule>(question: Question): Question {
   return { ...question, action: releasedActions.get(question.action) ?? question.action };
 }

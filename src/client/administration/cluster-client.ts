@@ -20,16 +20,19 @@ import type { NodeCalls } from './node-calls.ts';
 
 type Status = mokv.v1.StatusResponse;
 
-/** The members as Raft, gossip and the nodes themselves report them, merged and as they came. */
+/**
+ * Cluster membership as reported by Raft, gossip and the nodes themselves. `members` is the merged list, and `view` has
+ * the raw reports.
+ */
 export interface MembersView<Member extends MemberRecord = MemberRecord> {
   readonly members: readonly Member[];
   readonly view: ClusterView;
 }
 
 export interface Snapshot {
-  /** Reads the snapshot from its start. It is called again when the restore starts over at another leader. */
+  /** Reads the snapshot from the beginning. Called again if the restore restarts on a new leader. */
   read(): AsyncIterable<Uint8Array>;
-  /** The SHA-256 of all data as the file has it; by default that of the data that are read. */
+  /** The SHA-256 of the data in the file. Defaults to the hash of the data that `read` yields. */
   readonly digest?: Uint8Array | undefined;
   /** Lets the server reject a snapshot that does not fit in memory before the upload. */
   readonly size?: mokv.v1.IBackupSize | undefined;
@@ -42,18 +45,21 @@ interface RestoreOptions extends CallOptions {
 }
 
 const limits = {
-  /** How long to look for a leader, when the caller gave a member a long time to catch up. */
+  /** Maximum time to wait for a leader, even if the caller set a long deadline so that a member can catch up. */
   leaderMs: 20_000,
-  /** How long the leader looks for a new member before the caller hears that it is not there. */
+  /** How long the leader tries to reach a new member before reporting it as absent. */
   absentMs: 1000,
-  /** How much longer the leader's last attempt may take. Its answer must come before the deadline. */
+  /** Time reserved for the leader's final attempt, so that its response arrives before the deadline. */
   lastLookMs: 2500,
   restoreMs: 300_000,
 } as const;
 
 const { ServingStatus } = grpc.health.v1.HealthCheckResponse;
 
-/** Inspects and changes a cluster. A change whose outcome is unknown ends with OUTCOME_UNKNOWN. */
+/**
+ * Inspects and manages a cluster. A change rejects with OUTCOME_UNKNOWN if the client cannot tell whether it was
+ * applied.
+ */
 export class ClusterClient {
   readonly #calls: NodeCalls;
   readonly #gossip: GossipClient;
@@ -63,17 +69,17 @@ export class ClusterClient {
     this.#gossip = gossip;
   }
 
-  /** The addresses that the client was given. */
+  /** The endpoints that the client was configured with. */
   get endpoints(): readonly HostPort[] {
     return this.#calls.endpoints;
   }
 
-  /** The only endpoint. Throws USAGE if there are several. */
+  /** The client's single endpoint. Throws USAGE if more than one is configured. */
   get only(): HostPort {
     return this.#calls.only;
   }
 
-  /** Reads the status of the node at `at`, or else of the first that answers. */
+  /** Returns the status of the node specified by `at`, or by default of the first node that responds. */
   status(options: NodeCallOptions = {}): Promise<Status> {
     return this.#status({}, options);
   }
@@ -90,8 +96,8 @@ export class ClusterClient {
   }
 
   /**
-   * Reads the status of the leader, which alone knows the progress of the others. Rejects with NO_LEADER if there is
-   * none.
+   * Returns the leader's status, which includes the followers' replication progress. Rejects with NO_LEADER if there is
+   * no leader.
    */
   async leaderStatus(call: CallOptions): Promise<Status> {
     const status = await this.#status({ ofLeader: true }, call);
@@ -102,13 +108,16 @@ export class ClusterClient {
     throw noLeader(ofLeader);
   }
 
-  /** Reads a member's status through the leader. Undefined if the leader cannot get it, or a node is too old. */
+  /**
+   * Fetches a member's status through the leader. Resolves with undefined if the leader cannot get it or a node's
+   * version does not support relaying.
+   */
   async relayedStatus(id: string, call: CallOptions): Promise<Status | undefined> {
     const status = await this.#status({ ofMember: id }, call);
     return status.nodeId === id ? status : undefined;
   }
 
-  /** Reads the status of the node at the only endpoint. Rejects with USAGE if there are several. */
+  /** Returns the status of the client's single endpoint. Rejects with USAGE if more than one is configured. */
   async statusOfOnly(call: CallOptions): Promise<Status> {
     return this.#statusAt(this.#calls.only, call);
   }
@@ -131,8 +140,11 @@ export class ClusterClient {
   }
 
   /**
-   * Resolves when the node is a voter that has caught up, or a non-voter when it is to stay one. The node may start
-   * during the call: `onAbsent` is told why the leader does not find it yet, and at the deadline that is the error.
+   * Adds a member. Resolves once the node has caught up and become a voter, or has joined as a non-voter if that was
+   * requested.
+   *
+   * The node may be started during the call. While the leader cannot reach it, `onAbsent` is called with the reason. If
+   * it is still unreachable at the deadline, the call rejects with that error.
    */
   async addMember(
     member: mokv.v1.IAddMemberRequest,
@@ -169,8 +181,8 @@ export class ClusterClient {
   }
 
   /**
-   * Hands leadership to `target`, by default to the voter with most of the log.
-   * @returns the new leader.
+   * Transfers leadership to `target`, or by default to the most up-to-date voter.
+   * @returns the new leader's ID.
    */
   async transferLeadership(target: string | undefined, call: CallOptions): Promise<string> {
     const request = { targetId: target ?? '' };
@@ -188,15 +200,14 @@ export class ClusterClient {
   }
 
   /**
-   * Lists every node in the configuration or in the pool. For a node that does not answer, the list has what
-   * the others know.
+   * Lists every node in the Raft configuration or the gossip pool. Details for unreachable nodes come from their peers.
    */
   async members(options: CallOptions = {}): Promise<MembersView<ReportedMember>> {
     const view = await gatherView({ cluster: this, gossip: this.#gossip }, options);
     return { members: memberRecords(view), view };
   }
 
-  /** Yields the events that one node has recorded. Leaving the loop early ends the call. */
+  /** Yields the events recorded by one node. Breaking out of the loop cancels the call. */
   events(
     request: { readonly after?: number; readonly follow?: boolean; readonly last?: number } = {},
     options: NodeCallOptions = {},
@@ -204,7 +215,10 @@ export class ClusterClient {
     return this.#calls.stream(clusterService.events, request, options);
   }
 
-  /** Yields the load of one node for each of the last `seconds` and, with `follow`, for each further second. */
+  /**
+   * Yields one node's per-second load statistics for the last `seconds` seconds. With `follow`, continues to stream new
+   * samples.
+   */
   stats(
     request: { readonly seconds?: number; readonly follow?: boolean } = {},
     options: NodeCallOptions = {},
@@ -212,7 +226,7 @@ export class ClusterClient {
     return this.#calls.stream(clusterService.stats, request, options);
   }
 
-  /** Reads a hash of everything that one node has applied up to `index`, by default of all that it has applied. */
+  /** Returns a hash of the state that one node has applied up to `index`, which defaults to its last applied index. */
   hash(
     request: { readonly index?: number; readonly contents?: boolean } = {},
     options: NodeCallOptions = {},
@@ -228,7 +242,7 @@ export class ClusterClient {
     return this.#calls.unary(clusterService.nodeInfo, { logLines }, callKinds.query, options);
   }
 
-  /** Asks the leader whether the cluster keeps its quorum if these nodes stop. */
+  /** Checks with the leader whether the given nodes can be stopped without losing quorum. */
   okToStop(
     nodeIds: readonly string[],
     options: CallOptions = {},
@@ -237,17 +251,17 @@ export class ClusterClient {
     return this.#calls.unary(clusterService.okToStop, request, callKinds.leaderQuery, options);
   }
 
-  /** Yields the store at one revision: first a summary, then the data, and last the SHA-256 of all data. */
+  /** Streams a consistent snapshot of the store: a summary, the data, and finally the data's SHA-256. */
   saveSnapshot(options: NodeCallOptions = {}): AsyncGenerator<mokv.v1.SnapshotPart, void, void> {
     return this.#calls.stream(clusterService.saveSnapshot, { kept: true }, options);
   }
 
   /**
-   * Replaces all keys. Nothing changes when the data do not have the digest of the snapshot. `withUsers` also replaces
-   * the users and roles, so those that were removed since come back, and so do revoked tokens and old passwords.
+   * Replaces all keys with the snapshot's contents. Nothing changes if the data does not match the snapshot's digest.
+   * `withUsers` also replaces users and roles, which reinstates removed users, revoked tokens and old passwords.
    *
-   * `discardExisting` is for a snapshot that does not fit in memory next to the existing data. After a dry run it
-   * empties the store, which stays empty until the restore finishes, and also if the restore fails.
+   * Use `discardExisting` if the snapshot does not fit in memory alongside the existing data. It performs a dry run and
+   * then clears the store, which stays empty until the restore finishes. If the restore fails, the store is left empty.
    */
   async restoreSnapshot(
     snapshot: Snapshot,
@@ -273,27 +287,30 @@ export class ClusterClient {
     };
     const method = clusterService.restoreSnapshot;
     return this.#calls.upload(method, upload, call, limits.restoreMs).catch((error: unknown) => {
-      // These are the words of the releases that do not know the first message.
+      // Older servers that do not support `startWithUsers` fail with this message.
       const isOld = withUsers && messageOf(error).includes('it does not begin with its start');
       throw isOld ? notYet('users and roles') : error;
     });
   }
 
   /**
-   * Has a node write a snapshot and drop the log that it covers.
-   * @returns the index of the snapshot.
+   * Makes a node write a snapshot and discard the log entries that it covers.
+   * @returns the snapshot's log index.
    */
   async compact(options: NodeCallOptions = {}): Promise<number> {
     const response = await this.#calls.unary(clusterService.compact, {}, callKinds.change, options);
     return response.snapshotIndex;
   }
 
-  /** Has a node read its certificates and access control files again. */
+  /** Reloads a node's certificates and access control files. */
   async reload(options: NodeCallOptions = {}): Promise<void> {
     await this.#calls.unary(clusterService.reload, {}, callKinds.change, options);
   }
 
-  /** Sets the log level of a node, if one is given. @returns the level in force. */
+  /**
+   * Sets a node's log level, or only reads it if `level` is undefined.
+   * @returns the effective level.
+   */
   async setLogLevel(level: string | undefined, options: NodeCallOptions = {}): Promise<string> {
     const request = { level: level ?? '' };
     const response = await this.#calls.unary(
@@ -305,19 +322,19 @@ export class ClusterClient {
     return response.level;
   }
 
-  /** Drains a node: it gives up leadership and reports that it is not ready. `false` ends the drain. */
+  /** Drains a node, so that it gives up leadership and reports not ready. Pass `false` to undo. */
   async drain(drained: boolean, options: NodeCallOptions = {}): Promise<void> {
     await this.#calls.unary(clusterService.drain, { drained }, callKinds.change, options);
   }
 
-  /** Resolves when every endpoint serves; else UNAVAILABLE names the first that does not. */
+  /** Resolves if every endpoint is ready. Otherwise rejects with UNAVAILABLE for the first endpoint that is not. */
   async checkReady(call: CallOptions): Promise<void> {
     for (const at of this.#calls.endpoints) {
       const options = { ...call, at };
       const { status } = await this.#calls.unary(healthService.check, {}, callKinds.query, options);
       if (status === ServingStatus.SERVING) continue;
       throw new MokvError('UNAVAILABLE', `${formatHostPort(at)} is not ready`, {
-        hint: 'a node is ready when it knows a leader and has caught up with it',
+        hint: 'a node is ready once it has a leader and has caught up',
       });
     }
   }
@@ -337,7 +354,9 @@ async function* restoreRequests(
 }
 
 function noLeader({ nodeId, term }: Status): MokvError {
-  return new MokvError('NO_LEADER', `${nodeId} knows no leader in term ${term}`, {
-    hint: "try again in a second; if it stays, a quorum is missing: 'mokv status' on each server, and 'mokv data recover' when it is lost for good",
+  return new MokvError('NO_LEADER', `${nodeId} has no leader in term ${term}`, {
+    hint:
+      "retry in a second; if this persists, the cluster has lost quorum: run 'mokv status' on each server, " +
+      "and 'mokv data recover' if the loss is permanent",
   });
 }

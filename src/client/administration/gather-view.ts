@@ -12,11 +12,11 @@ import {
 import { stateAtLeader } from '../health/states.ts';
 import type { CallOptions } from '../kv-api.ts';
 
-/** These grow with the election timeout of the cluster. */
+/** Base timeouts, scaled by the cluster's election timeout. */
 const limits = {
-  /** How long each node has to answer, so that a frozen one does not delay the view. */
+  /** Per-node timeout, so that a hung node does not delay the view. */
   nodeMs: 500,
-  /** For answers that no other one replaces. */
+  /** Timeout for information that no other node can provide. */
   essentialMs: 2000,
 } as const;
 
@@ -32,7 +32,7 @@ interface StatusClient {
   readonly gossip: { members(call: CallOptions): Promise<mokv.v1.MembersResponse> };
 }
 
-/** Queries all nodes concurrently. Rejects only if none answers; `first` is the answer of the first that does. */
+/** Queries all nodes concurrently, and rejects only if none responds. `first` is the first status received. */
 export async function gatherView(
   { cluster, gossip }: StatusClient,
   options: CallOptions,
@@ -52,12 +52,12 @@ export async function gatherView(
   const startedMs = Date.now();
   const first = record(await cluster.status(call), startedMs);
   const { deadline = Number.POSITIVE_INFINITY, signal } = call;
-  /** `share` of the remaining time leaves the rest for a second way to reach a node. */
+  /** Use at most `share` of the remaining time, leaving the rest for a fallback route to the node. */
   const within = (ms: number, share = 1): CallLimits => ({
     deadline: Date.now() + Math.min(scaled(ms, first), Math.floor(share * (deadline - Date.now()))),
     signal,
   });
-  /** Resolves with the error, if there is one. Without `id`, any node may answer. */
+  /** Records the status, or resolves with the error. If `id` is undefined, accepts a status from any node. */
   const ask = async (id: string | undefined, answer: Promise<Status | undefined>) => {
     const sentMs = Date.now();
     try {
@@ -69,9 +69,9 @@ export async function gatherView(
       return error;
     }
   };
-  // If the first node is partitioned, only the others can show that there is a leader.
+  // Wait longer if the first node has no leader: it may be partitioned while the others still have one.
   const nodeMs = first.leaderId === '' ? limits.essentialMs : limits.nodeMs;
-  // A first node that follows is asked again: it may have answered only through a load balancer.
+  // If the first node is a follower, query it again directly: it may be reachable only through a load balancer.
   const asked = new Set(first.role === 'leader' ? [first.nodeId] : []);
   const askDirectly = async ({ id, addr }: mokv.v1.IRaftServer): Promise<void> => {
     if (!id || !addr || asked.has(id)) return;
@@ -80,7 +80,7 @@ export async function gatherView(
     if (failure) failures.set(id, failure);
   };
   const askThroughLeader = async (id: string): Promise<void> => {
-    // A timeout says nothing about the member if the caller's deadline has cut it short.
+    // Don't mark the member unresponsive if the caller's deadline shortened the timeout.
     const hasTime = Date.now() + scaled(contactMsMax, first) < deadline;
     const failure = await ask(id, cluster.relayedStatus(id, within(contactMsMax)));
     if (hasTime && failure?.code === 'DEADLINE_EXCEEDED') unresponsive.push(id);

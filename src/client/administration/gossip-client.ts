@@ -6,7 +6,7 @@ import type { NodeCalls } from './node-calls.ts';
 
 export type KeyOperation = 'list' | 'install' | 'use' | 'remove';
 
-/** Inspects and changes the gossip pool, through the first endpoint that answers. */
+/** Inspects and manages the gossip pool through the first endpoint that responds. */
 export class GossipClient {
   readonly #calls: NodeCalls;
 
@@ -19,8 +19,8 @@ export class GossipClient {
   }
 
   /**
-   * Estimates the round trip between two members. An empty name stands for the node that answers. Rejects with
-   * UNAVAILABLE while there is no estimate.
+   * Estimates the round-trip time between two members. An empty name means the node that handles the call. Rejects with
+   * UNAVAILABLE until an estimate is available.
    */
   async rttMs(from: string, to: string, call: CallLimits): Promise<number> {
     const request = { from, to };
@@ -28,7 +28,7 @@ export class GossipClient {
     return rttMs;
   }
 
-  /** Yields the events of the pool from now on. Leaving the loop early ends the call. */
+  /** Yields new gossip events as they occur. Breaking out of the loop cancels the call. */
   events(call: CallLimits): AsyncGenerator<mokv.v1.PoolEvent, void, void> {
     return this.#calls.stream(gossipService.events, {}, call);
   }
@@ -48,7 +48,10 @@ export class GossipClient {
     await this.#calls.unary(gossipService.forceLeave, { name, prune }, callKinds.change, call);
   }
 
-  /** Reads or changes the encryption keys of all members. @returns the answer of each. */
+  /**
+   * Lists or changes the gossip encryption keys on all members.
+   * @returns each member's response.
+   */
   async keys(
     operation: KeyOperation,
     key: Uint8Array,
@@ -66,7 +69,7 @@ export class GossipClient {
   }
 
   /**
-   * Yields the answers of the members to a query, as they come, until its time is over. Leaving the loop early ends the
+   * Sends a query and yields the members' responses until the query times out. Breaking out of the loop cancels the
    * call.
    */
   query(
@@ -78,8 +81,8 @@ export class GossipClient {
   }
 
   /**
-   * Has the node at the only endpoint leave the pool and the cluster, and stop. Rejects with USAGE if there are several
-   * endpoints.
+   * Makes the node at the client's endpoint leave the gossip pool and the cluster, then shut down. Rejects with USAGE
+   * if more than one endpoint is configured.
    */
   async leave(call: CallLimits): Promise<void> {
     const options = { ...call, at: this.#calls.only };

@@ -20,7 +20,7 @@ import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { startingOver } from '../start-over.ts';
 
 const limits = {
-  /** A server that still accepts data after this time is serving the upload, not just buffering its start. */
+  /** A server that still accepts data after this long is processing the upload, not just buffering the first chunks. */
   servedMs: 1000,
 } as const;
 
@@ -29,7 +29,7 @@ interface Upload<RequestShape> {
   isLast(request: RequestShape): boolean;
 }
 
-/** Sends the calls of administration to the node at `at`, or else to the server that answers best. */
+/** Sends admin calls to the node specified by `at`, or by default to the best available server. */
 export class NodeCalls {
   readonly endpoints: readonly HostPort[];
   readonly addresses: NodeAddresses;
@@ -41,12 +41,12 @@ export class NodeCalls {
     this.addresses = new NodeAddresses(endpoints);
   }
 
-  /** The only endpoint. Throws USAGE if there are several. */
+  /** The client's single endpoint. Throws USAGE if more than one is configured. */
   get only(): HostPort {
     const [endpoint, ...others] = this.endpoints;
     if (endpoint !== undefined && others.length === 0) return endpoint;
-    throw new MokvError('USAGE', `${this.endpoints.length} endpoints are given, and one is meant`, {
-      hint: `name the one node with ${optionNames.endpoint}`,
+    throw new MokvError('USAGE', `expected exactly one endpoint, got ${this.endpoints.length}`, {
+      hint: `select a single node with ${optionNames.endpoint}`,
     });
   }
 
@@ -72,7 +72,10 @@ export class NodeCalls {
     }
   }
 
-  /** Leaving the loop early ends the call. Without `patienceMs` and a deadline it has no end of its own. */
+  /**
+   * Opens a server stream, which never times out unless `patienceMs` or a deadline is set. Breaking out of the loop
+   * cancels the call.
+   */
   async *stream<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
@@ -98,8 +101,8 @@ export class NodeCalls {
   }
 
   /**
-   * Sends messages to the leader, for a call that has no effect before its last message, which `isLast` identifies.
-   * `requests` starts over when leadership moves, or when the server is lost before that message.
+   * Streams requests to the leader. The call must have no effect until its last message, identified by `isLast`. The
+   * upload restarts if leadership changes or the connection is lost before that message.
    */
   async upload<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
@@ -127,7 +130,7 @@ export class NodeCalls {
       }
     };
     try {
-      // A deadline is for all attempts together. The idle timeout starts again with the upload.
+      // The deadline covers all attempts, whereas the idle timeout resets when the upload restarts.
       const options =
         checked.patienceMs === undefined
           ? { ...checked, ...this.#calls.limitsOf(checked, timeoutMs), timeoutMs: undefined }
@@ -150,31 +153,34 @@ export class NodeCalls {
   }
 }
 
-/** A node that only the cluster has named may be up, where this client cannot reach it. */
+/**
+ * Adds a hint for a node whose address was discovered from the cluster: it may be up but unreachable from this client.
+ */
 function withOwnAddressHint(error: unknown): unknown {
   if (!(error instanceof MokvError) || error.code !== 'UNAVAILABLE') return error;
   if (isIncompatible(error)) return error;
   return new MokvError(error.code, error.message, {
-    hint: "this call is for one node at its own address, and no other node forwards it; 'mokv member list' shows whether the node is up",
+    hint:
+      'this call needs a direct connection to the node and cannot be forwarded; ' +
+      "run 'mokv member list' to see whether the node is up",
     cause: error.cause,
   });
 }
 
 /**
- * Where this client reaches the nodes. They are named by the address that the other nodes reach them at, which is
- * another one behind a port forward. An address that several nodes give, such as that of a load balancer, leads to none
- * of them in particular, and is not used.
+ * Maps each node's peer address to the address that clients should dial. The two differ behind a port forward. A client
+ * address shared by several nodes (e.g. a load balancer) is ignored, because it cannot target a specific node.
  */
 export class NodeAddresses {
   readonly #endpoints: ReadonlySet<string>;
   #addresses: ReadonlyMap<string, HostPort> = new Map();
 
-  /** `endpoints` are dialled as the caller gave them. */
+  /** Addresses in `endpoints` are dialed as is, without mapping. */
   constructor(endpoints: readonly HostPort[]) {
     this.#endpoints = new Set(endpoints.map(formatHostPort));
   }
 
-  /** Takes over the addresses that a status lists. */
+  /** Rebuilds the mapping from the servers in a status response. */
   update(servers: readonly mokv.v1.IRaftServer[]): void {
     const nodesAt = Map.groupBy(servers, ({ clientAddr }) => clientAddr ?? '');
     const addresses = new Map<string, HostPort>();

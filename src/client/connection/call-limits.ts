@@ -1,38 +1,42 @@
 import { MokvError } from '../../shared/errors.ts';
 import type { CallOptions } from '../kv-api.ts';
 
-/** How long a call may take when neither its caller nor its client sets a limit. */
+/** Default call timeout, used when neither the call nor the client sets one. */
 export const callTimeoutMs = 5000;
 
-/** How long a call that streams may take when its caller sets no limit. */
+/** Default timeout for streaming calls. */
 export const streamTimeoutMs = 30_000;
 
-/** The longest that a timer of Node waits. A later deadline counts as none. */
+/** The maximum delay of a Node.js timer. A later deadline is treated as no deadline. */
 export const timerMsMax = 2 ** 31 - 1;
 
-/** When one call ends, whatever its server does. */
+/** Client-side timeouts and cancellation for a single call. */
 export interface CallLimits {
   /** In Unix milliseconds. */
   readonly deadline: number;
-  /** How long the call may go on without any progress. */
+  /** Idle timeout: how long the call may go without making progress. */
   readonly patienceMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly control?: AttemptControl | undefined;
 }
 
-/** Lets routing observe an attempt and take it away from its server. An AbortController would cost each call more. */
+/** Lets the routing layer monitor an attempt and abandon it. Cheaper than an AbortController per call. */
 export interface AttemptControl {
-  /** The time without progress. Routing counts it, and each response resets it. */
+  /** Time since the last progress. Incremented by the routing layer and reset by each response. */
   idleMs: number;
-  /** False while it waits for the connection, and before the last message of an upload that commits at its end. */
+  /**
+   * False while the attempt is waiting for a connection, or until an upload sends the final message that commits it.
+   */
   mayHaveEffect: boolean;
-  /** The size of the requests since the last response. */
+  /** Request bytes sent since the last response. */
   sentBytes: number;
   /** Fails the attempt as a lost connection would. Set by the step that is waiting for the server. */
   abandon: ((reason: string) => void) | undefined;
 }
 
-/** The limits of a stream once it has begun: with `patienceMs` it may take as long as it makes progress. */
+/**
+ * Returns the limits for an established stream. With `patienceMs`, the stream may run for as long as it makes progress.
+ */
 export function whileProgressing(
   call: CallLimits,
   { deadline = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
@@ -41,19 +45,19 @@ export function whileProgressing(
   return { ...call, deadline: timeoutMs === undefined ? deadline : call.deadline, patienceMs };
 }
 
-/** The deadline that the caller set, as `deadline`, as `timeoutMs` or as both. */
+/** Returns the caller's effective deadline: the earlier of `deadline` and now plus `timeoutMs`. */
 export function deadlineOf({ deadline, timeoutMs }: CallOptions): number | undefined {
   if (timeoutMs === undefined) return deadline;
   return Math.min(Date.now() + timeoutMs, deadline ?? Number.POSITIVE_INFINITY);
 }
 
-/** Turns `timeoutMs` into a deadline, so that it holds for all calls of an operation together. */
+/** Converts `timeoutMs` to a deadline shared by all calls in a multi-call operation. */
 export function withOneDeadline<Options extends CallOptions>(options: Options): Options {
   if (options.timeoutMs === undefined) return options;
   return { ...options, deadline: deadlineOf(options), timeoutMs: undefined };
 }
 
-/** Waits; rejects with CANCELLED when `signal`, or `closing` of the client, comes first. */
+/** Sleeps for `ms`. Rejects with CANCELLED if `signal` aborts or the client closes first. */
 export function pause(
   ms: number,
   signal: AbortSignal | undefined,

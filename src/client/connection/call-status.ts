@@ -1,16 +1,16 @@
 import type { IncomingHttpHeaders } from 'node:http2';
 import { type EndedCall, statusCodes } from '../../api/status.ts';
 
-/** What ended a call. */
+/** The origin of a call failure. */
 type Source =
   | 'server'
-  /** The caller cancelled it, or its deadline passed. */
+  /** The caller canceled the call, or its deadline expired. */
   | 'caller'
   | 'connection'
-  /** HTTP/2 says that the server has not begun it (RFC 9113 §8.7). */
+  /** The stream was refused, so HTTP/2 guarantees that the server did not process it (RFC 9113 §8.7). */
   | 'refusal';
 
-/** A call that ended with another status than OK. */
+/** The error for a call that finished with a non-OK status. */
 export class FailedCall extends Error implements EndedCall {
   override readonly name = 'FailedCall';
   readonly code: number;
@@ -21,7 +21,7 @@ export class FailedCall extends Error implements EndedCall {
     code: number,
     details: string,
     source: Source,
-    /** The headers that brought the status. */
+    /** The headers or trailers that carried the status. */
     headers: IncomingHttpHeaders = {},
   ) {
     super(details);
@@ -44,11 +44,11 @@ export function cancelledCall(): FailedCall {
 }
 
 export function lateCall(): FailedCall {
-  return new FailedCall(statusCodes.DEADLINE_EXCEEDED, 'no answer before the deadline', 'caller');
+  return new FailedCall(statusCodes.DEADLINE_EXCEEDED, 'no response before the deadline', 'caller');
 }
 
 export function silentCall(ms: number): FailedCall {
-  return new FailedCall(statusCodes.DEADLINE_EXCEEDED, `no answer for ${ms / 1000} s`, 'caller');
+  return new FailedCall(statusCodes.DEADLINE_EXCEEDED, `no response for ${ms / 1000} s`, 'caller');
 }
 
 export function lostCall(details = 'the connection was lost'): FailedCall {
@@ -56,23 +56,23 @@ export function lostCall(details = 'the connection was lost'): FailedCall {
 }
 
 export function refusedCall(): FailedCall {
-  return new FailedCall(statusCodes.UNAVAILABLE, 'the server has not taken the call', 'refusal');
+  return new FailedCall(statusCodes.UNAVAILABLE, 'the server did not accept the call', 'refusal');
 }
 
 export function malformedAnswer(reason: string): FailedCall {
-  return new FailedCall(statusCodes.INTERNAL, `malformed answer: ${reason}`, 'server');
+  return new FailedCall(statusCodes.INTERNAL, `malformed response: ${reason}`, 'server');
 }
 
 function valuesOf(value: string | readonly string[] | undefined, key: string): (string | Buffer)[] {
   if (value === undefined) return [];
   const values = typeof value === 'string' ? [value] : value;
   if (!key.endsWith('-bin')) return [...values];
-  // Node joins the values of a header that comes several times.
+  // Node.js joins repeated headers with commas.
   const encoded = values.flatMap((joined) => joined.split(','));
   return encoded.map((text) => Buffer.from(text, 'base64'));
 }
 
-/** The status in the headers or trailers of an answer; undefined when there is none. */
+/** Parses the gRPC status from response headers or trailers. Returns undefined if there is none. */
 export function statusOfHeaders(headers: IncomingHttpHeaders): 'OK' | FailedCall | undefined {
   const { 'grpc-status': status, 'grpc-message': message } = headers;
   if (typeof status !== 'string') return undefined;
@@ -91,17 +91,21 @@ interface FirstHeaders {
   readonly 'content-type'?: string | undefined;
 }
 
-/** The failure of an answer whose first headers are not those of gRPC; undefined when they are. */
+/** Returns an error if the initial headers do not belong to a gRPC response. */
 export function foreignAnswer(headers: FirstHeaders): FailedCall | undefined {
   const { ':status': status = 0, 'content-type': type = 'nothing' } = headers;
   if (status !== 200) {
-    return new FailedCall(codeOfHttp(status), `the server answers with HTTP ${status}`, 'server');
+    return new FailedCall(codeOfHttp(status), `the server responded with HTTP ${status}`, 'server');
   }
   if (type.startsWith('application/grpc')) return undefined;
-  return new FailedCall(statusCodes.UNKNOWN, `the server answers with ${type}, not gRPC`, 'server');
+  return new FailedCall(
+    statusCodes.UNKNOWN,
+    `the server responded with ${type} instead of gRPC`,
+    'server',
+  );
 }
 
-/** The mapping of gRPC's specification (doc/http-grpc-status-mapping.md). */
+/** Maps an HTTP status to a gRPC code, per the gRPC spec (doc/http-grpc-status-mapping.md). */
 function codeOfHttp(status: number): number {
   switch (status) {
     case 400:
@@ -122,7 +126,7 @@ function codeOfHttp(status: number): number {
   }
 }
 
-/** A message that is not percent-encoded correctly stays as it is. */
+/** Percent-decodes a status message, leaving it unchanged if the encoding is invalid. */
 function decoded(message: string): string {
   try {
     return decodeURIComponent(message);

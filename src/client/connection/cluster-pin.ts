@@ -4,19 +4,21 @@ import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
 
 /**
- * Ties a client to the cluster that answered it first. From then on all its calls name that cluster, and a server of
- * another one refuses them. Without that, a client would write to the wrong cluster when one gets the address that
- * another one had.
+ * Pins a client to the first cluster that responds. All later calls carry that cluster's ID, and servers in other
+ * clusters reject them. This prevents writes to the wrong cluster when an address is reused.
  */
 export class ClusterPin {
-  /** Undefined until a cluster that has an id has answered. */
+  /** Undefined until a response includes a cluster ID. */
   id: string | undefined;
 
   constructor(id?: string) {
     this.id = id;
   }
 
-  /** Takes the headers that an answer begins with. @returns false when they are of another cluster. */
+  /**
+   * Checks a response's initial headers, pinning the first cluster ID seen.
+   * @returns false if the response is from a different cluster.
+   */
   accepts({ [clusterHeader.name]: id }: IncomingHttpHeaders): boolean {
     if (typeof id !== 'string' || !isClusterId(id)) return true;
     this.id ??= id;
@@ -24,12 +26,15 @@ export class ClusterPin {
   }
 }
 
-/** Whether a server refused a call because it belongs to another cluster. */
+/** Whether the call was rejected because the server belongs to a different cluster. */
 export function isOfOtherCluster({ metadata }: MokvError): boolean {
   return metadata.reason === clusterReasons.other;
 }
 
-/** Whether a server refused a call because of its cluster id, before it read the request. Then nothing was applied. */
+/**
+ * Whether the call failed the server's cluster ID check. The check runs before the request is read, so nothing was
+ * applied.
+ */
 export function isRefusedForCluster(failure: MokvError): boolean {
   return isOfOtherCluster(failure) || failure.metadata.reason === clusterReasons.none;
 }

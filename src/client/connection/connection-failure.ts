@@ -12,26 +12,26 @@ import { optionNames } from '../option-names.ts';
 import { type ClientSecurity, type TlsSecurity, tlsOptions } from './credentials.ts';
 
 const limits = {
-  /** How long a server may take to show which protocol it speaks. */
+  /** Timeout for probing which protocol a server speaks. */
   diagnosisMs: 1000,
 } as const;
 
 const wrongPortHint = "use the node's rpc-port (default: 8400), not its gossip or metrics port";
 
-/** The `reason` in the metadata of such an error. */
+/** The `reason` metadata value for errors where the client and server are incompatible. */
 const incompatible = 'misfit';
 
-/** The command line replaces it, because it knows where the address came from. */
-export const unreachableHint = 'check that the node is running, and the address';
+/** The CLI replaces this hint with one that shows where the address was configured. */
+export const unreachableHint = 'check that the node is running and the address is correct';
 
-/** Whether client and server cannot talk to each other, for instance because only one of them wants TLS. */
+/** Whether the client and server are incompatible, e.g. because only one of them uses TLS. */
 export function isIncompatible({ metadata }: MokvError): boolean {
   return metadata.reason === incompatible;
 }
 
 /**
- * Finds out why a connection to `endpoint` failed; undefined when one succeeds meanwhile. An HTTP/2 session does not
- * give the error of its socket, so this makes a connection of its own.
+ * Diagnoses a failed connection to `endpoint`, or returns undefined if connecting now succeeds. Opens a separate
+ * connection because an HTTP/2 session does not expose its socket error.
  */
 export async function connectionFailure(
   endpoint: HostPort,
@@ -53,12 +53,12 @@ async function explainPlain(answer: Outcome, endpoint: HostPort): Promise<MokvEr
     case 'answered':
       if (isHttp2(answer)) return undefined;
       if (await speaksTls(endpoint)) {
-        const hint = `leave out ${optionNames.plainText}, and name your certificates`;
-        return incompatibleError(where, 'it requires TLS', hint);
+        const hint = `remove ${optionNames.plainText} and specify your certificates`;
+        return incompatibleError(where, 'the server requires TLS', hint);
       }
       return answer.type === 'closed'
         ? closesConnections(where)
-        : incompatibleError(where, 'it does not speak HTTP/2', wrongPortHint);
+        : incompatibleError(where, 'the server does not speak HTTP/2', wrongPortHint);
   }
 }
 
@@ -67,7 +67,7 @@ type Outcome =
   | { readonly type: 'answered'; readonly bytes: Buffer | undefined }
   | { readonly type: 'closed' | 'silent' };
 
-/** Waits for `event`, or for whatever prevents it, and then closes the socket. */
+/** Waits for `event`, an error, a close or a timeout, then destroys the socket. */
 function probe(socket: Socket, event: 'data' | 'secureConnect'): Promise<Outcome> {
   return new Promise((resolve) => {
     const finish = (outcome: Outcome): void => {
@@ -86,7 +86,7 @@ function probe(socket: Socket, event: 'data' | 'secureConnect'): Promise<Outcome
 
 type TlsOutcome = Outcome & {
   readonly afterHandshake: boolean;
-  /** The certificate of the server, if the handshake came that far. */
+  /** The server's certificate, if the handshake got that far. */
   readonly shown: Partial<PeerCertificate>;
 };
 
@@ -94,14 +94,14 @@ async function tryTls(endpoint: HostPort, credentials: TlsSecurity): Promise<Tls
   let afterHandshake = false;
   let shown: TlsOutcome['shown'] = {};
   const socket: TLSSocket = connectTls(tlsOptions(endpoint, credentials));
-  // Node closes the socket when it refuses a certificate, and the certificate can no longer be read then.
+  // Capture the certificate early: if verification fails, Node.js closes the socket and the certificate is lost.
   socket.prependOnceListener('secure', () => {
     shown = socket.getPeerCertificate();
   });
   socket.once('secureConnect', () => {
     afterHandshake = true;
   });
-  // In TLS 1.3 a server refuses a client certificate after the client has finished its handshake.
+  // Wait for data, because a TLS 1.3 server rejects a client certificate only after the client finishes its handshake.
   const outcome = await probe(socket, 'data');
   return { ...outcome, afterHandshake, shown };
 }
@@ -113,15 +113,15 @@ async function explain(
 ): Promise<MokvError | undefined> {
   const where = formatHostPort(endpoint);
   if (mayLackTls(outcome) && isHttp2(await tryPlainText(endpoint))) {
-    const hint = `if that is meant to be, give ${optionNames.plainText}`;
-    return incompatibleError(where, 'it runs without TLS', hint);
+    const hint = `if this is intended, use ${optionNames.plainText}`;
+    return incompatibleError(where, 'the server runs without TLS', hint);
   }
   switch (outcome.type) {
     case 'failed':
       return explainError(outcome, where, credentials);
     case 'closed':
       if (outcome.afterHandshake) {
-        const reason = 'it closed the connection after the TLS handshake';
+        const reason = 'the server closed the connection after the TLS handshake';
         return refusedIdentity(where, credentials, reason);
       }
       return closesConnections(where);
@@ -132,7 +132,7 @@ async function explain(
   }
 }
 
-/** Whether the server may be one that does not speak TLS. */
+/** Whether the outcome suggests a plaintext server. */
 function mayLackTls(outcome: TlsOutcome): boolean {
   if (outcome.type === 'failed') return isTlsError(outcome.error.code ?? '');
   return outcome.type === 'closed' && !outcome.afterHandshake;
@@ -145,10 +145,10 @@ function explainError(
 ): MokvError {
   const code = error.code ?? '';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
-    const hint = `dial a name that is in the certificate, or give it with ${optionNames.serverName}`;
+    const hint = `connect to a host name listed in the certificate, or specify one with ${optionNames.serverName}`;
     return incompatibleError(
       where,
-      `its certificate is for other names (${reasonOf(error)})`,
+      `the server certificate does not match the host name (${reasonOf(error)})`,
       hint,
       error,
     );
@@ -157,11 +157,16 @@ function explainError(
     return refusedIdentity(where, credentials, alertOf(code), error);
   }
   if (isTlsError(code)) {
-    return incompatibleError(where, `it does not speak TLS (${code})`, wrongPortHint, error);
+    return incompatibleError(
+      where,
+      `the server does not speak TLS (${code})`,
+      wrongPortHint,
+      error,
+    );
   }
   if (isVerificationError(code)) {
     const hint = isOfWrongTime(code)
-      ? "renew it with 'mokv cert renew' or at its CA, or set the clock that is wrong"
+      ? "renew the certificate with 'mokv cert renew' or through its CA, or check the system clocks"
       : authorityHint(credentials.files.cacert);
     const defect = credentials.authorityDefect() ?? defectOf(shown, code, Date.now());
     return incompatibleError(where, defect, hint, error);
@@ -171,8 +176,8 @@ function explainError(
 
 function authorityHint(cacert: string): string {
   return cacert === publicAuthorities
-    ? `no public CA has signed it: name the CA of the cluster with ${optionNames.authority}`
-    : `${cacert} must hold the CA that signed the server's certificate`;
+    ? `the certificate is not signed by a public CA; specify the cluster's CA with ${optionNames.authority}`
+    : `${cacert} must contain the CA that signed the server's certificate`;
 }
 
 function networkError(error: NodeJS.ErrnoException, where: string): MokvError {
@@ -184,20 +189,20 @@ function networkError(error: NodeJS.ErrnoException, where: string): MokvError {
     });
   }
   if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') {
-    return unavailable(where, 'the host name is not known', 'check the endpoint', error);
+    return unavailable(where, 'cannot resolve the host name', 'check the endpoint', error);
   }
   return unavailable(where, error.message, 'check the endpoint and the network', error);
 }
 
 function closesConnections(where: string): MokvError {
-  return unavailable(where, 'it closes the connection', wrongPortHint);
+  return unavailable(where, 'the server closed the connection', wrongPortHint);
 }
 
 function noAnswer(where: string): MokvError {
-  return unavailable(where, 'no answer', 'is the address right, and no firewall in between?');
+  return unavailable(where, 'no response', 'check the address and any firewall rules');
 }
 
-/** Why Node refuses the names in the certificate. Its reason lists them. */
+/** Returns the reason that Node.js gives for a host name mismatch, which lists the certificate's names. */
 function reasonOf(error: Error): string {
   return 'reason' in error ? String(error.reason) : error.message;
 }
@@ -210,7 +215,7 @@ function isTlsError(code: string): boolean {
   return (code.startsWith('ERR_SSL_') && !isAlert(code)) || code === 'EPROTO';
 }
 
-/** The text of an alert, e.g. "certificate required" for ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED. */
+/** Formats a TLS alert, e.g. "certificate required" for ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED. */
 function alertOf(code: string): string {
   return `alert "${code
     .replace(/^.*ALERT_/, '')
@@ -222,7 +227,7 @@ function unavailable(where: string, reason: string, hint: string, cause?: unknow
   return new MokvError('UNAVAILABLE', `cannot connect to ${where}: ${reason}`, { hint, cause });
 }
 
-/** An error that no further attempt would fix. */
+/** Creates a connection error that retrying cannot fix. */
 function incompatibleError(
   where: string,
   reason: string,
@@ -233,7 +238,7 @@ function incompatibleError(
   return new MokvError('UNAVAILABLE', message, { hint, cause, metadata: { reason: incompatible } });
 }
 
-/** A server does not say why it refuses a certificate, but the certificate itself often does. */
+/** Servers do not report why they reject a client certificate, so inspect it locally for a likely cause. */
 function refusedIdentity(
   where: string,
   credentials: TlsSecurity,
@@ -241,49 +246,50 @@ function refusedIdentity(
   cause?: unknown,
 ): MokvError {
   if (credentials.token) {
-    // Without an alert, it may as well be a proxy that has no server behind it.
-    if (cause === undefined) return unavailable(where, reason, 'does its client-auth take tokens?');
-    // Another node may take tokens already, so the call goes on.
+    // Without a TLS alert, the peer could also be a proxy with no backend.
+    if (cause === undefined)
+      return unavailable(where, reason, "check that the node's client-auth setting allows tokens");
+    // Another node may already accept tokens, so return an error that allows failover.
     const hint = "set 'client-auth: [certificate, token]' on the node, or use a certificate";
     return incompatibleError(
       where,
-      'it wants a certificate, because its client-auth takes no tokens',
+      'the server requires a client certificate because its client-auth setting does not allow tokens',
       hint,
       cause,
     );
   }
   const { files, defect } = credentials;
   const known = defect();
-  return new MokvError('UNAUTHENTICATED', `${where} refused ${files.cert}: ${known ?? reason}`, {
+  return new MokvError('UNAUTHENTICATED', `${where} rejected ${files.cert}: ${known ?? reason}`, {
     hint:
       known === undefined
-        ? "the certificate must be valid now and signed by the CA that the node knows; the node's log says what it lacks"
-        : "get a new one: where the key of the CA is, 'mokv cert renew' or 'mokv cert client NAME' makes it",
+        ? "the certificate must be valid and signed by a CA that the node trusts; see the node's log for details"
+        : "issue a new certificate with 'mokv cert renew' or 'mokv cert client NAME' on the host that has the CA key",
     cause,
   });
 }
 
-/** The preface of HTTP/2 and an empty SETTINGS frame (RFC 9113 §3.4). */
+/** The HTTP/2 connection preface, followed by an empty SETTINGS frame (RFC 9113 §3.4). */
 const http2Preface = Buffer.concat([
   Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1'),
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
 ]);
 
-/** How a server answers to HTTP/2 in plain text. */
+/** Probes the server with plaintext HTTP/2. */
 function tryPlainText(endpoint: HostPort): Promise<Outcome> {
   const socket = connect({ ...endpoint, noDelay: true });
   socket.once('connect', () => socket.write(http2Preface));
   return probe(socket, 'data');
 }
 
-/** Whether a server answers a TLS client that has no certificate and accepts any. */
+/** Probes for TLS support, without sending a client certificate or verifying the server's. */
 async function speaksTls({ host, port }: HostPort): Promise<boolean> {
   const socket = connectTls({ host, port, rejectUnauthorized: false });
   const answer = await probe(socket, 'secureConnect');
   return answer.type === 'failed' ? isAlert(answer.error.code ?? '') : answer.type === 'answered';
 }
 
-/** Every HTTP/2 server begins with a SETTINGS frame, whose header has the type 4. */
+/** An HTTP/2 server always starts with a SETTINGS frame (type 4). */
 function isHttp2(answer: Outcome): boolean {
   return answer.type === 'answered' && answer.bytes?.[0] === 0 && answer.bytes[3] === 4;
 }

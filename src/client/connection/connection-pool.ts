@@ -5,7 +5,7 @@ import { ClusterPin } from './cluster-pin.ts';
 import { Connection, type Wait } from './connection.ts';
 import type { ClientSecurity } from './credentials.ts';
 
-/** One connection to each server, made when it is first needed. */
+/** Holds one lazily created connection per server. */
 export class ConnectionPool {
   readonly pin: ClusterPin;
   readonly #security: ClientSecurity;
@@ -30,8 +30,8 @@ export class ConnectionPool {
     await connection.ready(call, wait).catch((cause: unknown) => {
       const isDropped = !this.#isClosed && this.#connections.get(address) !== connection;
       if (!isDropped || call.signal?.aborted) throw cause;
-      // The server has moved or was removed while the call waited for it. Another one can take the call.
-      throw new MokvError('UNAVAILABLE', `${address} is no longer a server of the cluster`, {
+      // The server moved or was removed while the call was waiting. Report UNAVAILABLE so that the call fails over.
+      throw new MokvError('UNAVAILABLE', `${address} is no longer a cluster member`, {
         cause,
       });
     });
@@ -51,14 +51,14 @@ export class ConnectionPool {
     return [...this.#connections.values()].filter(({ session }) => session !== undefined);
   }
 
-  /** Has followers name the leader again, instead of forwarding calls. */
+  /** Turns off forwarding, so that followers redirect to the leader again. */
   stopForwarding(): void {
     for (const { session } of this.#connections.values()) {
       if (session !== undefined) session.forwards = false;
     }
   }
 
-  /** Closes the connections to all other servers. One with open calls stays until the next time. */
+  /** Closes connections to servers not in `addresses`. Connections with calls in flight are left for the next pass. */
   keepOnly(addresses: ReadonlySet<string>): void {
     for (const [address, connection] of this.#connections) {
       if (addresses.has(address) || connection.inFlight > 0) continue;

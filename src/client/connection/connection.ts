@@ -15,13 +15,13 @@ import { type CallListener, OpenCall, UnreadMessages } from './open-call.ts';
 import { Subchannel } from './subchannel.ts';
 
 const limits = {
-  /** How long a call waits for a connection before it tries other servers. The attempt to connect goes on. */
+  /** How long a call waits for a connection before trying other servers. Connecting continues in the background. */
   connectMs: 2000,
-  /** How long a call waits if it has another way, counted from the start of the attempt. */
+  /** Shorter wait for calls that have a fallback route, measured from the start of the connection attempt. */
   brieflyMs: 300,
-  /** The pause after an attempt that failed although nothing seems to be wrong with the server. */
+  /** Delay before reconnecting when an attempt failed but the diagnosis found no problem. */
   reconnectMs: 100,
-  /** The largest number of eight digits: a timeout has no more (gRPC over HTTP/2, "Timeout"). */
+  /** The grpc-timeout value is limited to eight digits (gRPC over HTTP/2, "Timeout"). */
   timeoutMax: 99_999_999,
 } as const;
 
@@ -35,8 +35,8 @@ interface CallTarget {
 }
 
 /**
- * The gRPC calls to one server. `ready` comes before each call, so that an error of the call itself is always that of a
- * call that may have been sent. Nothing is retried here.
+ * Makes gRPC calls to one server, without retries. Callers await `ready` before each call, which separates connection
+ * errors (nothing was sent) from call errors (the request may have been sent).
  */
 export class Connection {
   readonly #endpoint: HostPort;
@@ -47,7 +47,10 @@ export class Connection {
   readonly #subchannel: Subchannel;
   readonly #calls = new Set<{ cancel(): void }>();
   readonly #closing = new AbortController();
-  /** The search for the cause of a failed attempt. It makes a connection, so all calls that wait share one. */
+  /**
+   * The in-progress diagnosis of a connection failure. Shared by all waiting calls, because it opens its own
+   * connection.
+   */
   #diagnosis: Promise<MokvError | undefined> | undefined;
   #isMokv = false;
 
@@ -66,12 +69,12 @@ export class Connection {
     return formatHostPort(this.#endpoint);
   }
 
-  /** How many calls have no answer yet. */
+  /** The number of calls in flight. */
   get inFlight(): number {
     return this.#calls.size;
   }
 
-  /** Whether the server gave an answer that mökv does not give. Then it keeps request ids. */
+  /** Whether a response has identified the server as mokv rather than mökv. Only mokv deduplicates by request ID. */
   get isMokv(): boolean {
     return this.#isMokv;
   }
@@ -81,14 +84,16 @@ export class Connection {
     return this.#subchannel.session?.bytesRead ?? 0;
   }
 
-  /** Undefined unless the connection is ready. Through a load balancer, each session may lead to another server. */
+  /**
+   * The current session, or undefined if not ready. Behind a load balancer, each session may reach a different server.
+   */
   get session(): Pick<Http2Session, 'forwards' | 'begunMs' | 'state'> | undefined {
     return this.#subchannel.state === 'ready' ? this.#subchannel.session : undefined;
   }
 
   /**
-   * Resolves when the connection is ready. Rejects with UNAVAILABLE, UNAUTHENTICATED or CANCELLED; nothing was sent
-   * then.
+   * Resolves when the connection is ready. Rejects with UNAVAILABLE, UNAUTHENTICATED or CANCELLED, in which case
+   * nothing was sent.
    */
   async ready(call: CallLimits, wait: Wait = 'fully'): Promise<void> {
     const { deadline, signal } = call;
@@ -109,7 +114,7 @@ export class Connection {
     }
   }
 
-  /** Rejects with the FailedCall that the call ended with. */
+  /** Makes a unary call. Rejects with a FailedCall on failure. */
   unary<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
@@ -121,7 +126,7 @@ export class Connection {
     });
   }
 
-  /** Throws the FailedCall that the call ended with. Leaving the loop early cancels the call. */
+  /** Makes a server-streaming call. Throws a FailedCall on failure. Breaking out of the loop cancels the call. */
   async *stream<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
@@ -138,8 +143,8 @@ export class Connection {
   }
 
   /**
-   * Sends messages as `requests` gives them; resolves with the answer to all. Rejects with the FailedCall
-   * that the call ended with, or with what `requests` threw, which cancels the call.
+   * Makes a client-streaming call. Rejects with a FailedCall on failure. If `requests` throws, cancels the call and
+   * rejects with that error.
    */
   upload<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
@@ -156,7 +161,7 @@ export class Connection {
     });
   }
 
-  /** A stream in both directions, without a deadline. */
+  /** Opens a bidirectional stream with no deadline. */
   duplex<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     listener: CallListener<Response>,
@@ -165,24 +170,24 @@ export class Connection {
     return this.#open(method, { deadline: Number.POSITIVE_INFINITY, control }, listener);
   }
 
-  /** Has the next calls connect anew. Open ones go on. */
+  /** Forces new calls to reconnect. In-flight calls continue. */
   redial(): void {
     this.#subchannel.retire();
   }
 
-  /** Like `redial`, for a server that is silent. A handshake in progress continues. */
+  /** Like `redial`, but for an unresponsive server. A handshake in progress continues. */
   giveUp(): void {
     if (this.#subchannel.state === 'ready') this.#subchannel.session?.giveUp();
   }
 
-  /** Ends its calls with CANCELLED. */
+  /** Closes the connection and fails its in-flight calls with CANCELLED. */
   close(): void {
     this.#closing.abort();
     for (const call of this.#calls) call.cancel();
     this.#subchannel.close();
   }
 
-  /** Rejects with the cause of a failed attempt to connect, if it finds one. */
+  /** Diagnoses a failed connection attempt, and rejects with the cause if one is found. */
   async #diagnose(): Promise<void> {
     this.#diagnosis ??= connectionFailure(this.#endpoint, this.#security).finally(() => {
       this.#diagnosis = undefined;
@@ -198,7 +203,7 @@ export class Connection {
     return limits.brieflyMs - pastMs;
   }
 
-  /** Throws UNAVAILABLE if the connection was lost since `ready`. Nothing was sent then. */
+  /** Throws UNAVAILABLE, without sending anything, if the connection was lost after `ready` resolved. */
   #open<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     callLimits: CallLimits,
@@ -206,14 +211,15 @@ export class Connection {
   ): OpenCall<RequestShape, Response> {
     const clusterId = this.#pin.id;
     const mayLast = method.responseStream && !method.requestStream;
-    // A call that may last needs no leader, and may be sent on another session.
+    // Don't request forwarding for long-lived streams: they don't need the leader and may use a different session.
     const forwards = !mayLast && this.#subchannel.session?.forwards;
     const headers = callHeaders(this.#target, method.path, callLimits.deadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
     if (this.#isMonitoring) headers['mokv-monitoring'] = 'true';
     const token = this.#security === 'insecure' ? undefined : this.#security.token?.();
-    // nghttp2 never indexes `authorization`, and to decode that each time costs a server a sixth more for a Get.
+    // Avoid the `authorization` header: nghttp2 never indexes it, and decoding it on every call adds a sixth to the
+    // server's cost of a Get.
     if (token !== undefined) headers.token = token;
     const kind = method.path === keysService.watch.path ? 'watch' : 'lasting';
     const stream = mayLast
@@ -233,7 +239,7 @@ export class Connection {
     });
     this.#calls.add(call);
     if (clusterId === undefined) {
-      // Another call may have tied the client to another cluster meanwhile.
+      // A concurrent call may have pinned the client to a different cluster in the meantime.
       stream.prependOnceListener('response', (answer) => {
         if (!this.#pin.accepts(answer)) call.lose();
       });
@@ -241,7 +247,7 @@ export class Connection {
     return call;
   }
 
-  /** The listener of a call that is answered with one message. */
+  /** Creates a listener for a call that returns a single response message. */
   #singleAnswer<Response>(
     resolve: (response: Response) => void,
     reject: (failure: FailedCall) => void,
@@ -252,15 +258,15 @@ export class Connection {
       ended: (failure) => {
         const [answer] = answers;
         if (failure === undefined && answer !== undefined) resolve(answer);
-        else reject(failure ?? malformedAnswer('it has no message'));
+        else reject(failure ?? malformedAnswer('no message received'));
       },
     };
   }
 
   #noAnswer(): MokvError {
-    const message = `cannot connect to ${this.address}: no answer in time`;
+    const message = `cannot connect to ${this.address}: timed out`;
     return new MokvError('UNAVAILABLE', message, {
-      hint: 'is the address right, and no firewall in between?',
+      hint: 'check the address and any firewall rules',
     });
   }
 }
@@ -271,7 +277,7 @@ function targetOf(endpoint: HostPort, security: ClientSecurity): CallTarget {
   return { scheme: 'https', authority: formatHostPort({ ...endpoint, host }) };
 }
 
-/** Resolves with undefined if the time is over or the signal aborts first. */
+/** Awaits `result`, but resolves with undefined if the deadline passes or the signal aborts first. */
 function within<Result>(
   result: Promise<Result>,
   endsAt: number,
@@ -302,7 +308,7 @@ async function sendAll<RequestShape>(
   call.endSending();
 }
 
-/** The headers of a call (gRPC over HTTP/2, PROTOCOL-HTTP2.md). They tell the server when the client gives up. */
+/** Builds the request headers, including the client's timeout (gRPC over HTTP/2, PROTOCOL-HTTP2.md). */
 function callHeaders(
   { scheme, authority }: CallTarget,
   path: string,
@@ -326,7 +332,7 @@ function timeoutOf(ms: number): string {
   return `${Math.min(Math.ceil(ms / 1000), limits.timeoutMax)}S`;
 }
 
-/** mökv has api.KV only, and no revisions in it. */
+/** Distinguishes mokv from mökv, which only serves api.KV and never returns revisions. */
 function isMokvResponse(path: string, response: unknown): boolean {
   if (path.startsWith('/mokv.v1.')) return true;
   const hasRevision = typeof response === 'object' && response !== null && 'revision' in response;

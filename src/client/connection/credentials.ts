@@ -30,44 +30,47 @@ import type { ResolvedConnection } from '../contexts/resolve-connection.ts';
 import type { Sourced } from '../contexts/resolve-security.ts';
 import { optionNames } from '../option-names.ts';
 
-/** The PEM files of one identity. */
+/** The PEM files that make up a client identity. */
 export interface CredentialFiles {
   readonly cacert: string;
   readonly cert: string;
   readonly key: string;
 }
 
-/** The CA that the client trusts, ready for TLS. */
+/** TLS configuration for verifying servers. */
 interface Trust {
-  /** Reads the files again. It returns the same object until they are renewed. */
+  /** Reloads the files and returns the TLS context. Returns the same object until the files change. */
   secureContext(): SecureContext;
-  /** Why the CA file can vouch for no server: it has no CA, or none that is valid now. */
+  /** Explains why the CA file cannot verify any server: it contains no CA, or none that is currently valid. */
   authorityDefect(): string | undefined;
-  /** The name that the server's certificate must have, in place of the host that is dialled. */
+  /** The name to verify in the server's certificate, instead of the dialed host name. */
   readonly serverName: string | undefined;
 }
 
-/** A client with a certificate. */
+/** Client certificate credentials. */
 export interface Credentials extends Trust {
   readonly files: CredentialFiles;
-  /** Why a server may refuse the certificate in use: its dates, its purpose, or a CA other than the trusted ones. */
+  /**
+   * Explains why a server might reject the current certificate: its validity period, its key usage or an untrusted
+   * issuer.
+   */
   defect(): string | undefined;
   readonly token?: undefined;
 }
 
-/** A client with a token, which shows no certificate. */
+/** Token credentials. No client certificate is presented. */
 interface TokenCredentials extends Trust {
   readonly files: { readonly cacert: string; readonly token: string };
-  /** The one that its file has now. */
+  /** Returns the current token, reloading its file if needed. */
   readonly token: () => string;
 }
 
 export type TlsSecurity = Credentials | TokenCredentials;
 
-/** With `insecure` there is no TLS: nothing is encrypted, and neither side proves who it is. */
+/** `insecure` disables TLS, so the connection is neither encrypted nor authenticated. */
 export type ClientSecurity = TlsSecurity | 'insecure';
 
-/** Reads the files that flags, the environment or a context name. */
+/** Loads the credentials specified by flags, environment variables or a context. */
 export async function readSecurity(connection: ResolvedConnection): Promise<ClientSecurity> {
   const { security } = connection;
   if (security.type === 'insecure') return 'insecure';
@@ -91,7 +94,7 @@ export async function readSecurity(connection: ResolvedConnection): Promise<Clie
   }
 }
 
-/** The user has named no certificates, and the default ones do not exist. */
+/** Creates the error for when no certificates are specified and the default files do not exist. */
 function noCredentials(
   { message, cause }: MokvError,
   { endpoints }: ResolvedConnection,
@@ -107,7 +110,7 @@ function noCredentials(
   });
 }
 
-/** Rejects with CONFIG or FILE_PERMISSION, and names the file that is missing or wrong. */
+/** Loads credentials from files. Rejects with CONFIG or FILE_PERMISSION, identifying the missing or invalid file. */
 export async function readCredentials(
   files: CredentialFiles,
   serverName?: string,
@@ -117,7 +120,7 @@ export async function readCredentials(
 
 type Pems<Pem> = Readonly<Record<'ca' | 'cert' | 'key', Pem>>;
 
-/** Credentials from paths or bytes. `files` has the names by which errors call them. */
+/** Creates credentials from paths or bytes. `files` provides the names to use in error messages. */
 export function credentialsOf(
   sources: Pems<string | Buffer>,
   files: CredentialFiles,
@@ -134,7 +137,7 @@ export function credentialsOf(
         identity = renewed;
       }
     } catch (error) {
-      // The files are not replaced at one moment. Until they fit together, the last ones count.
+      // The files are not replaced atomically. Keep the previous identity until they are consistent again.
       if (!(error instanceof MokvError)) throw error;
     }
     if (!trustedPemOf(identity.trusted, Date.now()).equals(identity.ca)) {
@@ -151,7 +154,10 @@ export function credentialsOf(
   };
 }
 
-/** The same for a token. A new token gets a new TLS context, so that calls leave the connections of the old one. */
+/**
+ * Creates token credentials from paths or bytes. Rotating the token creates a new TLS context, which moves calls off
+ * the connections that used the old token.
+ */
 export function tokenCredentialsOf(
   sources: Readonly<Record<'ca' | 'token', string | Buffer>>,
   files: TokenCredentials['files'],
@@ -161,7 +167,7 @@ export function tokenCredentialsOf(
   const readCa =
     sources.ca === publicAuthorities
       ? undefined
-      : readerOf(sources.ca, 'name the CA of the servers');
+      : readerOf(sources.ca, "specify the servers' CA certificate");
   const read = () => {
     const trusted = readCa && certificatesIn({ name: files.cacert, content: readCa() });
     return {
@@ -180,7 +186,7 @@ export function tokenCredentialsOf(
       if (next.token !== current.token || next.ca !== current.ca) context = contextOf(next.ca);
       current = next;
     } catch (error) {
-      // A file is empty or missing while it is replaced.
+      // Keep the current context: a file can be briefly empty or missing while it is being replaced.
       if (!(error instanceof MokvError)) throw error;
     }
     return context;
@@ -195,7 +201,9 @@ export function tokenCredentialsOf(
   };
 }
 
-/** A script revokes the old token right after it has replaced the file, so a copy may be only this old. */
+/**
+ * How long a token is cached. Very short, because rotation scripts revoke the old token right after replacing the file.
+ */
 const tokenAgeMsMax = 5;
 
 function followedToken(read: () => Buffer, name: string): () => string {
@@ -206,7 +214,7 @@ function followedToken(read: () => Buffer, name: string): () => string {
     try {
       token = tokenIn(read(), name);
     } catch (error) {
-      // The file is empty or missing while it is replaced.
+      // Keep the current token: the file can be briefly empty or missing while it is being replaced.
       if (!(error instanceof MokvError)) throw error;
     }
     readAtMs = performance.now();
@@ -214,13 +222,14 @@ function followedToken(read: () => Buffer, name: string): () => string {
   };
 }
 
-const tokenHint = "'mokv token create NAME' prints a token: one word that begins with mokv_";
+const tokenHint =
+  "create a token with 'mokv token create NAME'; a token is a single word starting with mokv_";
 
-/** Anything else may be the secret of something else, and is neither shown nor sent. */
+/** Parses a mokv token. Other content may be an unrelated secret, so it is never printed or sent. */
 function tokenIn(bytes: Buffer, name: string): string {
   const text = decodeText(bytes, name).trim();
   if (/^mokv_[\w.-]{1,500}$/.test(text)) return text;
-  const what = text === '' ? 'is empty' : 'holds no token';
+  const what = text === '' ? 'is empty' : 'does not contain a token';
   throw new MokvError('CONFIG', `${name} ${what}`, { hint: tokenHint });
 }
 
@@ -228,15 +237,15 @@ interface Identity {
   readonly pems: Pems<Buffer>;
   readonly context: SecureContext;
   readonly trusted: readonly PemCertificate[];
-  /** The CAs that the TLS context was made with, in PEM. */
+  /** The PEM-encoded CAs that the TLS context was created with. */
   readonly ca: Buffer;
   readonly certificate: X509Certificate;
-  /** The certificate and the others of its file. */
+  /** All certificates in the certificate file, leaf first. */
   readonly chain: readonly X509Certificate[];
   readonly authorities: readonly X509Certificate[];
 }
 
-/** Refuses a CA file without a certificate: OpenSSL takes it for "no CA", and trusts the CAs of the system. */
+/** Rejects a CA file that contains no certificates, because OpenSSL would fall back to the system CAs. */
 function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
   const trusted = certificatesIn({ name: files.cacert, content: pems.ca });
   const pair = keyPairIn(
@@ -257,7 +266,7 @@ function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
 
 function mayFollow(old: X509Certificate, next: X509Certificate): boolean {
   if (wrongTimeOf(next) !== undefined && wrongTimeOf(old) === undefined) return false;
-  // Request ids belong to a user: a write that is repeated as another one would be applied twice.
+  // The user must not change: request IDs are per user, so a write retried as another user would be applied twice.
   return commonNameOf(next) === commonNameOf(old);
 }
 
@@ -274,14 +283,14 @@ function defectOf(
 ): string | undefined {
   const wrongTime = chain.map(wrongTimeOf).find((defect) => defect !== undefined);
   if (wrongTime !== undefined) return wrongTime;
-  if (certificate.ca) return 'it is the certificate of a CA, not of a user';
-  // Node's types do not say that a certificate may name no usage.
+  if (certificate.ca) return 'it is a CA certificate, not a client certificate';
+  // Despite its type, `keyUsage` is undefined if the certificate does not restrict its usage.
   if (certificate.keyUsage?.includes(clientAuth) === false) {
-    return 'it is not for clients: it lacks the purpose clientAuth';
+    return 'it is not a client certificate (missing the clientAuth key usage)';
   }
   if (chain.some((one) => authorities.some(({ publicKey }) => one.verify(publicKey))))
     return undefined;
-  return `it comes from a CA (${quoted(certificate.issuer)}) that is not in ${files.cacert}`;
+  return `its issuer (${quoted(certificate.issuer)}) is not in ${files.cacert}`;
 }
 
 function authorityDefectOf(
@@ -289,24 +298,24 @@ function authorityDefectOf(
   cacert: string,
 ): string | undefined {
   const cas = authorities.filter(({ ca }) => ca);
-  if (cas.length === 0) return `${cacert} holds no certificate of a CA`;
+  if (cas.length === 0) return `${cacert} does not contain a CA certificate`;
   const defects = cas.map(wrongTimeOf);
   return defects.includes(undefined) ? undefined : `in ${cacert}, ${defects[0]}`;
 }
 
-/** Only a regular file is read again: a pipe would block. */
+/** Returns a function that reads the source. Only regular files are reread, because rereading a pipe would block. */
 function readerOf(
   source: string | Buffer,
   hint = `check ${optionNames.certificates}`,
 ): () => Buffer {
   if (typeof source !== 'string') return () => source;
   if (source.includes('-----BEGIN ')) {
-    // The message for a missing file would put the key into a log.
-    throw new MokvError('CONFIG', 'PEM text is given where the path of a file is expected', {
-      hint: 'name its file; the library also takes its bytes, as in Buffer.from(text)',
+    // Fail early: a "file not found" error would quote the PEM text and leak the key into logs.
+    throw new MokvError('CONFIG', 'expected a file path, got PEM text', {
+      hint: 'pass the path to the file; the library also accepts bytes, e.g. Buffer.from(text)',
     });
   }
-  refuseSecret(source, 'the path of a file');
+  refuseSecret(source, 'a file path');
   const first = readBytes(source, hint);
   const path = resolve(source);
   return statSync(path).isFile() ? () => readBytes(path, hint) : () => first;
@@ -321,8 +330,8 @@ function readBytes(file: string, hint: string): Buffer {
 }
 
 /**
- * The options to dial a server with. Its certificate must have the given server name; without one, that of the host or
- * the name that all servers have.
+ * Builds the TLS options for dialing a server. Its certificate must match `serverName` if that is set, and otherwise
+ * either the host or the name shared by all mokv servers.
  */
 export function tlsOptions(
   { host, port }: HostPort,
@@ -336,7 +345,7 @@ export function tlsOptions(
     noDelay: true,
     secureContext: secureContext(),
     ALPNProtocols: ['h2'],
-    // NODE_TLS_REJECT_UNAUTHORIZED=0 would hand the token to any server.
+    // Override NODE_TLS_REJECT_UNAUTHORIZED=0, which would send the token to an unverified server.
     ...(token && { rejectUnauthorized: true }),
     // SNI cannot carry an IP address (RFC 6066 §3). With an empty name, Deno never completes the connection.
     ...(isIP(name) === 0 && { servername: name }),
@@ -347,7 +356,7 @@ export function tlsOptions(
   };
 }
 
-/** Looks only among the alternative names: the subject may be the name of a user. */
+/** Checks only the subject alternative names, because the subject could be a user name. */
 function isOfAnyServer({ raw }: PeerCertificate): boolean {
   const options = { subject: 'never', wildcards: false } as const;
   return new X509Certificate(raw).checkHost(anyServerName, options) !== undefined;

@@ -12,49 +12,57 @@ import { type ClientSecurity, tlsOptions } from './credentials.ts';
 
 const limits = {
   /**
-   * How much a server may send before the client reads it, of one call and of all together. With the 64 KiB that
-   * HTTP/2 begins with, a list comes at 2 MB/s when the round trip takes 20 ms.
+   * Flow-control windows, per stream and per connection. HTTP/2's default of 64 KiB limits a list to 2 MB/s at a 20 ms
+   * round-trip time.
    */
   streamWindowBytes: 1024 * 1024,
   connectionWindowBytes: 2 * 1024 * 1024,
-  /** How often a session looks whether its server has sent anything. */
+  /** Interval between liveness checks. */
   lookMs: 1000,
-  /** After so much silence a session with open calls sends a ping, and is given up. grpc-go punishes frequent pings. */
+  /**
+   * Idle time after which a session with open calls sends a ping, and after which it is dropped. These are long because
+   * grpc-go penalizes frequent pings.
+   */
   silence: { pingMs: 10_000, msMax: 15_000 },
-  /** Watches are given up sooner, because no deadline ends them. Only mokv serves them, and it does not count pings. */
+  /**
+   * Shorter thresholds for watches, which have no deadline. Only mokv serves watches, and it does not rate-limit pings.
+   */
   watchSilence: { pingMs: 1000, msMax: 4000 },
 } as const;
 
-/** A stream is `lasting` if it may be open for any time, and so is a `watch`. */
+/** `lasting` and `watch` streams are long-lived and may stay open indefinitely. */
 export type StreamKind = 'brief' | 'lasting' | 'watch';
 
-/** How an attempt to connect ended. */
+/** The result of a connection attempt. */
 export type Attempt = 'ready' | 'failed' | 'late';
 
 /**
- * One HTTP/2 session with a server, over mutual TLS or in plain text. Only its open streams keep the process alive.
+ * An HTTP/2 session with a server, over mutual TLS or plaintext. It keeps the process alive only while it has open
+ * streams.
  *
  *     connecting -> ready -> retired
  *
- * It is retired when it ends, or when the server sends GOAWAY: open calls go on, and the next needs another session.
+ * A session is retired when it closes or the server sends GOAWAY. In-flight calls continue, but new calls need a new
+ * session.
  */
 export class Http2Session {
   state: 'connecting' | 'ready' | 'retired' = 'connecting';
   readonly attempt: Promise<Attempt>;
-  /** The certificates that it was made with. */
+  /** The TLS context that the session was created with. */
   readonly secureContext: SecureContext | undefined;
-  /** How many streams the server allows at once. Further ones wait until others end. */
+  /** The server's concurrent stream limit. Streams beyond the limit are queued. */
   streamsMax = Number.POSITIVE_INFINITY;
-  /** How many of the open streams may last for any time. */
+  /** The number of open long-lived streams. */
   lastingStreams = 0;
-  /** When the attempt to connect began, by `performance.now()`. */
+  /** The `performance.now()` time at which the connection attempt started. */
   readonly begunMs = performance.now();
   /**
-   * Whether its server is asked to forward calls to the leader. A node of 0.2.0 does not check the cluster of such a
-   * call, so this is set only after the server has checked one on this session: the next may lead to another server.
+   * Whether calls ask the server to forward them to the leader. 0.2.0 nodes skip the cluster ID check for those calls,
+   * so this is set only after a call on this session has passed the check. It is per session because the next session
+   * may reach a different server.
    */
   forwards = false;
-  /** Whether it was given up because the server was silent. */
+  /** Whether the session was abandoned because the server stopped responding. */
   wasSilent = false;
   #streams = 0;
   readonly #watches = new Set<ClientHttp2Stream>();
@@ -69,13 +77,14 @@ export class Http2Session {
     const tls = security === 'insecure' ? undefined : tlsOptions(endpoint, security);
     this.secureContext = tls?.secureContext;
     this.#socket = tls ? connectTls(tls) : connectPlain({ ...endpoint, noDelay: true });
-    // After the alert "certificate required", Node would wait for ever until the socket has sent everything.
+    // After a "certificate required" alert, Node.js would otherwise wait forever for the socket to flush.
     this.#socket.once('error', () => this.#socket.destroy());
     this.#socket.unref();
     this.#session = connectHttp2(tls ? 'https://mokv' : 'http://mokv', {
       createConnection: () => this.#socket,
       settings: { enablePush: false, initialWindowSize: limits.streamWindowBytes },
-      // By default Node refuses calls while many answers wait to be read. Flow control limits those already.
+      // By default, Node.js rejects new streams while many responses are unread. Flow control already bounds that
+      // memory.
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
     });
     this.#session.once('goaway', () => this.retire());
@@ -88,14 +97,16 @@ export class Http2Session {
     return this.#socket.bytesRead;
   }
 
-  /** While it connects, the stream waits. Undefined when the session is over. */
+  /**
+   * Opens a stream, which is queued if the session is still connecting. Returns undefined if the session is retired.
+   */
   open(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
-    // Node tells of the end of a session only when its socket has closed. Node 20 marks it as closed before that.
+    // Node.js emits 'close' only after the socket closes, but Node.js 20 marks the session as closed earlier.
     if (this.#session.destroyed || this.#session.closed) this.retire();
     if (this.state === 'retired') return undefined;
     const stream = this.#session.request(headers);
     if (kind === 'watch') {
-      // The silence so far says nothing, because no ping has asked for an answer.
+      // Reset the idle time for the first watch: no ping was sent yet, so the silence does not indicate a dead server.
       if (this.#watches.size === 0) this.#silentMs = 0;
       this.#watches.add(stream);
     }
@@ -118,7 +129,10 @@ export class Http2Session {
     return stream;
   }
 
-  /** Begins no more calls. It closes only after the last one, because Node sends no pings on a session that closes. */
+  /**
+   * Stops accepting new calls. The session closes only after the last call finishes, because Node.js does not send
+   * pings on a closing session.
+   */
   retire(): void {
     const wasConnecting = this.state === 'connecting';
     this.state = 'retired';
@@ -126,7 +140,10 @@ export class Http2Session {
     else if (this.#streams === 0) this.#session.close();
   }
 
-  /** Retires it because the server is silent. After the last call it closes without waiting for the server. */
+  /**
+   * Retires the session because the server is unresponsive. After the last call, it closes without waiting for the
+   * server.
+   */
   giveUp(): void {
     this.wasSilent = true;
     if (this.#streams === 0) this.#destroy();
@@ -139,7 +156,7 @@ export class Http2Session {
         this.retire();
         resolve('late');
       }, connectMs).unref();
-      // In TLS 1.3 a server may still refuse a certificate after the handshake; then no settings come.
+      // Wait for SETTINGS, because a TLS 1.3 server can still reject the client certificate after the handshake.
       this.#session.once('remoteSettings', ({ maxConcurrentStreams }) => {
         if (this.state !== 'connecting') return;
         clearTimeout(timer);
@@ -158,9 +175,9 @@ export class Http2Session {
   }
 
   /**
-   * Finds a server that is frozen or out of reach. Any byte is a sign of life, because on a slow line the answer to a
-   * ping waits for what was sent before. Silence is counted in looks and not by the clock: a process that was held up
-   * reads what has arrived before it looks again.
+   * Detects a hung or unreachable server. Any received byte counts as activity, because on a slow link the ping ack is
+   * queued behind earlier data. Idle time is counted in checks rather than wall-clock time, so a process that was
+   * paused reads pending data before the next check.
    */
   #look(): void {
     if (this.#session.destroyed) return;
@@ -172,22 +189,22 @@ export class Http2Session {
     const { pingMs, msMax } = hasWatches ? limits.watchSilence : limits.silence;
     if (this.#silentMs === pingMs) this.#session.ping(() => undefined);
     if (this.#silentMs < msMax) return;
-    // After a GOAWAY Node sends no ping, so silence says nothing. Watches move all the same.
-    if (this.#session.closed) this.#endWatches('closes the connection');
+    // Node.js does not send pings after GOAWAY, so the server may still be healthy. Make the watches reconnect anyway.
+    if (this.#session.closed) this.#endWatches('is closing the connection');
     else if (hasWatches) {
       this.giveUp();
-      this.#endWatches('does not answer');
+      this.#endWatches('is not responding');
     } else this.#destroy();
   }
 
-  /** Other calls stay: a large write on a slow line may be the cause of the silence. */
+  /** Fails only the watches. Other calls continue, because a large write on a slow link may be causing the silence. */
   #endWatches(why: string): void {
     this.retire();
     const failure = lostCall(`${formatHostPort(this.#endpoint)} ${why}`);
     for (const stream of this.#watches) stream.destroy(failure);
   }
 
-  /** Destroys the socket too, because the session would wait until that has sent everything. */
+  /** Also destroys the socket, because the session would otherwise wait for it to flush. */
   #destroy(): void {
     this.#session.destroy();
     this.#socket.destroy();

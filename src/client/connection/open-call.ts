@@ -16,28 +16,26 @@ import {
 } from './call-status.ts';
 
 const limits = {
-  /**
-   * Messages that wait for their reader, beside the rest of the piece that brought them; then the server has to wait.
-   */
+  /** Unread messages to buffer before applying backpressure. The rest of the current chunk may exceed this limit. */
   unreadMax: 16,
 } as const;
 
-/** Receives the answer of a call. */
+/** Receives a call's response messages and final status. */
 export interface CallListener<Response> {
   message(response: Response): void;
   /** Called once, after the last message. `failure` is undefined when the status is OK. */
   ended(failure: FailedCall | undefined): void;
 }
 
-/** The parts of a method whose responses are of this type. */
+/** The serialization functions that a client needs from a method definition. */
 type MethodOf<RequestShape, Response> = Pick<
   Method<RequestShape, unknown, never, Response>,
   'requestSerialize' | 'responseDeserialize'
 >;
 
 /**
- * One gRPC call on its HTTP/2 stream. It ends with its status, its deadline, the patience of its caller, its signal or
- * the connection, whichever comes first.
+ * A gRPC call on an HTTP/2 stream. It finishes when the status arrives, the deadline or idle timeout expires, the
+ * signal aborts or the connection is lost.
  */
 export class OpenCall<RequestShape, Response> {
   readonly #stream: ClientHttp2Stream;
@@ -78,7 +76,7 @@ export class OpenCall<RequestShape, Response> {
       if (foreign !== undefined) this.#end(foreign);
       this.#status = statusOfHeaders(headers);
     });
-    // The trailers overtake the messages of a paused stream.
+    // Only record the status here, because trailers arrive before the buffered messages of a paused stream.
     stream.on('trailers', (headers: IncomingHttpHeaders) => {
       this.#status ??= statusOfHeaders(headers);
     });
@@ -106,7 +104,7 @@ export class OpenCall<RequestShape, Response> {
     return this.#isOver;
   }
 
-  /** @returns whether more may follow at once; if not, await `room` first. */
+  /** @returns false on backpressure, in which case the caller should await `room` before sending more. */
   send(request: RequestShape): boolean {
     if (this.#isOver) return true;
     const hasRoom = this.#stream.write(this.#frameOf(request));
@@ -115,13 +113,13 @@ export class OpenCall<RequestShape, Response> {
     return hasRoom;
   }
 
-  /** Sends the only request of a call. */
+  /** Sends a single request and half-closes the stream. */
   sendOnly(request: RequestShape): void {
     this.#stream.end(this.#frameOf(request));
     this.#progressTimer?.restart();
   }
 
-  /** Resolves when the server has taken enough of what was sent, or the call is over. */
+  /** Resolves when the send buffer has drained or the call has finished. */
   room(): Promise<void> {
     return new Promise((resolve) => {
       this.#onRoom = resolve;
@@ -134,7 +132,7 @@ export class OpenCall<RequestShape, Response> {
     this.#progressTimer?.restart();
   }
 
-  /** Takes no more messages from the connection until `resume`, so that the server has to wait. */
+  /** Stops reading until `resume` is called, applying backpressure to the server. */
   pause(): void {
     this.#stream.pause();
     this.#progressTimer?.stop();
@@ -145,12 +143,12 @@ export class OpenCall<RequestShape, Response> {
     this.#progressTimer?.restart();
   }
 
-  /** Ends it with CANCELLED, unless it has ended. */
+  /** Fails the call with CANCELLED, unless it has already finished. */
   cancel(): void {
     this.#end(cancelledCall());
   }
 
-  /** Ends it as if the connection had broken: its answer must not count, and the call may have had an effect. */
+  /** Fails the call as if the connection were lost. Any response is discarded, and the call may have taken effect. */
   lose(reason?: string): void {
     this.#end(lostCall(reason));
   }
@@ -194,7 +192,7 @@ export class OpenCall<RequestShape, Response> {
     if (status !== 'OK') return status;
     return this.#splitter.isBetweenMessages
       ? undefined
-      : malformedAnswer('it ends within a message');
+      : malformedAnswer('the last message is truncated');
   }
 
   #end(failure: FailedCall | undefined): void {
@@ -203,16 +201,19 @@ export class OpenCall<RequestShape, Response> {
     clearTimeout(this.#deadlineTimer);
     this.#progressTimer?.stop();
     this.#signal?.removeEventListener('abort', this.#onAbort);
-    // A complete answer ends the call, even when this side has more to send.
+    // A complete response finishes the call, even if the client has more to send.
     if (!this.#stream.closed) this.#stream.close(constants.NGHTTP2_CANCEL);
-    // Node keeps a stream that the server has ended until all of it is read.
+    // Drain the stream, because Node.js does not release it until all its data has been read.
     this.#stream.resume();
     this.#onRoom?.();
     this.#listener.ended(failure);
   }
 }
 
-/** Ends a call whose server makes no progress for some time. It is stopped while the server waits for the caller. */
+/**
+ * Idle timer that fails a call when the server stops making progress. Stopped while the server is waiting for the
+ * caller.
+ */
 class ProgressTimer {
   readonly #ms: number;
   readonly #onOver: () => void;
@@ -234,7 +235,7 @@ class ProgressTimer {
   }
 }
 
-/** Keeps the messages of a call for a reader that may be slower than the server. */
+/** Buffers a call's messages for a reader that may be slower than the server. */
 export class UnreadMessages<Response> implements CallListener<Response> {
   #messages: Response[] = [];
   #end: { readonly failure: FailedCall | undefined } | undefined;
@@ -252,7 +253,7 @@ export class UnreadMessages<Response> implements CallListener<Response> {
     this.#wake?.();
   }
 
-  /** Throws the FailedCall that the call ended with. */
+  /** Yields the call's messages, then throws a FailedCall if the call failed. */
   async *of(call: OpenCall<never, Response>): AsyncGenerator<Response, void, void> {
     this.#call = call;
     for (;;) {

@@ -5,29 +5,29 @@ import { type Attempt, Http2Session, type StreamKind } from './http2-session.ts'
 
 const limits = {
   /**
-   * How long an attempt to connect may take. A call tries other servers sooner, and on a slow line finds the session
-   * ready when it returns.
+   * Connection timeout. Calls fail over sooner than this, but on a slow link the session can be ready by the time they
+   * retry this server.
    */
   connectMs: 10_000,
   /**
-   * While no attempt has completed, another one starts at this interval. A load balancer may have routed the earlier
-   * ones to a frozen server, but aborting them would never connect on a slow line.
+   * Interval for starting parallel connection attempts until one completes. A load balancer may have routed earlier
+   * attempts to a hung server, but aborting them would prevent a slow link from ever connecting.
    */
   nextAttemptMs: 1000,
   attemptsMax: 5,
-  /** How long a further session may take to connect after its predecessor went silent. */
+  /** Connection timeout for an overflow session that replaces an unresponsive one. */
   connectAfterSilenceMs: 2000,
-  /** How often, at most, calls look whether the certificates were renewed. */
+  /** Minimum interval between checks for renewed certificates. */
   renewalMs: 1000,
 } as const;
 
 /**
- * What gRPC calls a subchannel: the HTTP/2 session with one server, made again when `connect` is called.
+ * A subchannel in gRPC terms: the HTTP/2 session to one server, re-established by calling `connect`.
  *
  *     idle -> connecting -> ready -> idle      (any) -> closed
  *
- * A server allows only so many streams in a session. Watches and other calls that may last get half of them, and
- * further sessions beyond that, so that no call waits for them.
+ * Servers limit the streams per session. Long-lived streams such as watches may use half of them and then spill into
+ * overflow sessions, so they never block other calls.
  */
 export class Subchannel {
   readonly #endpoint: HostPort;
@@ -54,18 +54,21 @@ export class Subchannel {
     return this.#main;
   }
 
-  /** Begins an attempt to connect, or joins the one that is under way. */
+  /** Starts a connection attempt, or joins the one in progress. */
   async connect(): Promise<Attempt> {
     if (this.state === 'idle') this.#connecting = this.#dial();
     return this.#connecting ?? 'failed';
   }
 
-  /** Has the next calls make new sessions. Open ones go on. */
+  /** Forces new calls to use new sessions. In-flight calls continue. */
   retire(): void {
     for (const session of [this.#main, ...this.#further]) session?.retire();
   }
 
-  /** Becomes idle if the certificates were renewed: a server refuses the calls of a session whose certificate expired. */
+  /**
+   * Retires sessions after a certificate renewal, because servers reject calls on a session whose certificate has
+   * expired.
+   */
   followRenewal(): void {
     const nowMs = performance.now();
     if (this.#security === 'insecure' || nowMs - this.#lookedAtMs < limits.renewalMs) return;
@@ -76,12 +79,12 @@ export class Subchannel {
     }
   }
 
-  /** Undefined when there is no session. */
+  /** Opens a stream on the main session. Returns undefined if the session is not ready. */
   open(headers: OutgoingHttpHeaders): ClientHttp2Stream | undefined {
     return this.#main?.state === 'ready' ? this.#main.open(headers, 'brief') : undefined;
   }
 
-  /** Opens a stream for a lasting call. The call must be safe to repeat, because its session may fail to connect. */
+  /** Opens a long-lived stream. The call must be safe to retry, because an overflow session may fail to connect. */
   openLasting(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
     const main = this.#main;
     if (main?.state !== 'ready') return undefined;
@@ -99,7 +102,7 @@ export class Subchannel {
     return session.open(headers, kind);
   }
 
-  /** Leaves open streams alone, because their calls end them. */
+  /** Does not close open streams. Each call closes its own. */
   close(): void {
     this.#isClosed = true;
     this.retire();

@@ -8,8 +8,8 @@ import { sha256Of } from '../../shared/sha256.ts';
 import { accessPrefix } from '../../shared/text/secret-text.ts';
 
 /**
- * All that one user needs to reach one cluster: a token, or a certificate with its key. It comes from somebody else, so
- * it holds contents and never paths, and cannot turn TLS off.
+ * Everything a user needs to connect to a cluster, including either a token or a certificate and key. Access files come
+ * from other people, so they cannot reference local paths or disable TLS.
  */
 export interface Access {
   readonly user: string;
@@ -17,38 +17,44 @@ export interface Access {
   readonly cluster?: string | undefined;
   readonly serverName?: string | undefined;
   readonly production?: boolean | undefined;
-  /** PEM, as are `cert` and `key`. A token without it is for servers with a certificate of a public CA. */
+  /**
+   * PEM text, like `cert` and `key`. May be omitted with a token if the server certificates are signed by a public CA.
+   */
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
   readonly token?: string | undefined;
 }
 
-/** One word, because CI systems mask only values without blanks. The checksum finds a text that was cut or changed. */
+/**
+ * Encodes an access file as a single word, because CI systems only mask secrets without whitespace. The checksum
+ * detects truncation and modification.
+ */
 export function formatAccess(access: Access): string {
   const body = Buffer.from(JSON.stringify(access)).toString('base64url');
   return `${accessPrefix}1.${body}.${checksumOf(body)}\n`;
 }
 
-/** Takes the text also when a mail has wrapped or quoted it. Throws CONFIG, and shows nothing of the text. */
+/** Parses an access file, tolerating email line wrapping and quoting. Throws CONFIG without revealing the contents. */
 export function parseAccess(text: string, name: string): Access {
   const wrong = (what: string, hint: string) =>
     new MokvError('CONFIG', `${name} ${what}`, { hint });
   const [, first, second] = text.replace(/[\s>\u00AD\u200B]/g, '').split(accessPrefix);
   if (first === undefined) {
     throw wrong(
-      'does not hold the text of an access file',
-      `it begins with ${accessPrefix}, and 'mokv user add NAME --out FILE' writes it`,
+      'is not an access file',
+      `an access file starts with ${accessPrefix}; create one with 'mokv user add NAME --out FILE'`,
     );
   }
-  if (second !== undefined) throw wrong('holds several access files', 'give one at a time');
-  if (/^[2-9]\./.test(first)) throw wrong('is of a later release of mokv', 'upgrade this one');
+  if (second !== undefined)
+    throw wrong('contains multiple access files', 'provide one access file at a time');
+  if (/^[2-9]\./.test(first)) throw wrong('was created by a newer version of mokv', 'upgrade mokv');
   const [, body = '', checksum] = /^1\.([\w-]+)\.([0-9a-f]{8})/.exec(first) ?? [];
   const json = Buffer.from(body, 'base64url').toString();
-  // A JSON syntax error would quote the secret.
+  // Suppress JSON syntax errors, which would quote the secret.
   const access = checksum === checksumOf(body) ? jsonOrNothing(json) : undefined;
   if (isAccess(access)) return access;
-  throw wrong('is cut off or damaged', 'copy all of it again, or ask for a new one');
+  throw wrong('is truncated or corrupt', 'copy the entire access file again, or ask for a new one');
 }
 
 function checksumOf(body: string): string {

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 
-/** The environment variables for the addresses of the cluster and the identity of the caller. */
+/** Environment variables that configure the cluster endpoints and client credentials. */
 export const variableNames = {
   context: 'MOKV_CONTEXT',
   endpoints: 'MOKV_ENDPOINTS',
@@ -15,13 +15,13 @@ export const variableNames = {
   configHome: 'XDG_CONFIG_HOME',
 } as const;
 
-/** With a token, this word in place of a CA file means the public CAs that Node trusts. */
+/** With token authentication, this value can replace a CA file to select the public CAs that Node.js trusts. */
 export const publicAuthorities = 'system';
 
 export type ConnectionEnvironment = Readonly<
   Record<keyof typeof variableNames, string | undefined>
 > & {
-  /** Undefined when the user has none, as in a bare container. */
+  /** Undefined if the user has no home directory, e.g. in a minimal container. */
   readonly home: string | undefined;
 };
 
@@ -33,7 +33,8 @@ export function readConnectionEnvironment(): ConnectionEnvironment {
     cacert: readVariable(variableNames.cacert),
     cert: readVariable(variableNames.cert),
     key: readVariable(variableNames.key),
-    // A CI job that is not given its secret gets an empty variable, and must not go on as somebody else.
+    // Keep empty values: a CI job with a missing secret gets an empty variable and must not fall back to another
+    // identity.
     token: process.env[variableNames.token],
     access: process.env[variableNames.access],
     tokenFile: readVariable(variableNames.tokenFile),
@@ -43,7 +44,7 @@ export function readConnectionEnvironment(): ConnectionEnvironment {
   };
 }
 
-/** Empty means unset, as in POSIX tools. */
+/** Reads an environment variable, treating an empty value as unset like POSIX tools do. */
 export function readVariable(name: string): string | undefined {
   return process.env[name] || undefined;
 }
@@ -52,7 +53,8 @@ function homeDirectory(): string | undefined {
   try {
     return homedir() || undefined;
   } catch {
-    // A user id without an account and without HOME: only the default file locations need it.
+    // The UID has no passwd entry and HOME is unset. This is not fatal, because only default file paths need a home
+    // directory.
     return undefined;
   }
 }

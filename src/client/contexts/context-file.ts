@@ -6,13 +6,13 @@ import { decodeText } from '../../shared/formats/text.ts';
 import type { ConnectionEnvironment } from './connection-environment.ts';
 import type { SavedContexts } from './parse-contexts.ts';
 
-/** Undefined when there is no home directory. */
+/** Returns the path of the contexts file, or undefined if there is no home directory. */
 export function contextFilePath({ configHome, home }: ConnectionEnvironment): string | undefined {
   const directory = configHome ?? (home === undefined ? undefined : join(home, '.config'));
   return directory === undefined ? undefined : join(directory, 'mokv', 'config.yaml');
 }
 
-/** Reads the file of contexts; no contexts when it does not exist. CONFIG or FILE_PERMISSION when it is wrong. */
+/** Reads the contexts file, treating a missing file as empty. Throws CONFIG or FILE_PERMISSION if it is unusable. */
 export async function readContexts(environment: ConnectionEnvironment): Promise<SavedContexts> {
   const path = contextFilePath(environment);
   const text = path === undefined ? undefined : readContextText(path);
@@ -21,7 +21,7 @@ export async function readContexts(environment: ConnectionEnvironment): Promise<
   return parseContexts(text, { path, home: environment.home });
 }
 
-/** Undefined when there is no such file. FILE_PERMISSION when others may read or write it. */
+/** Returns undefined if the file does not exist. Throws FILE_PERMISSION if other users can read or write it. */
 export function readContextText(path: string): string | undefined {
   try {
     const { bytes, stats } = readSmallFileSync(path);
@@ -33,10 +33,10 @@ export function readContextText(path: string): string | undefined {
   }
 }
 
-/** The error for a file that others may read or write: with it they decide which cluster a delete reaches. */
+/** The file must be private: anyone who can edit it can redirect commands, including deletes, to another cluster. */
 function openToOthers(path: string, mode: number): MokvError {
   const bits = (mode & 0o777).toString(8).padStart(4, '0');
-  return new MokvError('FILE_PERMISSION', `${path} is open to others (mode ${bits})`, {
+  return new MokvError('FILE_PERMISSION', `${path} is accessible by other users (mode ${bits})`, {
     hint: `chmod 600 ${path}`,
   });
 }

@@ -14,10 +14,7 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { hasSecret } from '../../shared/text/secret-text.ts';
 import { publicAuthorities } from './connection-environment.ts';
 
-/**
- * The addresses of one cluster and the identity of the caller. What is absent comes from the defaults. Paths are
- * absolute.
- */
+/** The endpoints and credentials for one cluster. Omitted fields use the defaults. Paths are absolute. */
 export interface SavedContext {
   readonly endpoints?: readonly string[] | undefined;
   readonly cacert?: string | undefined;
@@ -25,38 +22,38 @@ export interface SavedContext {
   readonly key?: string | undefined;
   readonly tokenFile?: string | undefined;
   readonly serverName?: string | undefined;
-  /** Turns TLS off. Then there are no certificates and no server name. */
+  /** Disables TLS. Cannot be combined with certificates or a server name. */
   readonly insecure?: boolean | undefined;
-  /** The id of the cluster. Servers of other clusters are refused. */
+  /** The expected cluster ID. Servers in other clusters are rejected. */
   readonly cluster?: string | undefined;
-  /** Whether dangerous commands have the user type the name of the context. */
+  /** Whether dangerous commands require typing the context name to confirm. */
   readonly production?: boolean | undefined;
 }
 
 export interface SavedContexts {
-  /** The context that is used when none is named. */
+  /** The default context. */
   readonly current?: string | undefined;
   readonly contexts: Readonly<Record<string, SavedContext>>;
 }
 
-/** What the name of a context must be; undefined if it is that. */
+/** Validates a context name. Returns the expected format, or undefined if the name is valid. */
 export const isContextName: Check = (name) =>
   typeof name === 'string' && /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(name)
     ? undefined
     : '1 to 63 letters, digits, dots, - or _';
 
 const isFilled: Check = (value) => {
-  if (typeof value !== 'string' || value === '') return 'a string that is not empty';
+  if (typeof value !== 'string' || value === '') return 'a non-empty string';
   return hasSecret(value) ? 'a name, not the secret itself' : undefined;
 };
 
 /**
- * Released clients refuse the whole file for a field that they do not know. So an import names its token as `cert`, with
- * this ending. They then fail in that context alone, and do not fall back to the default certificate.
+ * Older clients reject the whole file if it has an unknown field, so an import stores the token path in `cert` with
+ * this suffix. Older clients then fail only in that context, and do not fall back to the default certificate.
  */
 export const tokenEnding = '.token';
 
-// Every command reads the file, and zod would add a tenth to its time.
+// Validated without zod, because every command reads this file and zod would add 10% to its run time.
 const contextChecks: Record<keyof SavedContext, Check> = {
   endpoints: (value) =>
     Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === 'string')
@@ -71,7 +68,7 @@ const contextChecks: Record<keyof SavedContext, Check> = {
   cluster: (value) =>
     typeof value === 'string' && isClusterId(value)
       ? undefined
-      : 'the id of a cluster, 16 hexadecimal digits',
+      : 'a cluster ID (16 hexadecimal digits)',
   production: isBoolean,
 };
 
@@ -85,7 +82,9 @@ interface Place {
   readonly home: string | undefined;
 }
 
-/** Reads the file of contexts; CONFIG names the first thing that is wrong. Paths start from its directory. */
+/**
+ * Parses the contexts file, resolving relative paths against its directory. Throws CONFIG for the first error found.
+ */
 export function parseContexts(text: string, place: Place): SavedContexts {
   const { document } = parseYamlDocument(text, {}, ({ line, col }, what) =>
     wrong(place, `${what} at line ${line}, column ${col}`),
@@ -100,7 +99,7 @@ export function parseContexts(text: string, place: Place): SavedContexts {
     if (inContext !== undefined) throw wrong(place, `contexts.${name}: ${inContext}`);
   }
   if (current !== undefined && !Object.hasOwn(contexts, current)) {
-    throw wrong(place, `current names "${current}", and there is no such context`);
+    throw wrong(place, `current context "${current}" is not defined`);
   }
   return {
     current,
@@ -110,7 +109,7 @@ export function parseContexts(text: string, place: Place): SavedContexts {
 
 function wrong({ path: file }: Place, what: string): MokvError {
   return new MokvError('CONFIG', `${file}: ${what}`, {
-    hint: "'mokv help contexts' shows what it may hold",
+    hint: "run 'mokv help contexts' for the file format",
   });
 }
 
@@ -123,10 +122,10 @@ function mistakeInContext(name: string, context: SavedContext): string | undefin
   const odd = endpoints?.find((text) => parseHostPort(withDefaultPort(text)) === undefined);
   if (odd !== undefined) return `${quoted(odd)} is not an address of the form host:port`;
   if (context.tokenFile && (insecure || cert || key))
-    return 'tokenFile contradicts insecure, cert and key';
+    return 'tokenFile cannot be combined with insecure, cert or key';
   const hasIdentity = [cacert, cert, key, serverName].some((given) => given !== undefined);
   return insecure && hasIdentity
-    ? 'insecure contradicts cacert, cert, key and serverName'
+    ? 'insecure cannot be combined with cacert, cert, key or serverName'
     : undefined;
 }
 

@@ -25,7 +25,7 @@ import {
   type Sourced,
 } from './resolve-security.ts';
 
-/** The flags for the addresses of the cluster and the identity of the caller. */
+/** Flags that select the cluster endpoints and client credentials. */
 export interface AddressOptions {
   /** Name of a saved context. */
   readonly context?: string | undefined;
@@ -35,23 +35,23 @@ export interface AddressOptions {
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
   readonly tokenFile?: string | undefined;
-  /** Only from a program: others can see the flags of a process. */
+  /** Library only: a flag would expose the token in `ps`. */
   readonly token?: string | undefined;
   readonly serverName?: string | undefined;
   readonly insecure?: boolean | undefined;
-  /** The context gets the id of the cluster that answers, whatever it had before. */
+  /** Pins the context to the cluster that responds, replacing any saved cluster ID. */
   readonly pin?: boolean | undefined;
-  /** A program has its own certificates, or wants none. They fit no cluster of `mokv dev`. */
+  /** Set if a library caller supplied its own credentials or disabled TLS, which rules out the `mokv dev` cluster. */
   readonly hasIdentity?: boolean;
 }
 
 /** How to reach the cluster, with the source of each setting. */
 export interface ResolvedConnection {
-  /** The name of the context; its value is undefined when none is in use. */
+  /** The context name. `value` is undefined if no context is in use. */
   readonly context: Sourced<string | undefined>;
   readonly production: boolean;
   readonly endpoints: Sourced<readonly string[]>;
-  /** The cluster id of the context, when its endpoints are used. */
+  /** The context's cluster ID, if the context's endpoints are in use. */
   readonly clusterId: string | undefined;
   readonly security: ResolvedSecurity;
 }
@@ -68,9 +68,9 @@ const flagNames: Readonly<Record<Setting, string>> = {
 };
 
 /**
- * Flags take precedence over the environment, that over the context, and that over the defaults. But a context that a
- * flag names takes precedence over the environment: `-c test` must not reach the cluster that a variable names.
- * The access file in MOKV_ACCESS takes the place of the current context.
+ * Resolves connection settings in order of precedence: flags, environment, context, defaults. A context selected by
+ * flag overrides the environment, so that `-c test` never connects to a cluster set in a variable. An access file in
+ * MOKV_ACCESS replaces the current context.
  */
 export async function resolveConnection(
   environment: ConnectionEnvironment,
@@ -106,7 +106,10 @@ export async function resolveConnection(
   };
 }
 
-/** A named context without a credential means the default certificate, and a variable may mean somebody else. */
+/**
+ * Rejects an ambiguous identity: a --context without credentials implies the default certificate, but a token in the
+ * environment may belong to a different user.
+ */
 function refuseTokenBeside(
   named: readonly Layer[],
   variables: Layer,
@@ -121,8 +124,8 @@ function decidesUser(layer: Layer): boolean {
 }
 
 /**
- * A server can use a token that it is sent, which it cannot do with a certificate. So the token of a context goes only
- * where that context leads: earlier layers may only choose among its endpoints, and later ones do not count.
+ * Restricts a context's token to that context's servers, because a server can replay a token (unlike a certificate).
+ * Higher-precedence layers may only choose among the context's endpoints, and lower ones are ignored.
  */
 function boundToToken(layers: readonly Layer[], context: Layer): readonly Layer[] {
   const { tokenFile, endpoints } = context.given;
@@ -135,11 +138,11 @@ function boundToToken(layers: readonly Layer[], context: Layer): readonly Layer[
     if (given === undefined || given.value === context.given[setting]?.value) continue;
     if (setting === 'endpoints' && splitEndpoints(given.value).every((one) => own.includes(one)))
       continue;
-    const message = `${given.source} may lead to another cluster than the token of ${tokenFile.source} is for`;
+    const message = `${given.source} could send the token from ${tokenFile.source} to a different cluster`;
     const way = tokenFile.content
       ? 'get an access file for that address'
-      : `give --token-file ${tokenFile.value}`;
-    throw new MokvError('USAGE', message, { hint: `leave it out, or ${way}` });
+      : `pass --token-file ${tokenFile.value}`;
+    throw new MokvError('USAGE', message, { hint: `remove the override, or ${way}` });
   }
   return used;
 }
@@ -236,8 +239,8 @@ function layerOfContext(
 export const devSource = 'mokv dev';
 
 /**
- * The cluster of `mokv dev` stands in for the defaults of a user with no context in use, no variables and no node. Flags may
- * choose some of its nodes, and flags or a token another user.
+ * Defaults to the `mokv dev` cluster if the user has no current context, connection variables or local node. Flags may
+ * select a subset of its nodes, and flags or a token may select a different user.
  */
 function layerOfDevCluster(
   environment: ConnectionEnvironment,
@@ -258,16 +261,16 @@ function layerOfDevCluster(
   return { insecure: undefined, given: givenBy((isMeant && cluster) || {}, () => devSource) };
 }
 
-/** Throws NOT_FOUND if no context has this name, and lists the others in the hint. */
+/** Looks up a context by name. Throws NOT_FOUND with a hint that lists the available contexts. */
 export function contextNamed({ contexts }: SavedContexts, name: string): SavedContext {
   const found = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
   if (found !== undefined) return found;
   const names = Object.keys(contexts);
-  throw new MokvError('NOT_FOUND', `there is no context ${quoted(name)}`, {
+  throw new MokvError('NOT_FOUND', `context ${quoted(name)} not found`, {
     hint:
       names.length === 0
-        ? `make it with 'mokv context add ${name} -e HOST:PORT'`
-        : `there is ${names.join(', ')}`,
+        ? `create it with 'mokv context add ${name} -e HOST:PORT'`
+        : `available contexts: ${names.join(', ')}`,
   });
 }
 
@@ -300,7 +303,7 @@ function givenBy(
   return given;
 }
 
-/** Reads `true` or `false`; USAGE for any other value of the variable. */
+/** Parses `true` or `false`. Throws USAGE for any other value. */
 function parseInsecure(text: string, name: string): boolean {
   if (text === 'true' || text === 'false') return text === 'true';
   throw new MokvError('USAGE', `${name}: expected true or false, got ${quoted(text)}`);

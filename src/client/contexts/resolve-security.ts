@@ -7,7 +7,10 @@ import { type ConnectionEnvironment, publicAuthorities } from './connection-envi
 export interface Sourced<Value> {
   readonly value: Value;
   readonly source: string;
-  /** Stands in for a file, and `value` is then only a name. As a function it shows in no JSON and no log. */
+  /**
+   * Inline contents used instead of a file, in which case `value` is only a display name. A function, so that secrets
+   * never appear in JSON or logs.
+   */
   readonly content?: () => Buffer;
 }
 
@@ -31,7 +34,7 @@ export type Setting = 'endpoints' | (typeof identitySettings)[number];
 
 export type Given = Partial<Record<Setting, Sourced<string> | undefined>>;
 
-/** What one source says, such as the flags or a context. Earlier layers take precedence. */
+/** The settings from one source, such as flags or a context. Earlier layers take precedence. */
 export interface Layer {
   readonly insecure: Sourced<boolean> | undefined;
   readonly given: Given;
@@ -44,14 +47,14 @@ export function firstGiven(
   return layers.map(({ given }) => given[setting]).find((given) => given !== undefined);
 }
 
-/** What says in this layer who the caller is. */
+/** Returns the layer's token, certificate or key setting, if any. */
 export function credentialOf({ given }: Layer): Sourced<string> | undefined {
   return given.tokenFile ?? given.cert ?? given.key;
 }
 
 /**
- * The first layer with a credential decides between a token and a certificate. No certificate goes with a token,
- * because a node that takes no tokens would let the caller in as the user of that certificate.
+ * The first layer with a credential selects token or certificate authentication. A certificate is never sent with a
+ * token, because a node without token support would authenticate the caller as the certificate's user.
  */
 export function resolveSecurity(
   { home }: ConnectionEnvironment,
@@ -79,20 +82,20 @@ export function resolveSecurity(
   };
 }
 
-/** Throws USAGE if both sources are there. To choose one could be to act as somebody who was not meant. */
+/** Throws USAGE if both credential sources are set, because picking one could authenticate as the wrong user. */
 export function refuseTwoUsers(first: string | undefined, second: string | undefined): void {
   if (first === undefined || second === undefined) return;
   const [, variable] = /^env (.*)/.exec(second) ?? [];
   const unset = variable === 'MOKV_CERT' ? 'MOKV_CERT MOKV_KEY' : variable;
-  throw new MokvError('USAGE', `${first} and ${second} both say who you are`, {
-    hint: `give the one or the other${unset ? `, for example after: unset ${unset}` : ''}`,
+  throw new MokvError('USAGE', `conflicting credentials: ${first} and ${second}`, {
+    hint: `specify only one of them${unset ? `, for example by running: unset ${unset}` : ''}`,
   });
 }
 
 /**
- * The source that turns TLS off; undefined when TLS is on. The first layer that says anything about it decides: a flag
- * with a certificate overrides an `insecure` of the environment, and the other way round. USAGE when one layer has
- * both.
+ * Returns the source that disables TLS, or undefined if TLS is enabled. The first layer that sets `insecure` or a TLS
+ * setting wins, so a certificate flag overrides MOKV_INSECURE and --insecure overrides MOKV_CERT. Throws USAGE if one
+ * layer sets both.
  */
 function insecureBy(layers: readonly Layer[]): string | undefined {
   for (const { insecure, given } of layers) {
@@ -100,9 +103,9 @@ function insecureBy(layers: readonly Layer[]): string | undefined {
     if (insecure?.value && identity !== undefined) {
       throw new MokvError(
         'USAGE',
-        `${insecure.source} and ${identity.source} contradict each other`,
+        `${insecure.source} and ${identity.source} are mutually exclusive`,
         {
-          hint: `without TLS there are no ${given.tokenFile ? 'tokens' : 'certificates'}: give the one or the other`,
+          hint: `${given.tokenFile ? 'tokens' : 'certificates'} require TLS; remove one of the two settings`,
         },
       );
     }
@@ -114,7 +117,7 @@ function insecureBy(layers: readonly Layer[]): string | undefined {
 
 function inHome(home: string | undefined, name: string, flag: string): string {
   if (home !== undefined) return join(home, '.mokv', name);
-  throw new MokvError('CONFIG', `there is no home directory to look for ${name} in`, {
-    hint: `name the file with --${flag}`,
+  throw new MokvError('CONFIG', `cannot locate ${name}: no home directory`, {
+    hint: `specify the file with --${flag}`,
   });
 }

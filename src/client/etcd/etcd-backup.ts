@@ -10,11 +10,11 @@ import type { EtcdReader } from './etcd-reader.ts';
 const limits = {
   pieceBytes: 64 * 1024,
   leasesAtOnce: 64,
-  /** A lease that is about to end gets this much, or its whole time if that is less, so that its holder can follow. */
+  /** Minimum remaining time for a copied lease (capped at its TTL), so that its holder has time to switch clusters. */
   leaseLeftMsMin: 300_000,
 } as const;
 
-/** A lease that has ended during the copy ends right after the restore, and takes its keys along. */
+/** A lease that expired during the copy expires right after the restore, which deletes its keys. */
 const ended = { ttlMs: 1, leftMs: 1 } as const;
 
 interface LeaseName {
@@ -22,20 +22,20 @@ interface LeaseName {
   readonly alias: string;
 }
 
-/** Makes the data of Cluster.RestoreSnapshot of what etcd holds. */
+/** Converts the contents of etcd to a data stream for Cluster.RestoreSnapshot. */
 export class EtcdBackup {
-  /** How many living leases `data` has given. */
+  /** The number of unexpired leases that `data` has emitted. */
   leases = 0;
   readonly #etcd: EtcdReader;
   readonly #names = new Map<bigint, LeaseName>();
-  /** Far from the ids that a store counts and that people choose. */
+  /** Starts high to avoid colliding with sequential and user-chosen lease IDs. */
   #lastId = 2 ** 52 + randomInt(2 ** 47);
 
   constructor(etcd: EtcdReader) {
     this.#etcd = etcd;
   }
 
-  /** Throws before its end if the copy must not count. */
+  /** Yields the snapshot data. Throws before the end if the copy is invalid, which aborts the restore. */
   async *data(progress: (keys: number) => void): AsyncGenerator<Uint8Array, void, void> {
     const etcd = this.#etcd;
     yield* piecesOf([{ header: { format: 1, revision: etcd.revision, keys: etcd.keys } }]);
@@ -43,7 +43,7 @@ export class EtcdBackup {
       yield* piecesOf(page.map((kv) => this.#keyRecord(kv)));
       progress(page.length);
     }
-    // The leases come after the wait for writers, so that their times are fresh.
+    // Read the leases after the check for writers, so that their remaining TTLs are fresh.
     await etcd.checkQuiet();
     const ids = [...new Set([...this.#names.keys(), ...(await etcd.leaseIds())])];
     for (let at = 0; at < ids.length; at += limits.leasesAtOnce) {
@@ -71,7 +71,10 @@ export class EtcdBackup {
     return { stagedLease: { ...this.#nameOf(id), ttlMs, leftMs: givenMs } };
   }
 
-  /** An id that no number holds becomes the alias, by which the clients of etcd go on to know the lease. */
+  /**
+   * Maps an etcd lease ID to a mokv ID. An ID that is not a positive safe integer becomes an alias, so etcd clients can
+   * keep using it.
+   */
   #nameOf(id: bigint): LeaseName {
     const known = this.#names.get(id);
     if (known !== undefined) return known;
@@ -86,7 +89,7 @@ export class EtcdBackup {
 function checkSize(kv: mvccpb.KeyValue, part: 'key' | 'value', bytesMax: number): void {
   const { length } = kv[part];
   if (length <= bytesMax) return;
-  const message = `etcd has a ${part} of ${length} bytes, and mokv takes ${bytesMax}: ${quoted(`${kv.key}`)}`;
+  const message = `etcd has a ${part} of ${length} bytes, but mokv's limit is ${bytesMax}: ${quoted(`${kv.key}`)}`;
   throw new MokvError('INVALID_ARGUMENT', message, {
     hint: 'nothing was changed; delete or shorten it in etcd',
   });
@@ -107,7 +110,7 @@ function* piecesOf(records: readonly mokv.v1.ISnapshotRecord[]): Generator<Uint8
   }
 }
 
-/** A dry run with it shows whether a cluster would take a copy. */
+/** An empty snapshot, used in a dry run to check that the cluster would accept a restore. */
 export async function* emptyBackup(): AsyncGenerator<Uint8Array, void, void> {
   yield* piecesOf([{ header: { format: 1 } }]);
 }

@@ -23,25 +23,25 @@ const limits = {
 } as const;
 
 const channelOptions: ChannelOptions = {
-  // etcd limits a page by its number of keys, not by its size.
+  // Unlimited, because etcd limits pages by key count rather than size.
   'grpc.max_receive_message_length': -1,
   'grpc-node.flow_control_window': 4 * 1024 * 1024,
-  // grpc-js would send the password and all keys through http_proxy, https_proxy or grpc_proxy.
+  // Otherwise grpc-js would send the password and all keys through http_proxy, https_proxy or grpc_proxy.
   'grpc.enable_http_proxy': 0,
   'grpc.service_config_disable_resolution': 1,
   'grpc.use_local_subchannel_pool': 1,
   'grpc.enable_channelz': 0,
 };
 
-/** What etcdctl needs to reach a cluster, too. */
+/** Connection settings for an etcd cluster, equivalent to etcdctl's. */
 export interface EtcdAccess {
-  /** URLs, or `host:port`, which has TLS if a file is given. */
+  /** URLs or `host:port` addresses. A bare address uses TLS if a CA or client certificate is set. */
   readonly endpoints: readonly string[];
-  /** Without it, the CAs that Node trusts count. */
+  /** Defaults to the CAs that Node.js trusts. */
   readonly cacert: string | undefined;
   readonly identity: { readonly cert: string; readonly key: string } | undefined;
   readonly user: { readonly name: string; readonly password: string } | undefined;
-  /** How long etcd may be silent. */
+  /** Idle timeout for etcd calls. */
   readonly patienceMs: number;
   readonly signal: AbortSignal;
 }
@@ -52,7 +52,7 @@ interface Endpoint extends HostPort {
   readonly url: string;
 }
 
-/** A grpc-js client for one member of etcd. Unlike a mokv node, etcd may want a password and no certificate. */
+/** A grpc-js client for one etcd member. Unlike mokv, etcd may require a password instead of a certificate. */
 export class EtcdClient implements Disposable {
   readonly #url: string;
   readonly #credentials: EtcdCredentials;
@@ -71,7 +71,7 @@ export class EtcdClient implements Disposable {
     this.#client = new Client(`dns:${formatHostPort(endpoint)}`, this.#credentials, channelOptions);
   }
 
-  /** Connects to the first endpoint that answers. */
+  /** Connects to the first reachable endpoint. */
   static async open(access: EtcdAccess): Promise<EtcdClient> {
     const endpoints = access.endpoints.map((text) => parseEtcdEndpoint(text, access));
     const secureContext = secureContextFor(access);
@@ -89,7 +89,7 @@ export class EtcdClient implements Disposable {
       }
     }
     throw new MokvError('UNAVAILABLE', `cannot connect to etcd at ${failures.join('; ')}`, {
-      hint: 'give the address for its clients; with TLS also --etcd-cacert, and maybe --etcd-cert and --etcd-key',
+      hint: "use etcd's client address; for TLS, also pass --etcd-cacert and, if required, --etcd-cert and --etcd-key",
     });
   }
 
@@ -100,7 +100,7 @@ export class EtcdClient implements Disposable {
     try {
       return await this.#answer(rpc, request);
     } catch (error) {
-      // A token may expire during a long copy.
+      // The token may expire during a long copy, so log in again and retry once.
       if (!(error instanceof MokvError && error.code === 'UNAUTHENTICATED')) throw error;
       await this.#logIn();
       return this.#answer(rpc, request);
@@ -124,11 +124,11 @@ export class EtcdClient implements Disposable {
       request,
       metadata,
     );
-    // Cancelling emits an error, even after the loop below has ended.
+    // Canceling emits an error, even after the loop below has exited.
     call.on('error', () => undefined);
     const interrupt = (): void => void call.destroy(this.#failure('CANCELLED', 'interrupted'));
     signal.addEventListener('abort', interrupt);
-    const silence = `no answer for ${patienceMs / 1000} s`;
+    const silence = `no response for ${patienceMs / 1000} s`;
     const onIdle = (): void => void call.destroy(this.#failure('DEADLINE_EXCEEDED', silence));
     let idleTimer = this.#startIdleTimer(onIdle);
     try {
@@ -150,7 +150,7 @@ export class EtcdClient implements Disposable {
     this.#client.close();
   }
 
-  /** It counts bytes, not messages, because a large page may need longer than the timeout on a slow link. */
+  /** Tracks bytes rather than messages, because a large page can take longer than the timeout on a slow link. */
   #startIdleTimer(onIdle: () => void): NodeJS.Timeout {
     const { patienceMs } = this.#access;
     let bytes = this.#credentials.bytesRead;
@@ -162,12 +162,12 @@ export class EtcdClient implements Disposable {
     }, patienceMs / 10);
   }
 
-  /** Unlike `waitForReady`, it rejects at the first failure. */
+  /** Waits for the channel to connect. Unlike `waitForReady`, rejects on the first failure. */
   async #connect(): Promise<void> {
     const { signal, patienceMs } = this.#access;
     const channel = this.#client.getChannel();
     const deadline = Date.now() + Math.min(limits.connectMs, patienceMs);
-    // Closing changes the state, which ends the wait.
+    // Closing the client changes the channel state, which wakes the loop below.
     const interrupt = (): void => this.#client.close();
     signal.addEventListener('abort', interrupt);
     try {
@@ -179,14 +179,14 @@ export class EtcdClient implements Disposable {
         const isLate = await new Promise((end) =>
           channel.watchConnectivityState(state, deadline, end),
         );
-        if (isLate) throw this.#credentials.tlsError ?? new Error('no answer');
+        if (isLate) throw this.#credentials.tlsError ?? new Error('no response');
       }
     } finally {
       signal.removeEventListener('abort', interrupt);
     }
   }
 
-  /** grpc-js reports why it could not connect only in the status of a call. */
+  /** Makes a dummy call, because grpc-js only exposes connection errors through a call's status. */
   async #connectionError(): Promise<Error> {
     const { path, requestSerialize, responseDeserialize } = authenticate;
     const details = await new Promise<string>((resolve) => {
@@ -195,7 +195,7 @@ export class EtcdClient implements Disposable {
       );
     });
     const known = /connect E[A-Z]+ \S+\w|Name resolution failed|Protocol error/.exec(details)?.[0];
-    return this.#credentials.tlsError ?? new Error(known ?? 'it closes the connection');
+    return this.#credentials.tlsError ?? new Error(known ?? 'the server closed the connection');
   }
 
   async #logIn(): Promise<void> {
@@ -204,7 +204,7 @@ export class EtcdClient implements Disposable {
     try {
       this.#token = (await this.#answer(authenticate, user)).token;
     } catch (error) {
-      // etcdctl goes on without a token then, too.
+      // If authentication is disabled, continue without a token, as etcdctl does.
       if (!messageOf(error).endsWith('authentication is not enabled')) throw error;
     }
   }
@@ -215,7 +215,7 @@ export class EtcdClient implements Disposable {
   ): Promise<Response> {
     let answer: Response | undefined;
     for await (const response of this.stream(rpc, request)) answer = response;
-    if (answer === undefined) throw this.#failure('INTERNAL', 'its answer has no message');
+    if (answer === undefined) throw this.#failure('INTERNAL', 'the response contains no message');
     return answer;
   }
 
@@ -233,21 +233,22 @@ export class EtcdClient implements Disposable {
   }
 
   #failure(code: ErrorCode, reason: string): MokvError {
-    const hint = hints[code] ?? "look at 'etcdctl endpoint health', and try again";
+    const hint = hints[code] ?? "check 'etcdctl endpoint health' and try again";
     return new MokvError(code, `etcd at ${this.#url}: ${reason.replace(/^etcdserver: /, '')}`, {
       hint: `nothing was changed; ${hint}`,
     });
   }
 }
 
-const userHint = 'give --etcd-user NAME:PASSWORD, or the certificate, of a user with the role root';
+const userHint =
+  'authenticate as a user with the root role, using --etcd-user NAME:PASSWORD or a client certificate';
 const hints: Partial<Record<ErrorCode, string>> = {
   UNAUTHENTICATED: userHint,
   PERMISSION_DENIED: userHint,
-  COMPACTED: 'stop what writes to etcd or compacts it, and try again',
+  COMPACTED: 'stop all writes and compactions in etcd, then try again',
 };
 
-/** The message of an error of OpenSSL is mostly a place in its source. */
+/** Prefers `reason`, because an OpenSSL error's `message` is mostly a source location. */
 function reasonOf(error: unknown): string {
   const { reason, message, code } = error as NodeJS.ErrnoException & { reason?: string };
   return reason ?? (message || `${code}`);
@@ -259,8 +260,8 @@ function parseEtcdEndpoint(endpoint: string, { cacert, identity }: EtcdAccess): 
   const address = parseHostPort(rest);
   const url = address && `${scheme}://${formatHostPort(address)}`;
   if (address && url && URL.canParse(url)) return { ...address, url };
-  throw new MokvError('USAGE', `${quoted(endpoint)} is no endpoint of etcd`, {
-    hint: 'for example 127.0.0.1:2379 or https://etcd1.example.com:2379',
+  throw new MokvError('USAGE', `invalid etcd endpoint ${quoted(endpoint)}`, {
+    hint: 'use an address such as 127.0.0.1:2379 or https://etcd1.example.com:2379',
   });
 }
 

@@ -4,8 +4,8 @@ import { connect, type SecureContext } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
 
 /**
- * Channel credentials that keep what those of grpc-js hide: how many bytes have arrived, and why TLS failed. They also
- * omit the server name for an IP address, which Node would warn about (RFC 6066 §3).
+ * Channel credentials that expose what grpc-js hides: the number of bytes received and the cause of a TLS failure. They
+ * also omit SNI for IP addresses, which would trigger a Node.js warning (RFC 6066 §3).
  */
 export class EtcdCredentials extends ChannelCredentials {
   tlsError: Error | undefined;

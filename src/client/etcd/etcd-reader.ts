@@ -7,13 +7,13 @@ import type { EtcdClient } from './etcd-client.ts';
 
 const limits = {
   /**
-   * etcd limits a page only by its keys, and counts all remaining keys for each. So pages double while their values
-   * are small. If the largest values follow, the page still fits into a message of gRPC.
+   * Target page size. etcd limits pages only by key count and counts all remaining keys for every page, so the count
+   * doubles while values are small. It is capped so that a page of maximum-size values still fits in a gRPC message.
    */
   pageBytes: 8 * 1024 * 1024,
   pageKeysFirst: 16,
   pageKeysMax: 1024,
-  /** A small store is read in no time, in which no writer would show. */
+  /** Minimum time to watch for writers, because a small store is read too quickly to detect them. */
   quietMs: 2000,
 } as const;
 
@@ -31,17 +31,17 @@ const methods = {
 const zero = Buffer.of(0);
 const allKeys = { key: zero, rangeEnd: zero } as const;
 
-/** Whether a write to etcd after the revision that is read fails the reading. */
+/** Whether writes to etcd after the copied revision cause the copy to fail. */
 type Writes = 'refused' | 'allowed';
 
-/** Reads all keys of a running etcd at one revision, and its leases. It writes nothing there. */
+/** Reads all keys of a running etcd cluster at one revision, plus its leases. Never writes to etcd. */
 export class EtcdReader {
   readonly revision: number;
   readonly keys: number;
   readonly #etcd: EtcdClient;
   readonly #writes: Writes;
   readonly #begunMs = performance.now();
-  /** Up to here nothing has happened but the end of leases. */
+  /** The revision up to which the only changes seen were lease expirations. */
   #quietRevision: number;
 
   private constructor(etcd: EtcdClient, writes: Writes, { header, count }: pb.RangeResponse) {
@@ -57,7 +57,7 @@ export class EtcdReader {
     return new EtcdReader(etcd, writes, all);
   }
 
-  /** In the order of the keys. */
+  /** Yields pages in key order. */
   async *pages(): AsyncGenerator<readonly mvccpb.KeyValue[], void, void> {
     let key = zero;
     let limit: number = limits.pageKeysFirst;
@@ -76,13 +76,13 @@ export class EtcdReader {
     }
   }
 
-  /** Leases have no revisions: these are the present ones. */
+  /** Returns the current lease IDs. Leases cannot be read at a past revision. */
   async leaseIds(): Promise<bigint[]> {
     const { leases } = await this.#etcd.unary(methods.leases, {});
     return leases.map(({ ID }) => ID ?? 0n);
   }
 
-  /** Undefined if the lease has ended. */
+  /** Returns undefined if the lease has expired or was revoked. */
   async lease(
     ID: bigint,
   ): Promise<{ readonly ttlMs: number; readonly leftMs: number } | undefined> {
@@ -90,7 +90,7 @@ export class EtcdReader {
     return TTL < 0 ? undefined : { ttlMs: grantedTTL * 1000, leftMs: TTL * 1000 };
   }
 
-  /** Rejects with CONDITION_FAILED if somebody has written since the revision that is read. */
+  /** Rejects with CONDITION_FAILED if etcd was written to after the copied revision. */
   async checkQuiet(): Promise<void> {
     if (this.#writes === 'allowed') return;
     await delay(Math.max(this.#begunMs + limits.quietMs - performance.now(), 0));
@@ -98,7 +98,10 @@ export class EtcdReader {
     await this.#checkUpTo(header?.revision ?? 0);
   }
 
-  /** The leases of stopped writers expire, so a new revision alone proves nothing. */
+  /**
+   * Scans the events up to `revision` for writes. A higher revision alone is not proof, because stopped writers' leases
+   * still expire.
+   */
   async #checkUpTo(revision: number): Promise<void> {
     if (this.#writes === 'allowed' || revision <= this.#quietRevision) return;
     const createRequest = { ...allKeys, startRevision: this.#quietRevision + 1, prevKv: true };
@@ -124,7 +127,7 @@ export class EtcdReader {
 }
 
 function stillWritten(what: string): MokvError {
-  return new MokvError('CONDITION_FAILED', `somebody still writes to etcd: ${what} has changed`, {
-    hint: 'nothing was changed; stop the writers, or give --allow-writes to leave their further writes behind',
+  return new MokvError('CONDITION_FAILED', `etcd is still receiving writes: ${what} has changed`, {
+    hint: 'nothing was changed; stop the writers, or pass --allow-writes to proceed without copying their later writes',
   });
 }

@@ -1,10 +1,10 @@
 import { majorityOf } from '../../shared/cluster/majority.ts';
 
-/** Which of several nodes agree. */
+/** The result of comparing a value across nodes. */
 export interface Agreement {
-  /** Nodes with the same answer; the largest group comes first. */
+  /** Nodes grouped by value, largest group first. */
   readonly groups: readonly AgreeingNodes[];
-  /** The group with more than half of the nodes. Undefined: nobody can say which answer is right. */
+  /** The group with more than half of the nodes. If undefined, the correct value cannot be determined. */
   readonly majority: AgreeingNodes | undefined;
 }
 
@@ -13,7 +13,7 @@ interface AgreeingNodes {
   readonly ids: readonly string[];
 }
 
-/** Compares the answers of nodes; `answers` has them by the name of the node. */
+/** Groups nodes by the value they reported. The input map is keyed by node name. */
 export function agreementOf(answers: ReadonlyMap<string, string>): Agreement {
   const ids = [...answers.keys()].toSorted();
   const groups = [...Map.groupBy(ids, (id) => answers.get(id) ?? '')]
@@ -24,7 +24,7 @@ export function agreementOf(answers: ReadonlyMap<string, string>): Agreement {
   return { groups, majority: isMajority ? largest : undefined };
 }
 
-/** For example "n1, n3: 1s; n2: 2s". `length` shortens digests. */
+/** Formats groups as "n1, n3: 1s; n2: 2s". `length` truncates long values such as digests. */
 export function formatGroups(groups: Agreement['groups'], length?: number): string {
   return groups
     .map(({ ids, answer }) => `${ids.join(', ')}: ${answer.slice(0, length)}`)

@@ -11,7 +11,7 @@ import { gossipFindings } from './findings/gossip.ts';
 import { memberFindings, quorumFindings } from './findings/replication.ts';
 import { isVoter, memberRecords } from './members.ts';
 
-/** Within one severity, findings keep this order: causes before their effects. */
+/** Findings of equal severity are reported in this order, which puts causes before their effects. */
 const rules = [
   contentsFindings,
   handshakeFindings,
@@ -28,12 +28,12 @@ const rules = [
 ];
 
 export interface Assessment extends Facts {
-  /** Worst first. */
+  /** Sorted by severity, worst first. */
   readonly findings: readonly Finding[];
   readonly problems: readonly Finding[];
 }
 
-/** The one judgment of a cluster's health, which every command and the dashboard present. It is pure. */
+/** Evaluates cluster health. This pure function is the single source of truth for all commands and the dashboard. */
 export function assess(observed: Observations): Assessment {
   const members = memberRecords(observed);
   const facts = { ...observed, members, quorum: quorumOf(members.filter(isVoter)) };
@@ -43,22 +43,22 @@ export function assess(observed: Observations): Assessment {
   return { ...facts, findings, problems: findings.filter(isProblem) };
 }
 
-/** Whether it makes the cluster unhealthy. Backups do not: they fail only `mokv check`. */
+/** Whether a finding makes the cluster unhealthy. Backup findings do not, and only fail `mokv check`. */
 export function isProblem({ severity, check }: Finding): boolean {
   return severity !== 'notice' && check !== 'backup';
 }
 
-/** The worst problem of a member. */
+/** Returns a member's most severe problem. */
 export function causeOf({ problems }: Assessment, id: string): Finding | undefined {
   return problems.find(({ subjects }) => subjects?.includes(id));
 }
 
-/** The worst problem of each member, without repeats. */
+/** Returns each member's most severe problem, deduplicated. */
 export function causesOf(assessment: Assessment): Finding[] {
   return [...new Set(assessment.members.flatMap(({ id }) => causeOf(assessment, id) ?? []))];
 }
 
-/** A finding as every command prints it in JSON. */
+/** Converts a finding to the JSON form used by all commands. */
 export function findingRecord({
   severity,
   what,

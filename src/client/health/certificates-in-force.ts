@@ -10,10 +10,7 @@ export interface CertificateInForce extends Validity {
 
 type Reported = Pick<mokv.v1.IStatusResponse, 'certificates' | 'certificateExpiryMs'>;
 
-/**
- * The certificates that a node reports, in the order of their expiry. An older node reports only its server
- * certificate.
- */
+/** Returns a node's active certificates, sorted by expiry. Older nodes report only their server certificate. */
 export function certificatesInForce({
   certificates,
   certificateExpiryMs,
@@ -30,7 +27,7 @@ export function certificatesInForce({
     .toSorted((a, b) => a.expiryMs - b.expiryMs);
 }
 
-/** Files that have changed on a node's disk and are not in force. */
+/** Returns the TLS files that changed on a node's disk but were rejected on reload. */
 export function refusedFiles({
   tlsFiles,
 }: Pick<mokv.v1.IStatusResponse, 'tlsFiles'>): { readonly use: string; readonly reason: string }[] {
@@ -48,14 +45,14 @@ export function nameOfUse(use: string): string {
   return use === 'peer-ca' ? 'peer CA' : `${use} certificate`;
 }
 
-/** Whole days, as in "21d", and on the last day hours and minutes. */
+/** Formats remaining time as whole days ("21d"), or as hours and minutes on the last day. */
 export function formatLeft(ms: number): string {
   return ms > 0 && ms < 86_400_000 ? formatAge(ms) : formatDays(ms);
 }
 
-/** The remedy for a certificate that expires. */
+/** Returns the suggested fix for an expiring certificate. */
 export function renewalOf(certificate: Pick<CertificateInForce, 'use'>, node: string): string {
   return isAuthority(certificate)
-    ? 'change to a new CA: mokv cert rotate-ca'
-    : `where the key of the CA is: mokv cert renew; then copy the new files to ${node}, which takes them by itself`;
+    ? 'rotate the CA: mokv cert rotate-ca'
+    : `on the host with the CA key: mokv cert renew; then copy the new files to ${node} (no restart needed)`;
 }

@@ -4,30 +4,30 @@ import type { MokvError } from '../../shared/errors.ts';
 import type { Build } from '../../shared/version.ts';
 
 const limits = {
-  /** A leader and a follower hear from each other several times within this. It grows with the election timeout. */
+  /** Contact within this window, which spans several heartbeats, counts as recent. Scales with the election timeout. */
   heardMs: 300,
 } as const;
 
 type Status = mokv.v1.StatusResponse;
 
-/** The tags that nodes of mokv have in the gossip pool. */
+/** Gossip tags that mokv nodes advertise. */
 const tags = { rpcAddress: 'rpc_addr', version: 'mokv', commit: 'commit' } as const;
 
-/** What the leader, the gossip pool and each node report, at about one moment. */
+/** Reports from the leader, the gossip pool and each node, collected at roughly the same time. */
 export interface ClusterView {
-  /** The status of the leader or, without a leader, of any node. */
+  /** The leader's status, or any node's status if there is no leader. */
   readonly status: mokv.v1.StatusResponse;
-  /** Undefined when the server has no pool, or did not answer. */
+  /** Undefined if the server has no gossip pool or did not respond. */
   readonly pool: mokv.v1.MembersResponse | undefined;
-  /** The status that each node gives of itself, by name. Nodes that did not answer in time are missing. */
+  /** Each node's own status, by node name. Omits nodes that did not respond in time. */
   readonly nodes: ReadonlyMap<string, mokv.v1.StatusResponse>;
   /** Unix milliseconds. */
   readonly now: number;
-  /** By node name. Older nodes do not report their clocks. */
+  /** Clock offsets by node name. Older nodes do not report their clocks. */
   readonly clocks?: ReadonlyMap<string, ClockOffset>;
-  /** By node name: why it did not answer this client. `nodes` has its status anyway if the leader relayed it. */
+  /** Errors from querying nodes directly, by node name. `nodes` may still have a status that the leader relayed. */
   readonly failures?: ReadonlyMap<string, MokvError>;
-  /** Members whose status timed out through the leader too. */
+  /** Members whose status request also timed out when relayed through the leader. */
   readonly unresponsive?: readonly string[];
 }
 
@@ -37,7 +37,10 @@ export interface ClockOffset {
   readonly maxMs: number;
 }
 
-/** Only the leader knows the progress of the others. The node that answered first may be partitioned from it. */
+/**
+ * Prefers the leader's status, which alone includes replication progress. The first node to respond may be partitioned
+ * from the leader.
+ */
 export function bestStatus(first: Status, others: readonly Status[]): Status {
   const isOurs = ({ nodeId, clusterId }: Status): boolean =>
     first.clusterId === ''
@@ -47,13 +50,16 @@ export function bestStatus(first: Status, others: readonly Status[]): Status {
   return leaders.toSorted((a, b) => b.term - a.term)[0] ?? first;
 }
 
-/** The answers of the nodes in the Raft configuration, sorted by name. */
+/** Returns the statuses of the nodes in the Raft configuration, sorted by name. */
 export function memberStatuses({ status, nodes }: ClusterView): [id: string, node: Status][] {
   const members = [...nodes].filter(([id]) => status.servers.some((server) => server.id === id));
   return members.sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** Whether the node that gave `status` has just heard from this one: from a peer if it leads, else from its leader. */
+/**
+ * Whether the node that reported `status` had recent contact with `id`. A leader tracks all peers, a follower only its
+ * leader.
+ */
 export function isHeard({ status }: ClusterView, id: string): boolean {
   const { peers, leaderId, leaderContactMs } = status;
   const ms =
@@ -61,13 +67,13 @@ export function isHeard({ status }: ClusterView, id: string): boolean {
   return ms != null && ms < scaled(limits.heardMs, status);
 }
 
-/** Whether there is a leader whose status this client does not get. */
+/** Whether the cluster has a leader that this client cannot reach. */
 export function isLeaderOutOfReach(view: ClusterView): boolean {
   const { role, leaderId } = view.status;
   return role !== 'leader' && leaderId !== '' && isHeard(view, leaderId);
 }
 
-/** The members that answer the leader, but not this client. */
+/** Returns the members that the leader can reach but this client cannot. */
 export function outOfReach(view: ClusterView): string[] {
   return view.status.peers
     .map(({ id }) => id ?? '')
@@ -75,12 +81,12 @@ export function outOfReach(view: ClusterView): string[] {
     .toSorted();
 }
 
-/** host:port of the RPC port that a member of the pool announces; undefined when it is no node of mokv or mökv. */
+/** Returns a gossip member's advertised RPC address (host:port), or undefined if it is not a mokv or mökv node. */
 export function rpcAddressOf(member: mokv.v1.IPoolMember): string | undefined {
   return member.tags?.[tags.rpcAddress];
 }
 
-/** The build of mokv that a member of the pool announces; empty when it runs another program. */
+/** Returns a gossip member's advertised mokv build. The fields are empty if it does not run mokv. */
 export function buildOf(member: mokv.v1.IPoolMember | undefined): Build {
   return { version: member?.tags?.[tags.version] ?? '', commit: member?.tags?.[tags.commit] ?? '' };
 }

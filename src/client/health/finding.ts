@@ -18,26 +18,26 @@ export interface Finding {
   readonly evidence: string;
   /** A command, or an instruction where no command helps. */
   readonly fix: string;
-  /** The line of `mokv check` that it fails. The other lines measure members and the quorum. */
+  /** The `mokv check` line that this finding fails. The remaining lines are computed from member and quorum state. */
   readonly check?: 'leader' | 'certificate' | 'access' | 'audit' | 'alarms' | 'backup';
 }
 
 export type Findings = Iterable<Finding>;
 
-/** A view, and what only some commands know. Rules skip what is absent. */
+/** A cluster view plus optional data that only some commands collect. Rules skip any data that is missing. */
 export interface Observations extends ClusterView {
-  /** By node name: the hash of what it has applied up to the applied index of `status`. */
+  /** Each node's state hash at the applied index in `status`, by node name. */
   readonly hashes?: ReadonlyMap<string, string>;
-  /** By node name: whether it accepts tokens. */
+  /** Whether each node accepts tokens, by node name. */
   readonly tokenAuth?: ReadonlyMap<string, boolean>;
   readonly tokens?: readonly mokv.v1.IToken[];
   /** False for a client that trusts only a proxy's public CA, and so rejects every node's certificate. */
   readonly trustsClusterCa?: boolean;
-  /** How long a certificate must remain valid. By default that depends on its lifetime. */
+  /** Warn if a certificate expires within this time. The default depends on the certificate's lifetime. */
   readonly certWarnMs?: number | undefined;
 }
 
-/** The input of a rule. */
+/** The input to a health rule. */
 export interface Facts extends Observations {
   readonly members: readonly ReportedMember[];
   readonly quorum: Quorum;

@@ -2,8 +2,8 @@ import { agreementOf } from './agreement.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 /**
- * The nodes that cannot exchange gossip with the largest group of nodes, and one `source` in that group. Two nodes
- * can if each has the other's primary key, as they do at every step of a rotation.
+ * Finds the nodes that cannot gossip with the largest group, plus a `source` node in that group. Two nodes can gossip
+ * if each has the other's primary key, which holds at every step of a key rotation.
  */
 export function keyMismatch({ status, nodes, pool }: ClusterView): {
   readonly ids: readonly string[];
@@ -17,7 +17,8 @@ export function keyMismatch({ status, nodes, pool }: ClusterView): {
   const known = [...nodes].flatMap(([id, { gossipKeys }]) => (gossipKeys ? id : []));
   const source =
     agreementOf(new Map(known.map((id) => [id, primaryOf(id)]))).groups[0]?.ids[0] ?? '';
-  // The nodes answer at different moments, so during a rotation their keys can differ although gossip works.
+  // Ignore mismatches while gossip works: statuses are fetched at different times, so keys can appear to differ during
+  // a rotation.
   const isPoolIntact = status.servers.every(({ id }) =>
     pool?.members.some((member) => member.name === id && member.status === 'alive'),
   );

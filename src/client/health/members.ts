@@ -7,46 +7,49 @@ import { keyMismatch } from './gossip-keys.ts';
 import { stateAtLeader, stateOf } from './states.ts';
 
 /**
- * A member as Raft, gossip and the node itself report it. What none of them reports is null. `ReportedMember` has the
- * exact types of `behind` and `commit`.
+ * A cluster member, as reported by Raft, gossip and the node itself. Unavailable fields are null. See `ReportedMember`
+ * for the exact types of `behind` and `commit`.
  */
 export interface MemberRecord {
   readonly id: string;
-  /** Null when it is not in the Raft configuration. */
+  /** The member's Raft role, or null if it is not in the Raft configuration. */
   readonly raft: 'leader' | 'voter' | 'non-voter' | null;
-  /** Null when it is not in the gossip pool, or the pool is not known. */
+  /** The member's gossip status, or null if it is not in the pool or the pool could not be queried. */
   readonly gossip: string | null;
-  /** The address of its RPC port in the configuration, else the one that it announces. */
+  /** The RPC address from the Raft configuration, falling back to the advertised address. */
   readonly addr: string | null;
-  /** The address of its RPC port as it announces it in the pool. */
+  /** The RPC address that the member advertises through gossip. */
   readonly announced_addr: string | null;
   readonly gossip_addr: string | null;
   readonly match_index: number | null;
   readonly applied_index: number | null;
-  /** How many committed entries it does not have. */
+  /** The number of committed entries that the member has not replicated yet. */
   readonly lag: number | null;
   // biome-ignore lint/suspicious/noExplicitAny: 0.2.0 programs omit the field, and 0.3.0 programs never expect undefined
   readonly behind?: any;
-  /** Milliseconds since it last answered the leader; null for the leader, and for a node that never did. */
+  /**
+   * Milliseconds since the member last responded to the leader. Null for the leader and for members that never
+   * responded.
+   */
   readonly contact_ms: number | null;
-  /** The round trip from the node that gave the list of the pool. */
+  /** Round-trip time from the node that provided the gossip member list. */
   readonly rtt_ms: number | null;
   readonly version: string | null;
   // biome-ignore lint/suspicious/noExplicitAny: as for `behind`, no other type keeps both releases compiling
   readonly commit?: any;
   readonly certificate_expiry_ms: number | null;
-  /** Whether it knows a leader, and is neither behind nor drained. */
+  /** Whether the member has a leader and is neither behind nor drained. */
   readonly ready: boolean | null;
   readonly drained: boolean | null;
   readonly operations_per_second: number | null;
   readonly rss_bytes: number | null;
-  /** What is wrong with it, or where Raft and gossip disagree; null when there is nothing. */
+  /** The member's problem or a mismatch between Raft and gossip, or null if there is none. */
   readonly problem: string | null;
 }
 
-/** A member as the client returns it. */
+/** A cluster member as returned by the client. */
 export interface ReportedMember extends MemberRecord {
-  /** Whether it has not applied what was committed a few seconds ago. Null when no leader says. */
+  /** Whether the member has yet to apply entries committed a few seconds ago. Null if not reported by a leader. */
   readonly behind: boolean | null;
   readonly commit: string | null;
   /** `unknown` for a node that is not in the Raft configuration. Later releases may add states. */
@@ -54,8 +57,8 @@ export interface ReportedMember extends MemberRecord {
 }
 
 /**
- * The nodes in the Raft configuration or in the pool. A node that left the pool is listed only when it is in the
- * configuration.
+ * Lists the nodes in the Raft configuration or the gossip pool. Nodes that left the pool are included only if they are
+ * still in the configuration.
  */
 export function memberRecords(view: ClusterView): ReportedMember[] {
   const { status, pool } = view;
@@ -115,7 +118,7 @@ function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberSta
   const leads = status.role === 'leader' && id === status.leaderId;
   const own = { matchIndex: status.lastIndex, behind: status.behind, lastContactMs: null };
   const peer = leads ? own : status.peers.find((one) => one.id === id);
-  // A new leader assumes 0 for each member until that member answers.
+  // A new leader assumes a match index of 0 until the member responds, so treat that as unknown.
   const match = peer?.matchIndex || (peer && countsAs('inContact', state) ? 0 : null);
   return {
     match_index: match,
@@ -125,7 +128,7 @@ function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberSta
   };
 }
 
-/** Maps the state to the words of the field `problem`, which scripts match on. */
+/** Maps a member's state to its `problem` value. Scripts match on these strings. */
 function problemOf(view: ClusterView, member: Omit<ReportedMember, 'problem'>): string | null {
   const { id, raft, state, gossip, addr, announced_addr } = member;
   if (raft === null) return 'in gossip, not in raft';
@@ -145,7 +148,7 @@ function problemOf(view: ClusterView, member: Omit<ReportedMember, 'problem'>): 
   return null;
 }
 
-/** A node that is cut off from the others reports all of them as failed. */
+/** Whether the gossip member list can be trusted. An isolated node reports all other nodes as failed. */
 export function isPoolReliable(view: ClusterView): boolean {
   const id = view.pool?.nodeId;
   if (id === undefined) return false;
@@ -156,7 +159,7 @@ export function isVoter({ raft }: Pick<MemberRecord, 'raft'>): boolean {
   return raft === 'leader' || raft === 'voter';
 }
 
-/** Whether it is a voter that lost its disk. Such a node answers, but does not vote. */
+/** Whether the member is a voter that lost its disk. It responds to requests but does not vote. */
 export function isEmptyVoter(
   { nodes }: ClusterView,
   { id, raft }: Pick<MemberRecord, 'id' | 'raft'>,
@@ -164,10 +167,9 @@ export function isEmptyVoter(
   return raft === 'voter' && nodes.get(id)?.blank === true;
 }
 
-/** The error for a name that no member has. */
 export function memberNotFound(id: string, servers: readonly { id?: string | null }[]): MokvError {
   const names = servers.map((server) => server.id).join(', ');
-  return new MokvError('NOT_FOUND', `${quoted(id)} is no member; there are ${names}`, {
-    hint: "'mokv member list' shows them",
+  return new MokvError('NOT_FOUND', `member ${quoted(id)} not found (members: ${names})`, {
+    hint: "run 'mokv member list' to see all members",
   });
 }

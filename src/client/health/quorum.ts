@@ -9,7 +9,7 @@ export function countVoters(servers: readonly mokv.v1.IRaftServer[]): number {
   return servers.filter((server) => server.voter).length;
 }
 
-/** How many failures a configuration survives when all of its voters are healthy. */
+/** Computes the quorum size and failure tolerance, assuming that all voters are healthy. */
 export function quorumRecord(voters: number) {
   const needed = majorityOf(voters);
   return { voters, needed, can_lose: Math.max(voters - needed, 0) };
@@ -20,13 +20,16 @@ export function quorumText(voters: number): string {
   return `${count(voters, 'voter')}, needs ${needed}, can lose ${can_lose}`;
 }
 
-/** Only a leader knows whether the voters reach each other. Without one, this client can only see that too few run. */
+/**
+ * Only a leader can confirm that voters reach each other. Without one, the client can only detect that too few are
+ * running.
+ */
 export function isToleranceKnown(facts: Facts): boolean {
   if (facts.status.role === 'leader') return true;
   return !isLeaderOutOfReach(facts) && facts.quorum.failureTolerance < 0;
 }
 
-/** How many more failures the cluster survives now. */
+/** Describes how many more failures the cluster can currently tolerate. */
 export function toleranceText(facts: Facts): string {
   const { voters, healthy, needed, failureTolerance } = facts.quorum;
   if (!isToleranceKnown(facts))
@@ -36,13 +39,13 @@ export function toleranceText(facts: Facts): string {
   return `${healthyVotersText(facts.quorum)}, needs ${needed}, ${tolerance}`;
 }
 
-/** The last word is what the other voters lack. */
+/** Formats e.g. "2 of 3 voters in contact". The suffix is the condition that the unhealthy voters fail. */
 export function healthyVotersText({ voters, inContact, voting, healthy }: Quorum): string {
   const state = healthy < voting ? 'current' : voting < inContact ? 'can vote' : 'in contact';
   return `${healthy} of ${count(voters, 'voter')} ${state}`;
 }
 
-/** One or two voters tolerate no failure even when all of them are healthy, which is no warning. */
+/** A healthy cluster of one or two voters gets no warning, even though it cannot tolerate a failure. */
 export function quorumSeverity({
   voters,
   healthy,

@@ -8,13 +8,15 @@ import {
 import { type ClusterView, isHeard, isLeaderOutOfReach } from './cluster-view.ts';
 
 const limits = {
-  /** An older leader does not report who is behind. A member then is if it lacks more entries than this. */
+  /**
+   * Fallback for older leaders, which do not report `behind`: a member is behind if it lags by more entries than this.
+   */
   lagEntries: 1000,
 } as const;
 
 type Status = mokv.v1.StatusResponse;
 
-/** Combines what the leader and the member itself report. */
+/** Determines a member's state from the leader's report and the member's own. */
 export function stateOf(view: ClusterView, id: string): MemberState {
   const { status, nodes, unresponsive } = view;
   const node = nodes.get(id);
@@ -37,7 +39,10 @@ function worseOf(reported: MemberState, own: MemberState): MemberState {
   return reported === 'healthy' || !countsAs('healthy', own) ? own : reported;
 }
 
-/** Derives the state if the leader is too old to report one, or reports one that this version does not know. */
+/**
+ * Returns a member's state as seen by the leader. Derives it from peer progress if the reported state is missing (older
+ * leader) or unrecognized.
+ */
 export function stateAtLeader(status: Status, id: string): MemberState {
   const state = status.servers.find((server) => server.id === id)?.state ?? '';
   if (isMemberState(state)) return state;
@@ -52,7 +57,10 @@ export function stateAtLeader(status: Status, id: string): MemberState {
   });
 }
 
-/** `healthy`, or why the node is not ready. For an older node the reason follows from its other fields. */
+/**
+ * Returns `healthy` or the reason that the node is not ready. For older nodes, the reason is inferred from other
+ * fields.
+ */
 export function ownState(node: Status): MemberState {
   const { ready, notReadyReason, nodeId, alarms, leaderId, behind, lagMs, drained } = node;
   if (ready) return 'healthy';
@@ -67,8 +75,8 @@ export function ownState(node: Status): MemberState {
 const descriptions: Record<MemberState, string> = {
   healthy: 'is healthy',
   drained: 'is drained',
-  diverged: 'has diverged: its contents differ from those of the majority',
-  'no-leader': 'knows no leader',
+  diverged: 'has diverged: its data differs from the majority',
+  'no-leader': 'has no leader',
   behind: 'is behind its leader',
   replaying: 'is replaying its log',
   'loading-snapshot': 'is loading a snapshot',

@@ -12,15 +12,15 @@ import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { withRequestId } from './kv-messages.ts';
 import { atAnotherServer, type SentWrite, type Writes } from './writes.ts';
 
-/** One operation of a batch; its request id, when it writes and the caller chose one. */
+/** One operation in a batch. `requestId` is set if the caller supplied one for a write. */
 export interface BatchedOperation {
   readonly message: mokv.v1.IOperation;
   readonly requestId: RequestId | undefined;
 }
 
 /**
- * Does the operations in order and gives the result of each. Those that failed without effect are sent again, and so
- * are writes with an id whose outcome is unknown.
+ * Runs the operations in order and returns a result for each. Retries operations that failed without effect, and writes
+ * with an unknown outcome if they have a request ID.
  */
 export async function runBatch(
   calls: RoutedCalls,
@@ -65,10 +65,10 @@ async function send(
   }
 }
 
-/** One operation until its result is final. */
+/** Tracks one operation across attempts until its result is final. */
 class BatchPart implements SentWrite {
   result: mokv.v1.IOperationResult | undefined;
-  /** Why the last attempt gave no result, as `Writes.afterFailure` has it. */
+  /** Why the last attempt produced no result, as returned by `Writes.afterFailure`. */
   next: MokvError | 'without id' | undefined;
   id: RequestId | undefined;
   readonly chosenId: RequestId | undefined;
@@ -85,12 +85,12 @@ class BatchPart implements SentWrite {
     this.#writes = writes;
   }
 
-  /** Whether no attempt so far can have had an effect. */
+  /** True if no attempt so far could have taken effect. */
   get isUntouched(): boolean {
     return this.result === undefined && this.unknown === undefined;
   }
 
-  /** The operation as it is sent in the next attempt. */
+  /** Builds the message for the next attempt. */
   message(): mokv.v1.IOperation {
     if (this.#message.get) return this.#message;
     return withRequestId(this.#message, this.#writes.nextId(this));
@@ -101,10 +101,10 @@ class BatchPart implements SentWrite {
     else this.#end(result);
   }
 
-  /** The attempt gave no result, or its connection was lost before the result came. */
+  /** Handles an attempt that failed or lost its connection before the result arrived. */
   fail(failure: MokvError): void {
     if (this.#message.get && failure.code === 'OUTCOME_UNKNOWN') {
-      // A read has no effect, so it may always be sent again.
+      // Reads have no side effects, so they are always safe to retry.
       this.next = failure;
       return;
     }
@@ -114,7 +114,7 @@ class BatchPart implements SentWrite {
       this.#end({ failure: failureMessage(ofOlderServer(next, 'increment')) });
   }
 
-  /** No further attempt follows: `last` ended the call. */
+  /** Finalizes the result once retries have stopped. `last` is the error that failed the call. */
   end(last: MokvError): void {
     if (this.result !== undefined) return;
     const failure = this.next instanceof MokvError ? this.next : last;

@@ -6,24 +6,28 @@ import { LockKey, type PlaceOptions } from './lock.ts';
 import { stoppable } from './stoppable.ts';
 
 export interface Leadership extends AsyncDisposable {
-  /** A number that grows from one leader to the next, so that others can refuse the writes of an earlier leader. */
+  /** Increases with each new leader, so that other systems can reject writes from a previous leader. */
   readonly fencingToken: number;
-  /** Aborts when somebody else may lead. Its reason names the cause. */
+  /** Aborts when leadership may have been lost. The abort reason gives the cause. */
   readonly lost: AbortSignal;
   /**
-   * Changes the value that observers see. Rejects with CONDITION_FAILED or NOT_FOUND if this candidate no longer leads.
+   * Updates the value that observers see. Rejects with CONDITION_FAILED or NOT_FOUND if this candidate is no longer the
+   * leader.
    */
   proclaim(value: Bytes): Promise<void>;
   resign(): Promise<void>;
 }
 
-/** Who leads, as observers see it. */
+/** The current leader of an election, as yielded by `observe`. */
 export interface ElectedLeader {
   readonly value: Uint8Array;
   readonly fencingToken: number;
 }
 
-/** Stands for the election `name`; resolves when this candidate leads. Earlier candidates lead first. */
+/**
+ * Joins the election `name` and resolves once this candidate is the leader. Candidates are elected in the order they
+ * joined.
+ */
 export async function campaign(
   client: KvClient,
   { name, value }: { readonly name: string; readonly value: Bytes },
@@ -43,8 +47,8 @@ export async function campaign(
 }
 
 /**
- * Yields the leader now and at each change, or undefined while there is none. It ends when you leave the loop or the
- * signal aborts.
+ * Yields the current leader and every later change, or undefined when there is no leader. Runs until you break out of
+ * the loop or the signal aborts.
  */
 export function observe(
   client: KvClient,

@@ -3,8 +3,8 @@ import type { ContactListeners, KeyCalls, KeyRange, WatchMessage } from '../kv-a
 import { Contact } from './watch-search.ts';
 
 /**
- * Yields the items of a range, and then their changes. When no server has the changes that were missed, it begins again
- * with `created` and all items.
+ * Yields the items in a range, followed by their changes. If missed changes have been compacted on all servers,
+ * restarts with `created` and a full listing.
  */
 export async function* followRange(
   client: KeyCalls,

@@ -7,29 +7,31 @@ import { followRange } from './follow-range.ts';
 import type { Codec } from './value-codec.ts';
 
 interface FollowedEvents<Value> {
-  /** A key has changed. `value` is undefined when it was deleted, `old` when it is new. */
+  /**
+   * Emitted when a key changes. `value` is undefined if the key was deleted, and `old` is undefined if it was created.
+   */
   change: [key: string, value: Value | undefined, old: Value | undefined];
-  /** Somebody stored a value that cannot be decoded. The map keeps the last one that could. */
+  /** Emitted when a stored value cannot be decoded. The map keeps the last valid value. */
   invalid: [error: MokvError];
-  /** The map is no longer updated, for instance because the caller lost the right to read these keys. */
+  /** Emitted when the map stops updating, e.g. because read permission was revoked. */
   error: [error: unknown];
 }
 
 const limits = { timeoutMs: 30_000 } as const;
 
-/** A map that is out of touch keeps its values, which may be outdated. */
+/** Options for `follow`. While disconnected, the map keeps its last values, which may be stale. */
 export interface FollowOptions extends ContactListeners {
   readonly timeoutMs?: number | undefined;
-  /** Closes the map, or ends the waiting for it. */
+  /** Closes the map, or cancels the initial load. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A key and its item; undefined when it was deleted. */
+/** A key and its new item, which is undefined if the key was deleted. */
 type Change = readonly [key: string, item: Item | undefined];
 
 /**
- * A map of the keys with a prefix that stays up to date until it or its client is closed. After a failure, however
- * long, it catches up. All changes of one revision are in the map before the first event of them.
+ * A live, read-only map of the keys under a prefix. It stays up to date until it or its client is closed, and catches
+ * up after an outage of any length. All changes in a revision are applied before any of their events are emitted.
  */
 export class FollowedMap<Value>
   extends EventEmitter<FollowedEvents<Value>>
@@ -54,7 +56,7 @@ export class FollowedMap<Value>
     this.#codec = codec;
   }
 
-  /** Resolves when the map has all keys. */
+  /** Creates a map and resolves once all keys are loaded. */
   static async start<Value>(
     client: KeyCalls,
     prefix: string,
@@ -85,7 +87,10 @@ export class FollowedMap<Value>
     }
   }
 
-  /** False from `onOutOfTouch` to `onInTouch`, and after the map has stopped following. */
+  /**
+   * Whether the map is receiving updates. False between `onOutOfTouch` and `onInTouch`, and after the map closes or
+   * fails.
+   */
   get isInTouch(): boolean {
     return this.#isInTouch && !this.#isClosed;
   }
@@ -122,7 +127,7 @@ export class FollowedMap<Value>
     return this.#values.entries();
   }
 
-  /** Ends the updates; the map keeps what it has. */
+  /** Stops updating. The map keeps its current contents. */
   close(): void {
     this.#ending.abort();
   }
@@ -154,7 +159,7 @@ export class FollowedMap<Value>
     }
   }
 
-  /** Keys that are not UTF-8 are left out: several of them would have one name. */
+  /** Skips keys that are not valid UTF-8, because several of them could decode to the same string. */
   #take(message: WatchMessage): void {
     if (message.type === 'created') this.#initial.clear();
     else if (message.type === 'initial') {
@@ -184,13 +189,13 @@ export class FollowedMap<Value>
       try {
         emit();
       } catch (error) {
-        // The listener failed. The map goes on.
+        // Surface the listener's error without stopping the map.
         throwUncaught(error);
       }
     }
   }
 
-  /** Returns a function that emits the event of the change, or undefined if there is no event. */
+  /** Applies one change. Returns a function that emits its event, or undefined if there is nothing to emit. */
   #applyOne(key: string, item: Item | undefined): (() => void) | undefined {
     const name = key.slice(this.#prefix.length);
     const old = this.#values.get(name);
@@ -215,6 +220,6 @@ export class FollowedMap<Value>
 
 function notInTime(state: ClientState): MokvError {
   return state === 'ready'
-    ? new MokvError('DEADLINE_EXCEEDED', 'the keys did not come in time', { hint: lateHint() })
-    : new MokvError('UNAVAILABLE', `the keys did not come in time: the cluster is ${state}`);
+    ? new MokvError('DEADLINE_EXCEEDED', 'timed out loading the keys', { hint: lateHint() })
+    : new MokvError('UNAVAILABLE', `timed out loading the keys: the cluster is ${state}`);
 }

@@ -19,7 +19,7 @@ import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 const limits = {
-  /** A part is one call, and stays in memory until the server has confirmed all of it. */
+  /** Each part is sent as one call and kept in memory until the server acknowledges all of it. */
   partItemsMax: 1024,
   partBytesMax: 512 * 1024,
 } as const;
@@ -31,8 +31,8 @@ type Items = AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>;
 type Part = mokv.v1.IImportedItem[];
 
 /**
- * Sets keys as they come, in parts of which each is a call that finds the leader. When one fails, the keys that were
- * set stay; it ends with OUTCOME_UNKNOWN or with the error that the server gives.
+ * Streams items to the leader in parts, each routed as a separate call. Not atomic: if a part fails, keys already
+ * written remain, and the import rejects with OUTCOME_UNKNOWN or the server's error.
  */
 export async function importItems(
   calls: RoutedCalls,
@@ -46,8 +46,8 @@ export async function importItems(
     ...options
   }: ImportOptions & CallOptions,
 ): Promise<ImportResult> {
-  if (!isIterable(items)) throw mustBe('items', 'a list, or something else to loop over', items);
-  // A deadline is for all parts together, and patience for each.
+  if (!isIterable(items)) throw mustBe('items', 'an iterable or async iterable', items);
+  // The deadline covers the whole import, while the idle timeout applies to each part.
   const call =
     options.patienceMs === undefined
       ? calls.limitsOf(options, streamTimeoutMs)
@@ -60,7 +60,7 @@ export async function importItems(
     over.signal,
   );
   const fields = { ifAbsent, dryRun, note: note ?? null, changeset: changeset ?? null };
-  /** A server that loses leadership responds early, with the counts of the items that are done. */
+  /** A server that loses leadership responds early with counts for the items it finished, so resend the rest. */
   const send = async (part: Part, onSent: () => unknown): Promise<void> => {
     const request = async function* () {
       yield { ...fields, items: part, resumable: true };
@@ -82,9 +82,9 @@ export async function importItems(
   try {
     for (let part = awaitedLater(parts.next()); ; ) {
       let next: typeof part | undefined;
-      // The source is read while the server works. To begin before the part has left would hold that back.
+      // Prefetch the next part while the server works. Starting before the current part is sent would delay it.
       const readNext = () => (next ??= awaitedLater(setImmediate().then(() => parts.next())));
-      // No call is open while the source is silent: it would delay a server's stop, and then fail.
+      // Wait for the source with no call open. An idle call would delay a server's shutdown and then fail.
       const { value, done } = await withinLimits(calls, call, part);
       await send(value, readNext);
       onProgress?.({ sent: result.written + result.skipped });
@@ -96,12 +96,12 @@ export async function importItems(
     throw dryRun ? failure : afterWrites(failure, result.written);
   } finally {
     over.abort();
-    // This does not wait: the source ends after its next item, which may never come.
+    // Not awaited: the source only closes after its next item, which may never arrive.
     parts.return([]).catch(() => undefined);
   }
 }
 
-/** Rejects as a call does when the deadline passes, the signal aborts or the client closes before `result` settles. */
+/** Awaits `result`, but rejects like a call if the deadline passes, the signal aborts or the client closes first. */
 async function withinLimits<Result>(
   calls: RoutedCalls,
   call: CallOptions,
@@ -127,13 +127,16 @@ async function withinLimits<Result>(
   }
 }
 
-/** An error of the source comes when its part is due, or not at all if the import has failed before. */
+/**
+ * Prevents an unhandled rejection. A source error surfaces when its part is awaited, or never if the import fails
+ * first.
+ */
 function awaitedLater<Result>(promise: Promise<Result>): Promise<Result> {
   promise.catch(() => undefined);
   return promise;
 }
 
-/** Returns the last part, which may be empty. */
+/** Groups items into parts. The last part, which may be empty, is returned instead of yielded. */
 async function* partsOf(items: Items, over: AbortSignal): AsyncGenerator<Part, Part, void> {
   let part: Part = [];
   let bytes = 0;
@@ -153,7 +156,7 @@ async function* partsOf(items: Items, over: AbortSignal): AsyncGenerator<Part, P
   return part;
 }
 
-/** In a dry run, the server does not know which keys the earlier parts would have set. */
+/** Skips duplicate keys in a dry run, where the server cannot see which keys earlier parts would have set. */
 async function* withoutRepeatedKeys(
   items: Items,
   counts: { skipped: number },

@@ -1,15 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CallOptions } from '../kv-api.ts';
 
-/** How often a lease is renewed within its time to live. */
+/** Number of renewals per TTL period. */
 const keepsPerTtl = 3;
 
-/** Renews the lease; resolves with its time to live in milliseconds. */
+/** Renews the lease and resolves with its TTL in milliseconds. */
 export type KeepLease = (call: CallOptions) => Promise<number>;
 
 /**
- * Renews a lease until the signal aborts, then resolves. Rejects with NOT_FOUND when the lease has ended, or with the
- * last failure when no server could be reached for its time to live.
+ * Renews a lease until the signal aborts, then resolves. Rejects with NOT_FOUND if the lease expired or was revoked, or
+ * with the last error if no server was reachable for a full TTL.
  */
 export async function keepLeaseAlive(keep: KeepLease, signal: AbortSignal): Promise<void> {
   let deadline: number | undefined;

@@ -72,8 +72,8 @@ import { countRange, readAll, readRange } from './read-range.ts';
 import { stoppable } from './stoppable.ts';
 import type { Writes } from './writes.ts';
 
-// The way of a set: pipeline.ts decides whether it travels with others, writes.ts gives it a request id,
-// routing/routed-calls.ts finds the server, and connection/connection.ts makes the gRPC call.
+// Write path: pipeline.ts decides whether to batch the write, writes.ts assigns its request ID, routing/routed-calls.ts
+// picks the server, and connection/connection.ts makes the gRPC call.
 
 /** The part of the client that reads and writes keys. */
 export class KeyClient {
@@ -89,12 +89,12 @@ export class KeyClient {
     this.#isPipelined = isPipelined;
   }
 
-  /** Reads a key, by default linearizably. Rejects with NOT_FOUND if it is absent. */
+  /** Reads a key. Reads are linearizable by default. Rejects with NOT_FOUND if the key does not exist. */
   get(key: string, options: ReadOptions = {}): Promise<ItemRead> {
     return keyCall('get', key, options, (call) => this.#get(key, call));
   }
 
-  /** Reads a key like `get`, but resolves with undefined if it is absent. */
+  /** Like `get`, but resolves with undefined if the key does not exist. */
   find(key: string, options: ReadOptions = {}): Promise<ItemRead | undefined> {
     return keyCall('find', key, options, async (call) => {
       try {
@@ -106,7 +106,7 @@ export class KeyClient {
     });
   }
 
-  /** Sets a key. Resolves when the write is on the disks of a majority. */
+  /** Sets a key. Resolves once a majority of voters has persisted the write. */
   set(key: string, value: Bytes, options: SetOptions<Bytes> = {}): Promise<SetResult> {
     return keyCall('set', key, options, async (call) => {
       const operation = withNote({ set: setRequest(key, value, call) }, call);
@@ -114,7 +114,7 @@ export class KeyClient {
     });
   }
 
-  /** Deletes a key. It also succeeds if the key is absent. */
+  /** Deletes a key. Succeeds even if the key does not exist. */
   delete(key: string, options: DeleteOptions<Bytes> = {}): Promise<DeleteResult> {
     return keyCall('delete', key, options, async (call) => {
       const operation = withNote({ delete: deleteRequest(key, call) }, call);
@@ -122,20 +122,20 @@ export class KeyClient {
     });
   }
 
-  /** Gives a key a new time to live, or none with 0. Rejects with NOT_FOUND if the key is absent. */
+  /** Sets a key's TTL, or removes it if `ttlMs` is 0. Rejects with NOT_FOUND if the key does not exist. */
   touch(key: string, ttlMs: number, options: WriteOptions<Bytes> = {}): Promise<TouchResult> {
     return keyCall('touch', key, options, async (call) => {
       checkGiven('ttlMs', ttlMs, isDuration);
       const operation = withNote({ touch: touchRequest(key, ttlMs, call) }, call);
       const touched = (await this.#run({ key, operation, options: call })).touch ?? {};
-      // An older server does not say what remains. Right after the write that is all of it, whatever the clocks show.
+      // Older servers omit the remaining TTL. Right after the write it is the full TTL, regardless of clock skew.
       return touchResultOf({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
     });
   }
 
   /**
-   * Adds to the decimal number in a key, which keeps its expiry and its lease. An absent key counts as 0. Rejects with
-   * CONDITION_FAILED if the value or the sum is no signed number of 64 bits.
+   * Atomically adds `by` to the decimal integer stored in a key, preserving its TTL and lease. A missing key counts as
+   * 0. Rejects with CONDITION_FAILED if the value or the result is not a signed 64-bit integer.
    */
   increment(
     key: string,
@@ -147,7 +147,10 @@ export class KeyClient {
       const operation = withNote(operationMessage({ type: 'increment', key, by }), call);
       const result = setResultOf((await this.#run({ key, operation, options: call })).set ?? {});
       if (result.counter !== undefined) return { ...result, counter: result.counter };
-      throw new MokvError('USAGE', 'the request id belongs to a write that was no increment');
+      throw new MokvError(
+        'USAGE',
+        'the request ID was already used for a write that was not an increment',
+      );
     });
   }
 
@@ -161,7 +164,7 @@ export class KeyClient {
     );
   }
 
-  /** Yields the entries of a range as they were at one revision, up to `limit`. */
+  /** Iterates over a range at a single revision, yielding up to `limit` entries. */
   rangeAll<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
     options: RangeOptions = {},
@@ -171,7 +174,7 @@ export class KeyClient {
     return stoppable(call.signal, (signal) => readAll(this.#calls, bounds, { ...call, signal }));
   }
 
-  /** Counts the keys of a range. */
+  /** Counts the keys in a range. */
   count<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
     options: MatchOptions = {},
@@ -181,7 +184,7 @@ export class KeyClient {
     );
   }
 
-  /** Deletes all keys of the range at one revision. With `dryRun` it only counts them. */
+  /** Atomically deletes all keys in a range. With `dryRun`, only counts them. */
   deleteRange<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
     options: RequestOptions & NoteOptions & { readonly dryRun?: boolean | undefined } = {},
@@ -201,7 +204,10 @@ export class KeyClient {
     });
   }
 
-  /** Compares, then does one of two lists of operations at one revision. Either all of them take effect or none. */
+  /**
+   * Runs a transaction: evaluates `compares`, then applies either the `success` or the `failure` operations atomically
+   * at a single revision.
+   */
   txn(
     transaction: Partial<AnyTransaction<Bytes>>,
     options: RequestOptions & NoteOptions = {},
@@ -218,7 +224,7 @@ export class KeyClient {
     });
   }
 
-  /** Runs operations in order. It is not atomic: if one fails, the others still run. */
+  /** Runs operations in order. A batch is not atomic: if one operation fails, the others still run. */
   batch(
     operations: readonly AnyOperation<Bytes>[],
     options: CallOptions & NoteOptions = {},
@@ -238,7 +244,10 @@ export class KeyClient {
     });
   }
 
-  /** Sets keys as they come, by default within 30 s. When it fails, the keys that were set stay. */
+  /**
+   * Bulk-loads keys from an iterable, with a default timeout of 30 s. Not atomic: if the import fails, keys already
+   * written remain.
+   */
   import(
     items: AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>,
     options: ImportOptions & CallOptions = {},
@@ -248,7 +257,7 @@ export class KeyClient {
     );
   }
 
-  /** Yields every key in byte order, from one point in time. Leaving the loop early ends the call. */
+  /** Yields every key in byte order from a consistent snapshot. Breaking out of the loop cancels the call. */
   list(
     options: CallOptions & { readonly consistency?: Consistency | undefined } = {},
   ): AsyncGenerator<KeyValue, void, void> {
@@ -279,7 +288,7 @@ export class KeyClient {
   }
 }
 
-/** A read that may go to the leader, and so through the pipeline. */
+/** Whether this is a linearizable read of the latest value, which can go through the pipeline to the leader. */
 function isPlainRead({ consistency, revision }: ReadOptions): boolean {
   return consistency !== 'stale' && revision === undefined;
 }

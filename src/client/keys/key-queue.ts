@@ -1,51 +1,53 @@
 import { ChurningMap } from '../../shared/churning-map.ts';
 
 const limits = {
-  /** How many jobs are sorted into lanes. The others wait unsorted, because a lane takes more memory than a job. */
+  /**
+   * Maximum jobs held in per-key lanes. The rest wait in an unsorted queue, because a lane uses more memory than a job.
+   */
   sortedMax: 8192,
-  /** How many removed jobs stay in a queue before they are cleared out. */
+  /** Minimum number of removed jobs before a queue is compacted. */
   removedMin: 256,
-  /** Empty places at the start of a Fifo, before it is copied without them. */
+  /** Minimum number of empty slots at the front of a Fifo before it is compacted. */
   staleMin: 256,
 } as const;
 
 export interface QueuedJob {
   readonly key: string;
   readonly bytes: number;
-  /** Where the queue has the job: in the lane of its key, or among the unsorted ones. */
+  /** Where the job is waiting: in its key's lane or in the unsorted queue. */
   queued: 'lane' | 'unsorted' | undefined;
-  /** Set by the queue: grows from one job to the next. */
+  /** Sequence number assigned by the queue. */
   turn: number;
 }
 
-/** The jobs of one key. */
+/** The queue of jobs for one key. */
 interface Lane<Job> {
   readonly key: string;
-  /** With jobs that were removed: they are skipped in their turn. */
+  /** Includes removed jobs, which are skipped when dequeued. */
   readonly jobs: Fifo<Job>;
-  /** How many of `jobs` were not removed. */
+  /** The number of entries in `jobs` that have not been removed. */
   waiting: number;
-  /** How many jobs are under way. The next ones wait until all of these are done. */
+  /** The number of jobs in flight. Later jobs wait until all of them finish. */
   busy: number;
 }
 
 /**
- * Keeps jobs in order for each key. Several jobs of a key may be under way together; those that came later wait until
- * all of them are done. Keys take turns. The cost of a job does not grow with their number.
+ * A job queue that preserves per-key order. Several jobs for a key can be dispatched together, and later jobs wait
+ * until all of them finish. Keys are served round-robin, at a constant cost per job.
  */
 export class KeyQueue<Job extends QueuedJob> {
   readonly #lanes = new ChurningMap<string, Lane<Job>>();
-  /** Each lane that has waiting jobs and none under way, and some lanes whose jobs were all removed. */
+  /** Lanes with waiting jobs and none in flight. May also contain lanes whose jobs were all removed. */
   readonly #turns = new Fifo<Lane<Job>>();
   #emptyTurns = 0;
-  /** How many jobs wait in lanes. */
+  /** The number of jobs waiting in lanes. */
   #sorted = 0;
-  /** Jobs that came when enough were sorted, with some that were removed. */
+  /** Overflow queue for jobs that arrived while the lanes were full. May contain removed jobs. */
   readonly #unsorted = new Fifo<Job>();
   #removedUnsorted = 0;
   #pushed = 0;
 
-  /** How many jobs are not under way. */
+  /** The number of waiting jobs. */
   get size(): number {
     return this.#sorted + this.#unsorted.size - this.#removedUnsorted;
   }
@@ -60,7 +62,10 @@ export class KeyQueue<Job extends QueuedJob> {
     }
   }
 
-  /** Takes out at most `jobsMax` jobs, up to the one that reaches `bytesMax`. They count as under way until `done`. */
+  /**
+   * Dequeues up to `jobsMax` jobs, stopping after the one that reaches `bytesMax`. They count as in flight until `done`
+   * is called.
+   */
   take(jobsMax: number, bytesMax: number): Job[] {
     const taken: Job[] = [];
     let bytes = 0;
@@ -84,7 +89,7 @@ export class KeyQueue<Job extends QueuedJob> {
     return taken;
   }
 
-  /** Notes that a job is no longer under way. */
+  /** Marks an in-flight job as finished. */
   done({ key }: Job): void {
     const lane = this.#laneOf(key);
     lane.busy -= 1;
@@ -93,7 +98,7 @@ export class KeyQueue<Job extends QueuedJob> {
     else this.#lanes.delete(key);
   }
 
-  /** Has jobs that were under way wait again, in their old order. */
+  /** Requeues in-flight jobs in their original order. */
   putBack(jobs: readonly Job[]): void {
     for (const job of [...jobs].reverse()) {
       const lane = this.#laneOf(job.key);
@@ -106,7 +111,10 @@ export class KeyQueue<Job extends QueuedJob> {
     this.#sorted += jobs.length;
   }
 
-  /** Removes a job that waits. @returns false when it does not wait. */
+  /**
+   * Removes a waiting job.
+   * @returns false if the job was not waiting.
+   */
   remove(job: Job): boolean {
     const { queued } = job;
     job.queued = undefined;
@@ -166,12 +174,12 @@ export class KeyQueue<Job extends QueuedJob> {
   }
 }
 
-/** Clearing is so rare that it adds only a few steps to each removal. */
+/** Compacts only when more than half of the entries are removed, so removal is amortized O(1). */
 function isWorthClearing(removed: number, all: number): boolean {
   return removed > limits.removedMin && removed * 2 > all;
 }
 
-/** A queue whose first item is taken in constant time. An array would move all others. */
+/** A queue with constant-time dequeue, unlike `Array.shift`, which moves all remaining items. */
 class Fifo<Item> {
   #items: (Item | undefined)[] = [];
   #first = 0;
@@ -194,7 +202,7 @@ class Fifo<Item> {
     this.#items[this.#first] = item;
   }
 
-  /** Puts it after the first ones for which `comesBefore` is true. */
+  /** Inserts `item` after the leading items that satisfy `comesBefore`. */
   insert(item: Item, comesBefore: (other: Item) => boolean): void {
     const earlier: Item[] = [];
     let next = this.shift();
@@ -220,7 +228,7 @@ class Fifo<Item> {
     return item;
   }
 
-  /** Removes what does not pass. */
+  /** Filters the queue in place. */
   keep(passes: (item: Item) => boolean): void {
     this.#items = this.#items
       .slice(this.#first)

@@ -4,7 +4,7 @@ import { memberStatuses } from '../cluster-view.ts';
 import { type Facts, type Findings, idsOf } from '../finding.ts';
 
 const limits = {
-  /** A token is about to expire in its last week, or in the last quarter of a shorter lifetime. */
+  /** Report a token as expiring in its last week or the last quarter of its lifetime, whichever is shorter. */
   soonMs: 7 * 86_400_000,
 } as const;
 
@@ -18,9 +18,9 @@ export function* accessFindings(facts: Facts): Findings {
       code: 'audit-failing',
       severity: 'warning',
       subjects: [id],
-      what: `${id} does not write its audit log`,
+      what: `${id} cannot write its audit log`,
       evidence: auditFailure,
-      fix: `make room for it, or set another audit-file on ${id}; it tries again by itself`,
+      fix: `free up disk space or set a different audit-file on ${id}; the node retries automatically`,
       check: 'audit',
     };
   }
@@ -46,10 +46,10 @@ function* differenceFindings(facts: Facts): Findings {
     severity: 'warning',
     subjects,
     what: majority
-      ? `other access rules decide on ${subjects.join(', ')} than on ${majority.ids.join(', ')}`
-      : `different access rules decide on ${subjects.join(', ')}`,
-    evidence: `digests of the rules in force: ${formatGroups(groups, 12)}`,
-    fix: `mokv acl policy sync --from ${majority?.ids[0] ?? 'NODE, the one that is right'}`,
+      ? `access rules on ${subjects.join(', ')} differ from those on ${majority.ids.join(', ')}`
+      : `access rules differ between ${subjects.join(', ')}`,
+    evidence: `digests of the active rules: ${formatGroups(groups, 12)}`,
+    fix: `mokv acl policy sync --from ${majority?.ids[0] ?? 'NODE (the node with the correct rules)'}`,
     check: 'access',
   };
 }
@@ -64,22 +64,22 @@ function* policyFindings(facts: Facts): Findings {
       code: 'policy-rejected',
       severity: 'warning',
       subjects: idsOf(some),
-      what: `the access control files of ${idsOf(some).join(', ')} are refused, and older rules in force`,
+      what: `the access control files on ${idsOf(some).join(', ')} were rejected; the previous rules remain active`,
       evidence: reason,
-      fix: `fix the file, which is read again at once${orSync}`,
+      fix: `fix the file (it is reloaded immediately)${orSync}`,
       check: 'access',
     };
   }
-  // mökv's policies work, but have no administrator.
+  // Only a notice, because policies from mökv work but define no administrator.
   const subjects = idsOf(rules.filter(({ hasAdmin }) => !hasAdmin));
   if (subjects.length === 0) return;
   yield {
     code: 'no-admin',
     severity: 'notice',
     subjects,
-    what: `nobody may admin the cluster on ${subjects.join(', ')}`,
-    evidence: 'members, rules and gossip keys cannot be changed there',
-    fix: `add to the policy file of ${subjects.join(', ')}: p, root, cluster, admin`,
+    what: `no user has cluster admin permission on ${subjects.join(', ')}`,
+    evidence: 'members, rules and gossip keys cannot be changed through these nodes',
+    fix: `add to the policy file on ${subjects.join(', ')}: p, root, cluster, admin`,
   };
 }
 
@@ -90,9 +90,9 @@ function* tokenFindings({ tokenAuth, tokens = [], now }: Facts): Findings {
     yield {
       code: 'token-auth-differs',
       severity: 'warning',
-      what: 'only some nodes take tokens and passwords',
-      evidence: `on at ${on.join(', ')}; off at ${off.join(', ')}`,
-      fix: 'give all nodes the same client-auth, and restart those that change',
+      what: 'only some nodes accept tokens and passwords',
+      evidence: `enabled on ${on.join(', ')}; disabled on ${off.join(', ')}`,
+      fix: 'set the same client-auth on all nodes, and restart the ones you change',
     };
   }
   for (const { id, user, createdMs, expiresMs } of tokens) {
@@ -101,7 +101,7 @@ function* tokenFindings({ tokenAuth, tokens = [], now }: Facts): Findings {
     yield {
       code: 'token-expiring',
       severity: 'notice',
-      what: `a token of ${user} expires soon`,
+      what: `a token for ${user} expires soon`,
       evidence: `${id} has ${formatLeft(expiresMs - now)} left`,
       fix: `mokv token create ${user}; when the new one is in use: mokv token revoke ${id}`,
     };

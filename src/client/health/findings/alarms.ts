@@ -1,12 +1,12 @@
 import { type Facts, type Findings, idsOf } from '../finding.ts';
 
-/** What the nodes have found themselves. Nodes that report the same alarm share a finding. */
+/** Converts node alarms to findings. Nodes that report the same alarm share a finding. */
 export function* alarmFindings({ nodes, members }: Facts): Findings {
   const all = [...nodes]
     .flatMap(([id, { alarms }]) => alarms.map((alarm) => ({ id, ...alarm })))
-    // An alarm outlasts its cause by a few seconds, so that it is logged only once.
+    // Drop `behind` alarms for nodes that have caught up. Alarms linger for a few seconds to avoid repeated logging.
     .filter(({ id, kind }) => kind !== 'behind' || nodes.get(id)?.behind !== false)
-    // Any other alarm may be the cause of `behind`.
+    // Sort `behind` last, because any other alarm may be its cause.
     .sort((a, b) => Number(a.kind === 'behind') - Number(b.kind === 'behind'));
   for (const group of Map.groupBy(all, ({ message, remedy }) => `${message}\n${remedy}`).values()) {
     const { kind, subject, severity, message, remedy } = group[0] ?? {};
@@ -18,7 +18,7 @@ export function* alarmFindings({ nodes, members }: Facts): Findings {
       subjects: subject && idsOf(members).includes(subject) ? [subject] : reporters,
       what: `${reporters.join(', ')}: ${message}`,
       brief: message ?? '',
-      evidence: `the alarm ${kind}, since ${since.toISOString()}`,
+      evidence: `${kind} alarm, active since ${since.toISOString()}`,
       fix: remedy ?? '',
       check: 'alarms',
     };

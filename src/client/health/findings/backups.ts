@@ -4,14 +4,14 @@ import type { ClusterView } from '../cluster-view.ts';
 import { type Findings, idsOf } from '../finding.ts';
 
 const limits = {
-  /** A backup is late, and then missing, at an age of so many periods. */
+  /** Age thresholds, in backup intervals, at which a backup counts as late and as missing. */
   latePeriods: 1.5,
   missingPeriods: 3,
-  /** Added to both: the nodes take some seconds to agree on who saves, however short the period is. */
+  /** Added to both thresholds, because nodes need a few seconds to agree on which of them takes the backup. */
   slackMs: 10_000,
 } as const;
 
-/** The tag that a node with backup-dir has in the gossip pool. */
+/** The gossip tag advertised by nodes that have backup-dir set. */
 const backupTag = 'backup';
 
 interface BackupVerdict {
@@ -35,13 +35,13 @@ export function* backupFindings(view: ClusterView): Findings {
     severity: state === 'critical' || (value < 0 && hasFailed) ? 'critical' : 'warning',
     subjects: idsOf(failures),
     what: [text, ...failures.map(({ id, failure }) => `on ${id} ${failure}`)].join('; '),
-    evidence: 'the backup status of the nodes that answer',
-    fix: "'mokv events' shows the attempts to save a backup",
+    evidence: 'backup status reported by the reachable nodes',
+    fix: "run 'mokv events' to see recent backup attempts",
     check: 'backup',
   };
 }
 
-/** The newest backup that any node knows of. Undefined if no node has backup-dir. */
+/** Evaluates the newest backup reported by any node. Returns undefined if no node has backup-dir set. */
 export function newestBackup({ nodes, pool, now }: ClusterView): BackupVerdict | undefined {
   const [newest] = [...nodes.values()]
     .flatMap(({ backup }) => backup ?? [])
@@ -51,11 +51,11 @@ export function newestBackup({ nodes, pool, now }: ClusterView): BackupVerdict |
     .filter(({ status, tags }) => status !== 'left' && tags?.[backupTag] !== undefined)
     .map(({ name }) => name);
   if (silent.length === 0) return undefined;
-  const text = `no node with backup-dir answers: ${silent.join(', ')}`;
+  const text = `no node with backup-dir is responding: ${silent.join(', ')}`;
   return { state: 'warning', text, value: -1 };
 }
 
-/** Judges the age of the newest backup that a node knows of. `now` is in Unix milliseconds. */
+/** Evaluates the age of the newest backup that a node reports. `now` is in Unix milliseconds. */
 export function backupAge(backup: mokv.v1.IBackupStatus, now: number): BackupVerdict {
   const { lastSuccessMs, lastSuccessNode } = backup;
   const intervalMs = backup.intervalMs ?? 0;
@@ -64,12 +64,12 @@ export function backupAge(backup: mokv.v1.IBackupStatus, now: number): BackupVer
   const value = Math.floor(ageMs / 1000);
   if (lastSuccessMs - now > intervalMs + limits.slackMs) {
     const date = new Date(lastSuccessMs).toISOString();
-    const text = `the last backup, by ${lastSuccessNode}, is dated ${date}: a clock is wrong`;
+    const text = `the last backup, by ${lastSuccessNode}, is dated in the future (${date}); check the clocks`;
     return { state: 'warning', text, value };
   }
   const text = `last backup ${formatAge(ageMs)} ago by ${lastSuccessNode}`;
   const periods = (ageMs - limits.slackMs) / intervalMs;
   if (periods <= limits.latePeriods) return { state: 'ok', text, value };
   const state = periods > limits.missingPeriods ? 'critical' : 'warning';
-  return { state, text: `${text}, though one is due every ${formatAge(intervalMs)}`, value };
+  return { state, text: `${text}, expected every ${formatAge(intervalMs)}`, value };
 }

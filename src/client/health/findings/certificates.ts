@@ -17,7 +17,7 @@ import {
 import { memberStatuses } from '../cluster-view.ts';
 import { type Facts, type Findings, idsOf } from '../finding.ts';
 
-/** A member with a bad certificate looks like one that is down, except for the handshake error. */
+/** Uses handshake errors to distinguish a member with a bad certificate from one that is down. */
 export function* handshakeFindings({ status, failures, trustsClusterCa }: Facts): Findings {
   for (const [id, failure] of failures ?? []) {
     const code = errnoCodeOf(failure.cause) ?? '';
@@ -27,11 +27,11 @@ export function* handshakeFindings({ status, failures, trustsClusterCa }: Facts)
       code: 'certificate-rejected',
       severity: 'critical',
       subjects: [id],
-      what: `${id} runs, but its certificate is refused`,
+      what: `${id} is running, but its certificate was rejected`,
       evidence: failure.message,
       fix: isOfWrongTime(code)
         ? renewalOf({ use: 'server' }, id)
-        : `give ${id} the files of this cluster's CA, or this client the newest ca.pem`,
+        : `install certificates from this cluster's CA on ${id}, or update this client's ca.pem`,
     };
   }
 }
@@ -44,9 +44,9 @@ export function* certificateFindings(facts: Facts): Findings {
         code: 'certificate-files-rejected',
         severity: 'warning',
         subjects: [id],
-        what: `the files of the ${use} certificate of ${id} are refused, and older ones in force`,
+        what: `the ${use} certificate files on ${id} were rejected; the previous ones remain active`,
         evidence: reason,
-        fix: `fix them on ${id} before it starts again; they are read again by themselves`,
+        fix: `fix the files before ${id} restarts; they are reloaded automatically`,
         check: 'certificate',
       };
     }
@@ -65,7 +65,7 @@ export function memberCertificates(facts: Facts) {
   );
 }
 
-/** The nodes share their CA, which is one finding for all of them. */
+/** Reports expiring certificates. A CA shared by several nodes produces a single finding. */
 function* expiryFindings(facts: Facts): Findings {
   const { now } = facts;
   const expiring = memberCertificates(facts).filter(({ isExpiring }) => isExpiring);
@@ -76,7 +76,7 @@ function* expiryFindings(facts: Facts): Findings {
     const { use = '', expiryMs = 0 } = group[0] ?? {};
     const subjects = idsOf(group);
     const hasExpired = expiryMs <= now;
-    const when = hasExpired ? 'has ended' : `ends in ${formatLeft(expiryMs - now)}`;
+    const when = hasExpired ? 'has expired' : `expires in ${formatLeft(expiryMs - now)}`;
     yield {
       code: hasExpired ? 'certificate-expired' : 'certificate-expiring',
       severity: hasExpired ? 'critical' : 'warning',
@@ -96,18 +96,18 @@ function* revocationFindings({ nodes, now }: Facts): Findings {
         code: 'crl-rejected',
         severity: 'warning',
         subjects: [id],
-        what: `the revocation list of ${id} is refused, and an older one in force`,
+        what: `the CRL on ${id} was rejected; the previous one remains active`,
         evidence: revocations.refusal,
-        fix: `copy the newest crl.pem to ${id}: it is read again at once`,
+        fix: `copy the latest crl.pem to ${id}; it is reloaded immediately`,
       };
     } else if (revocations?.dueMs && revocations.dueMs <= now) {
       yield {
         code: 'crl-overdue',
         severity: 'warning',
         subjects: [id],
-        what: `the revocation list of ${id} is overdue`,
-        evidence: `a newer one was due on ${formatDate(revocations.dueMs)}; this one stays in force`,
-        fix: `where the key of the CA is: mokv cert revoke; then copy crl.pem to ${id}`,
+        what: `the CRL on ${id} is out of date`,
+        evidence: `an update was due on ${formatDate(revocations.dueMs)}; the current CRL remains active`,
+        fix: `on the host with the CA key: mokv cert revoke; then copy crl.pem to ${id}`,
       };
     }
   }
@@ -117,8 +117,8 @@ function* revocationFindings({ nodes, now }: Facts): Findings {
   yield {
     code: 'crls-differ',
     severity: 'warning',
-    what: 'the nodes refuse different certificates',
-    evidence: `revocation lists in force: ${formatGroups(groups, 12)}`,
-    fix: 'copy the newest crl.pem to every node, and name it as tls-crl-file on each',
+    what: 'the nodes have different CRLs',
+    evidence: `active CRLs: ${formatGroups(groups, 12)}`,
+    fix: 'copy the latest crl.pem to every node and point tls-crl-file at it',
   };
 }

@@ -4,7 +4,7 @@ import type { ClockOffset, ClusterView } from '../cluster-view.ts';
 import type { Findings } from '../finding.ts';
 
 const limits = {
-  /** A failover between clocks that differ by more counts as a jump (node/kv/time/timeline.ts). */
+  /** With more skew than this, a failover is treated as a clock jump (node/kv/time/timeline.ts). */
   skewMsMax: 1000,
 } as const;
 
@@ -50,7 +50,7 @@ function* storeClockFindings({ status }: ClusterView): Findings {
     severity: 'notice',
     what: "the store clock is ahead: a leader's clock was ahead earlier, or is behind now",
     evidence: `it is ${formatContact(aheadMs)} ahead of ${status.nodeId}, and so is expires_at_ms`,
-    fix: `nothing if the clock of ${status.nodeId} is correct: new TTLs and leases last as long as requested`,
+    fix: `no action needed if ${status.nodeId}'s clock is correct: new TTLs and leases last as long as requested`,
   };
 }
 

@@ -12,8 +12,8 @@ export function* configurationFindings(facts: Facts): Findings {
   yield {
     code: 'even-voters',
     severity: 'notice',
-    what: `${voters} voters survive no more failures than ${voters - 1} would`,
-    evidence: `${needed} are needed, ${voters - needed} can be lost`,
+    what: `${voters} voters tolerate no more failures than ${voters - 1}`,
+    evidence: `quorum is ${needed}, so ${voters - needed} can fail`,
     fix: 'mokv member add NAME ADDR, or mokv member demote NAME',
   };
 }
@@ -32,7 +32,7 @@ function* versionFindings({ members }: Facts): Findings {
     subjects: known.flatMap(({ id, version }) => (isOld(version) ? id : [])),
     what: 'the nodes run different versions',
     evidence: formatGroups(groups),
-    fix: 'finish the upgrade, one node after the other, the leader last',
+    fix: 'finish the upgrade one node at a time, with the leader last',
   };
 }
 
@@ -48,19 +48,19 @@ function* timeoutFindings(facts: Facts): Findings {
     code: 'mixed-timeouts',
     severity: 'notice',
     what: 'the nodes have different election timeouts',
-    evidence: `${formatGroups(groups)}; ${facts.status.nodeId} runs by ${effective}`,
-    fix: 'start every node with the same --election-timeout, one after the other',
+    evidence: `${formatGroups(groups)}; ${facts.status.nodeId} uses ${effective}`,
+    fix: 'restart the nodes one at a time with the same --election-timeout',
   };
 }
 
-/** The highest cluster version of the releases that do not report theirs. 0.2.0 calls itself 0.1.0. */
+/** Maximum cluster versions for releases that do not report one. Release 0.2.0 identifies itself as 0.1.0. */
 const clusterVersionMaxOf: Readonly<Record<string, number>> = { '0.1.0': 5, '0.3.0': 9 };
 
 /** A node that is too old rejects the leader's entries, so it also looks empty or behind. */
 export function* clusterVersionFindings({ status, nodes }: Facts): Findings {
   const subjects = [...nodes].flatMap(([id, { version, clusterVersion, clusterVersionMax }]) => {
     const max = clusterVersionMax ?? clusterVersionMaxOf[version] ?? status.clusterVersion;
-    // A release that knows cluster versions reports at least 1.
+    // 0 means that the node's release predates cluster versions.
     return clusterVersion === 0 || max < status.clusterVersion ? id : [];
   });
   if (status.clusterVersion === 0 || subjects.length === 0) return;
@@ -71,9 +71,9 @@ export function* clusterVersionFindings({ status, nodes }: Facts): Findings {
     severity: isHeldBack ? 'notice' : 'warning',
     subjects,
     what: isHeldBack
-      ? `the cluster gets no id while ${names} cannot know it`
-      : `${names} cannot follow the log of this cluster`,
-    evidence: `an older program; the cluster has version ${status.clusterVersion}`,
-    fix: `start the release of the other nodes on ${names}`,
+      ? `no cluster ID can be assigned until you upgrade ${names}`
+      : `${names} cannot replicate this cluster's log`,
+    evidence: `the release is too old; the cluster version is ${status.clusterVersion}`,
+    fix: `upgrade ${names} to the same release as the other nodes`,
   };
 }

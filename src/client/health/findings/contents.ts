@@ -1,7 +1,10 @@
 import { agreementOf, formatGroups } from '../agreement.ts';
 import type { Facts, Findings } from '../finding.ts';
 
-/** A member whose hash differs from the majority's has to start empty. Without a majority, any of them may be right. */
+/**
+ * A member whose hash differs from the majority's must restart with an empty disk. Without a majority, any member could
+ * be correct.
+ */
 export function* contentsFindings(facts: Facts): Findings {
   const { groups, majority } = agreementOf(facts.hashes ?? new Map());
   if (groups.length < 2) return;
@@ -14,7 +17,7 @@ export function* contentsFindings(facts: Facts): Findings {
     return;
   }
   for (const id of ids) {
-    const what = `${id} has other contents than ${majority.ids.join(', ')}`;
+    const what = `the data on ${id} differs from ${majority.ids.join(', ')}`;
     yield { ...common, subjects: [id], what, fix: saveAndStartEmpty(facts, id) };
   }
 }

@@ -6,7 +6,7 @@ import { isEmptyVoter, isVoter, type ReportedMember } from '../members.ts';
 import { healthyVotersText, quorumSeverity } from '../quorum.ts';
 import { describeState } from '../states.ts';
 
-const runInside = 'run this where each node can be reached at its own address';
+const runInside = 'run this command from a host that can reach every node directly';
 
 export function* memberFindings(facts: Facts): Findings {
   for (const member of facts.members.filter(({ raft }) => raft !== null)) {
@@ -22,7 +22,7 @@ export function* memberFindings(facts: Facts): Findings {
         code: 'non-voter',
         severity: 'notice',
         subjects,
-        what: `${id} has caught up and does not vote`,
+        what: `${id} has caught up but is not a voter`,
         evidence: `a non-voter, ${lag} entries behind`,
         fix: `mokv member promote ${id}`,
       };
@@ -33,7 +33,7 @@ export function* memberFindings(facts: Facts): Findings {
       severity: 'notice',
       subjects,
       what: describeState(id, 'drained'),
-      evidence: 'it does not lead, and says that it is not ready',
+      evidence: 'it gives up leadership and reports not ready',
       fix: `mokv node undrain ${id}`,
     };
   }
@@ -45,7 +45,9 @@ function titleOf({ id, raft }: ReportedMember): string {
 
 type Details = Pick<Finding, 'evidence' | 'fix'> & Partial<Finding>;
 
-/** Undefined if the state is no problem, or another finding explains it. */
+/**
+ * Returns the evidence and fix for a member's state, or undefined if the state is fine or covered by another finding.
+ */
 function explainState(facts: Facts, member: ReportedMember): Details | undefined {
   const { id, state, addr, lag, applied_index } = member;
   const { role, commitIndex, leaderId, peers } = facts.status;
@@ -59,7 +61,7 @@ function explainState(facts: Facts, member: ReportedMember): Details | undefined
     case 'unreachable':
       return {
         evidence: silenceText(facts, member),
-        fix: `${startAgain([id])}; if its machine is gone for good: ${remove}`,
+        fix: `${startAgain([id])}; if its machine is permanently lost: ${remove}`,
       };
     case 'partitioned':
       return {
@@ -68,40 +70,45 @@ function explainState(facts: Facts, member: ReportedMember): Details | undefined
       };
     case 'not-voting':
       if (!isEmptyVoter(facts, member))
-        return { evidence: 'it started empty, or has moved', fix: wait };
+        return { evidence: 'it started with an empty disk or changed its address', fix: wait };
       return {
-        what: `${id}, a voter, has lost its disk and does not vote`,
+        what: `${id}, a voter, has lost its disk and cannot vote`,
         brief: 'started empty',
-        evidence: 'it started empty; a leader adds it again by itself if it joins through gossip',
+        evidence:
+          'it started with an empty disk; the leader re-adds it automatically if it joins through gossip',
         fix: `${remove} -y && mokv member add ${id} ${member.announced_addr ?? addr}`,
       };
     case 'behind':
-      return { what: `${titleOf(member)} lags`, evidence, fix: `mokv raft info ${id}` };
+      return { what: `${titleOf(member)} is lagging`, evidence, fix: `mokv raft info ${id}` };
     case 'replaying':
     case 'loading-snapshot':
     case 'reconnecting':
       return { evidence, fix: wait };
     case 'stopping':
-      return { evidence: 'its shutdown is in progress', fix: startAgain([id]) };
+      return { evidence: 'shutdown in progress', fix: startAgain([id]) };
     default:
       return undefined;
   }
 }
 
-/** This client's own error distinguishes a process that is gone from one that hangs. */
+/**
+ * Describes an unresponsive member. Includes this client's error, which distinguishes a dead process from a hung one.
+ */
 function silenceText({ status, failures }: Facts, member: ReportedMember): string {
   const { id, addr, contact_ms, gossip } = member;
   const failure = failures?.get(id)?.message;
-  if (status.role !== 'leader') return failure ?? `no answer at ${addr}`;
+  if (status.role !== 'leader') return failure ?? `no response from ${addr}`;
   const contact =
-    contact_ms === null ? 'never answered this leader' : `silent for ${formatContact(contact_ms)}`;
+    contact_ms === null
+      ? 'never responded to this leader'
+      : `no response for ${formatContact(contact_ms)}`;
   const alive = gossip === 'alive' ? ', though gossip lists it as alive' : '';
   return `${contact} at ${addr}${alive}${failure ? `; from here: ${failure}` : ''}`;
 }
 
 /** Without --bootstrap=false, a bootstrap node that has lost its disk would create a second cluster. */
 function startAgain(ids: readonly string[]): string {
-  return `start ${ids.join(', ')} again, with --bootstrap=false`;
+  return `restart ${ids.join(', ')} with --bootstrap=false`;
 }
 
 export function* quorumFindings(facts: Facts): Findings {
@@ -114,7 +121,7 @@ export function* quorumFindings(facts: Facts): Findings {
     severity: 'notice',
     subjects,
     what: `not examined: the contents${isRelayed ? '' : ', certificates and rules'} of ${subjects.join(', ')}`,
-    evidence: 'in contact with the leader, but no answer to this client',
+    evidence: 'reachable from the leader, but not from this client',
     fix: runInside,
   };
 }
@@ -127,10 +134,10 @@ function* toleranceFindings(facts: Facts): Findings {
     code: isShort ? 'no-quorum' : 'quorum-at-risk',
     severity,
     what: isShort
-      ? 'too few voters are healthy: writes wait or fail'
-      : 'one more failure stops the cluster',
+      ? 'too few voters are healthy: writes will block or fail'
+      : 'one more failure will stop the cluster',
     evidence: votersText(facts),
-    fix: `fix ${idsOf(unhealthyVoters(facts)).join(', ')} first, and stop no other voter until this passes: mokv wait --nodes ${facts.quorum.voters}`,
+    fix: `fix ${idsOf(unhealthyVoters(facts)).join(', ')} first, and do not stop another voter until this succeeds: mokv wait --nodes ${facts.quorum.voters}`,
   };
 }
 
@@ -142,11 +149,11 @@ function leaderFinding(facts: Facts): Finding {
       code: 'no-cluster',
       severity: 'critical',
       subjects: [status.nodeId],
-      what: `${status.nodeId} is empty and belongs to no cluster`,
-      evidence: `it holds no configuration, and hears ${count(others, 'other member')} by gossip`,
+      what: `${status.nodeId} is empty and has not joined a cluster`,
+      evidence: `it has no Raft configuration and sees ${count(others, 'other member')} in gossip`,
       fix:
         others === 0
-          ? 'mokv gossip join HOST:PORT, the bind-addr of a member of its cluster'
+          ? "mokv gossip join HOST:PORT, using an existing member's bind-addr"
           : 'mokv wait --ready',
       check: 'leader',
     };
@@ -155,8 +162,8 @@ function leaderFinding(facts: Facts): Finding {
     return {
       code: 'quorum-unknown',
       severity: 'warning',
-      what: `the leader ${status.leaderId} does not answer here, so the quorum is not known`,
-      evidence: `${status.nodeId} hears from it, and this client cannot reach it at ${status.leaderAddr}`,
+      what: `cannot reach the leader ${status.leaderId}, so the quorum state is unknown`,
+      evidence: `${status.nodeId} receives its heartbeats, but this client cannot reach it at ${status.leaderAddr}`,
       fix: runInside,
       check: 'leader',
     };
@@ -164,7 +171,7 @@ function leaderFinding(facts: Facts): Finding {
   return {
     code: 'no-leader',
     severity: 'critical',
-    what: 'there is no leader: nothing can be written',
+    what: 'there is no leader: writes are unavailable',
     evidence: `term ${status.term}, ${votersText(facts)}`,
     fix: restoreLeader(facts),
     check: 'leader',
@@ -187,14 +194,14 @@ function restoreLeader(facts: Facts): string {
       ({ id, gossip }) => gossip === 'failed' && facts.nodes.has(id),
     );
     if (cutOff.length === 0) return 'mokv wait --leader';
-    return `check the network between the nodes: this client reaches ${idsOf(cutOff).join(', ')}, but ${facts.pool?.nodeId} does not`;
+    return `check the network between the nodes: this client can reach ${idsOf(cutOff).join(', ')}, but ${facts.pool?.nodeId} cannot`;
   }
-  // Empty voters cannot elect a leader: only voters that still have their data can.
+  // Only voters that still have their data can elect a leader.
   const missing = unhealthyVoters(facts);
   const down = idsOf(missing.filter(({ state }) => state === 'unreachable'));
   const start =
     down.length > 0
       ? startAgain(down)
-      : `start ${idsOf(missing).join(', ')} on the data-dir of before, not on an older copy`;
-  return `${start}; if that is gone for good, stop a node that has its data, and there: mokv data recover`;
+      : `start ${idsOf(missing).join(', ')} with the original data-dir, not an older copy`;
+  return `${start}; if the data is permanently lost, stop a node that still has its data and run: mokv data recover`;
 }
