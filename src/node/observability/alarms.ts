@@ -4,13 +4,13 @@ import type { Journal } from './journal.ts';
 
 const limits = {
   pollMs: 500,
-  /** An alarm ends when its cause has been gone for this long, so that one that comes and goes is logged once. */
+  /** An alarm clears only after its cause has been absent this long, so that a flapping alarm is logged once. */
   calmMs: 5000,
 } as const;
 
 type Severity = 'warning' | 'critical';
 
-/** Every kind of alarm, with its severity. The names are part of the API: docs/running/alarms.md lists them. */
+/** Severity by alarm kind. The kinds are public API, listed in docs/running/alarms.md. */
 const severities = {
   'nothing-committed': 'critical',
   'disk-hangs': 'critical',
@@ -28,7 +28,7 @@ const severities = {
 
 export type AlarmKind = keyof typeof severities;
 
-/** An alarm is not shown next to the more severe one that has the same cause. */
+/** Alarms that are suppressed while a more severe alarm with the same cause is active. */
 const supersededBy: Partial<Record<AlarmKind, AlarmKind>> = {
   'store-nearly-full': 'store-full',
   'disk-slow': 'disk-hangs',
@@ -36,11 +36,11 @@ const supersededBy: Partial<Record<AlarmKind, AlarmKind>> = {
 
 export interface Alarm {
   readonly kind: AlarmKind;
-  /** Tells alarms of one kind apart: the name of a peer, or of a file. */
+  /** Distinguishes alarms of the same kind: a peer or file name. */
   readonly subject?: string | undefined;
-  /** The cause in one line, which is shown after the name of this node: "n2: a write to its disk ...". */
+  /** One-line description, displayed after the node name. */
   readonly message: string;
-  /** A command, or an instruction where no command helps. */
+  /** The suggested fix: a command if there is one, otherwise an instruction. */
   readonly remedy: string;
 }
 
@@ -50,7 +50,7 @@ export interface RaisedAlarm extends Alarm {
   readonly sinceMs: number;
 }
 
-/** What is wrong on this node at present. Nothing is stored: an alarm lasts until the part that raised it clears it. */
+/** This node's active alarms. They are not persisted, and last until the component that raised them clears them. */
 export class Alarms {
   readonly #log: Logger;
   readonly #journal: Journal;
@@ -66,7 +66,7 @@ export class Alarms {
     return this.#raised;
   }
 
-  /** Raising it again renews its message and remedy, and is not logged. */
+  /** Raises an alarm. If it is already active, updates its message and fix without logging. */
   raise(alarm: Alarm): void {
     const { kind, subject, message, remedy } = alarm;
     const known = this.#find(kind, subject);
@@ -91,7 +91,7 @@ export class Alarms {
     this.#journal.record({ code: 'alarm-cleared', kind, state: 'ended', subject, message });
   }
 
-  /** Raises or renews these alarms, and clears all others of the kind. For a part that looks at everything at once. */
+  /** Replaces the active alarms of `kind` with `alarms`. For callers that check all subjects in one pass. */
   set(kind: AlarmKind, alarms: readonly Omit<Alarm, 'kind'>[]): void {
     for (const { subject } of this.#raised.filter((one) => one.kind === kind)) {
       if (!alarms.some((one) => one.subject === subject)) this.clear(kind, subject);
@@ -99,7 +99,7 @@ export class Alarms {
     for (const alarm of alarms) this.raise({ kind, ...alarm });
   }
 
-  /** How many alarms of each kind are raised, also of the kinds that have none. */
+  /** Returns the number of active alarms per kind, including zero counts. */
   counts(): { readonly kind: string; readonly severity: string; readonly count: number }[] {
     return Object.entries(severities).map(([kind, severity]) => ({
       kind,
@@ -113,7 +113,7 @@ export class Alarms {
   }
 }
 
-/** Keeps the alarms raised that `diagnose` returns. @returns a function that ends this. */
+/** Polls `diagnose` and raises or clears alarms to match. @returns a function that stops polling. */
 export function pollAlarms(alarms: Alarms, diagnose: () => readonly Alarm[]): () => void {
   const seenAt = new Map<string, number>();
   const isSuperseded = ({ kind }: Alarm): boolean =>

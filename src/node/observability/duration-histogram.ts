@@ -1,14 +1,14 @@
 import type { Sample } from './metric-families.ts';
 
-/** The upper bounds of the buckets in which Prometheus gets the durations of calls and operations. */
+/** Upper bucket bounds for the call and operation latency histograms. */
 const callBoundsSeconds: readonly number[] = [
   0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30,
 ];
 
-/** A histogram for Prometheus. That of prom-client checks and joins its labels for each observation. */
+/** A lightweight Prometheus histogram. prom-client's validates and joins labels on every observation. */
 export class DurationHistogram {
   readonly #boundsSeconds: readonly number[];
-  /** How many fell into each bucket, and last how many took longer. */
+  /** Observations per bucket. The last element is the overflow bucket. */
   readonly #counts: Float64Array;
   #seconds = 0;
 

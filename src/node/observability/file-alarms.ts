@@ -5,11 +5,11 @@ import type { NodeLogger } from './logger.ts';
 
 const limits = {
   lookMs: 1000,
-  /** A new policy takes two syncs to write and two to copy, and a slow disk needs up to 5 s for each. */
+  /** Saving a policy takes two fsyncs for the file and two for its copy, each up to 5 s on a slow disk. */
   hangsMs: 20_000,
 } as const;
 
-/** Raises alarms for a log that is not written, and for configuration files that hang. Returns what ends that. */
+/** Raises alarms when log output fails or config file I/O hangs. @returns a function that stops polling. */
 export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failure'>): () => void {
   const timer = new Interval(() => {
     const { failure } = logger;
@@ -18,7 +18,7 @@ export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failu
       alarms.raise({
         kind: 'log-not-written',
         message: `its log is not written: ${failure}`,
-        remedy: 'free space where its stderr goes, or restart what reads it',
+        remedy: 'free up space on the disk that stderr is written to, or restart the log collector',
       });
     }
     const { file, sinceMs = Number.POSITIVE_INFINITY } = configurationFileInUse() ?? {};
@@ -27,7 +27,7 @@ export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failu
       alarms.raise({
         kind: 'file-hangs',
         message: `${file} does not answer, so changed certificates and access rules are not read`,
-        remedy: 'check the file system of that file',
+        remedy: 'check the file system that contains the file',
       });
     }
   }, limits.lookMs).unref();

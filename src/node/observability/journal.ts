@@ -4,13 +4,13 @@ import { encodeEvent } from '../../shared/events/event-codec.ts';
 const limits = { eventsMax: 10_000 } as const;
 
 export interface JournalEvent extends WireEvent {
-  /** The position of the event, from 1. The events of earlier starts come first. */
+  /** 1-based position in the journal. Events from previous runs come first. */
   readonly cursor: number;
   /** The time of the event in Unix milliseconds. */
   readonly timeMs: number;
 }
 
-/** Keeps the newest events of this node, so that operators can find out what happened and why. */
+/** Retains this node's recent events for troubleshooting. */
 export class Journal {
   readonly #now: () => number;
   readonly #events: JournalEvent[];
@@ -18,8 +18,8 @@ export class Journal {
   #cursor: number;
 
   /**
-   * @param now Unix milliseconds.
-   * @param past The events of earlier starts, oldest first.
+   * @param now Returns Unix milliseconds.
+   * @param past Events from previous runs, oldest first.
    */
   constructor(now: () => number, past: readonly Omit<JournalEvent, 'cursor'>[] = []) {
     this.#now = now;
@@ -31,15 +31,14 @@ export class Journal {
     this.#cursor += 1;
     const event = { ...encodeEvent(entry), cursor: this.#cursor, timeMs: this.#now() };
     this.#events.push(event);
-    // A tenth of the events is removed at a time. Removing one for each new event would take longer than everything
-    // else here.
+    // Trim in batches of 10%, because removing one event per insert would dominate the cost of recording.
     if (this.#events.length > limits.eventsMax * 1.1) {
       this.#events.splice(0, this.#events.length - limits.eventsMax);
     }
     for (const follower of this.#followers) follower(event);
   }
 
-  /** The remembered events after this cursor, oldest first. */
+  /** Returns the retained events after `cursor`, oldest first. */
   after(cursor: number): readonly JournalEvent[] {
     const first = this.#events.findIndex((event) => event.cursor > cursor);
     return first === -1
@@ -47,7 +46,7 @@ export class Journal {
       : this.#events.slice(Math.max(first, this.#events.length - limits.eventsMax));
   }
 
-  /** Calls the follower with each new event until the returned function is called. The follower must not throw. */
+  /** Subscribes to new events and returns an unsubscribe function. The listener must not throw. */
   follow(follower: (event: JournalEvent) => void): () => void {
     this.#followers.add(follower);
     return () => this.#followers.delete(follower);

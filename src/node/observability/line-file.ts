@@ -14,7 +14,9 @@ const stateOf = promisify(fstat);
 /** Without O_NONBLOCK, opening a named pipe would wait for a reader. */
 const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
 
-/** Reading `process.stdout` or `process.stderr` makes a pipe or a socket non-blocking, so that it holds no thread. */
+/**
+ * Accessing `process.stdout` or `process.stderr` makes a pipe or socket non-blocking, so writes don't tie up a thread.
+ */
 const streams: Readonly<Record<number, () => number>> = {
   1: () => process.stdout.fd,
   2: () => process.stderr.fd,
@@ -40,8 +42,8 @@ export class LineFile {
   }
 
   /**
-   * Opens the file. If the file has been renamed or removed since, as logrotate does it, opens a new one. Resolves
-   * with whether it opened a file. Rejects with the error of the system.
+   * Opens the file, or reopens it if it was renamed or removed (e.g. by logrotate). Resolves with whether a file was
+   * opened, and rejects with the raw system error.
    */
   async follow(): Promise<boolean> {
     const place = this.#place;
@@ -59,12 +61,12 @@ export class LineFile {
     return true;
   }
 
-  /** Keeps other writers of the descriptor out meanwhile: a pipe may take a part of a line, and the rest later. */
+  /** Serializes writers that share a descriptor, because partial writes to a pipe would interleave their lines. */
   inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     return typeof this.#place === 'number' ? turnAtDescriptor(work, `${this.#place}`) : work();
   }
 
-  /** Rejects with RESOURCE_EXHAUSTED if so many bytes would take the room of the data directory. */
+  /** Rejects with RESOURCE_EXHAUSTED if writing `bytes` would use disk space reserved for the data directory. */
   async checkRoom(bytes: number): Promise<void> {
     const place = this.#place;
     if (!this.#file?.state.isFile()) return;
@@ -96,7 +98,7 @@ async function isAt(path: string, { dev, ino }: Stats): Promise<boolean> {
   return found?.dev === dev && found.ino === ino;
 }
 
-/** A crash or a full disk may have cut off the last line. The next line must not be appended to it. */
+/** Detects a last line truncated by a crash or a full disk, so that the next line is not appended to it. */
 async function endsMidLine(path: string, { size }: Stats): Promise<boolean> {
   if (size === 0) return false;
   try {

@@ -5,30 +5,30 @@ import type { OnThread } from '../runtime/spare-threads.ts';
 import type { LineFile } from './line-file.ts';
 
 const limits = {
-  /** This many bytes may wait to be written. Further lines are dropped and counted. */
+  /** Write buffer size. Lines beyond it are dropped and counted. */
   waitingBytesMax: 16 * 1024 * 1024,
   /** Lines that arrive within this time are written together. */
   collectMs: 50,
-  /** The pause after a failed write. */
+  /** Retry delay after a failed write. */
   retryMs: 1000,
-  /** The pause when a pipe is full. */
+  /** Retry delay when a pipe is full. */
   fullMs: 5,
-  /** A write that takes longer counts as failed. */
+  /** Writes slower than this are reported as failing. */
   slowMs: 5000,
-  /** How long the node waits for unwritten lines when it stops. */
+  /** How long shutdown waits for buffered lines. */
   closeMs: 3000,
 } as const;
 
 export interface LineWriterOptions {
   readonly file: LineFile;
   readonly onThread: OnThread;
-  /** Returns the line that reports how many were dropped. */
+  /** Formats the line that reports the number of dropped lines. */
   readonly lostLine: (count: number) => string;
   readonly onLost: () => void;
-  /** Called once for each series of failures. */
+  /** Called on the first of a run of failures. */
   readonly onFailed?: (reason: string) => void;
   readonly onWorksAgain?: () => void;
-  /** Returns the line that tells why the file goes silent. It may take from the reserve of the data directory. */
+  /** Formats the notice that output is paused for lack of disk space. The notice itself may use reserved space. */
   readonly noRoomLine?: (reason: string) => string;
 }
 
@@ -36,7 +36,7 @@ export interface LineWriterOptions {
 export class LineWriter {
   readonly #options: LineWriterOptions;
   readonly #closing = new AbortController();
-  /** As strings, the lines would keep the garbage collector busy until they are written. */
+  /** Stored as buffers, because pending strings would add GC pressure. */
   readonly #waiting: Buffer[] = [];
   #waitingBytes = 0;
   #waitingLines = 0;
@@ -50,7 +50,7 @@ export class LineWriter {
     this.#options = options;
   }
 
-  /** Why lines are not written; undefined while they are. */
+  /** Why writes are failing, or undefined if they succeed. */
   get failure(): string | undefined {
     return this.#failure;
   }
@@ -68,18 +68,15 @@ export class LineWriter {
     this.#add(line);
   }
 
-  /**
-   * Resolves when the current writing ends, with whether all lines are written. They are not if the node stops before
-   * that.
-   */
+  /** Waits for the current flush. Resolves with false if shutdown left lines unwritten. */
   async whenWritten(): Promise<boolean> {
     await this.#work;
     return this.#waitingLines === 0;
   }
 
   /**
-   * Waits a limited time for unwritten lines. Resolves with the number of lines that are lost. `lastLines` are written
-   * after them, also when there is no room for others.
+   * Flushes with a timeout and resolves with the number of lost lines. `lastLines` is written last, even if it needs
+   * reserved disk space.
    */
   async close(lastLines = ''): Promise<number> {
     if (lastLines !== '') this.#add(lastLines);
@@ -106,7 +103,7 @@ export class LineWriter {
     this.#work ??= this.#writeAll();
   }
 
-  /** Reports dropped lines before the next line, at the place where they are missing. */
+  /** Inserts the dropped-lines notice at the position of the gap. */
   #reportLost(): void {
     if (this.#lost === 0) return;
     const line = this.#options.lostLine(this.#lost);
@@ -160,14 +157,11 @@ export class LineWriter {
     return done === batch.length;
   }
 
-  /**
-   * Writes the rest of a batch of which `before` bytes are written. Resolves with the number of bytes that are written
-   * then.
-   */
+  /** Continues writing a batch from offset `before`, and resolves with the new offset. */
   async #append(batch: Buffer, before: number): Promise<number> {
     const { file } = this.#options;
     const isNewFile = await file.follow();
-    // A new file begins with a whole line.
+    // After rotation, rewind so that the new file starts with a complete line.
     const from = isNewFile && before > 0 ? batch.lastIndexOf('\n', before - 1) + 1 : before;
     await this.#checkRoom(batch.length - from);
     return from + (await file.write(batch.subarray(from)));
@@ -192,7 +186,7 @@ export class LineWriter {
     if (isNew) this.#options.onFailed?.(reason);
   }
 
-  /** Ends early when the node stops. */
+  /** Sleeps for `ms`, or until shutdown. */
   async #pause(ms: number): Promise<void> {
     const { signal } = this.#closing;
     await delay(ms, undefined, { signal, ref: false }).catch(() => undefined);

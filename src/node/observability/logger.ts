@@ -10,7 +10,7 @@ import { LineWriter } from './line-writer.ts';
 
 const limits = {
   flushMs: 1000,
-  /** The number of newest lines that operators can read through the node. */
+  /** Number of recent lines that operators can fetch from the node. */
   linesMax: 500,
 } as const;
 
@@ -20,16 +20,16 @@ export type LogLevel = (typeof logLevels)[number];
 export interface NodeLogger {
   readonly log: Logger;
   level: LogLevel;
-  /** The newest lines that were written, oldest first. */
+  /** Returns the most recent lines, oldest first. */
   lines(count: number): readonly string[];
-  /** Why lines are not written; undefined while they are. */
+  /** Why log writes are failing, or undefined if they succeed. */
   readonly failure: string | undefined;
   readonly droppedLines: number;
-  /** Writes text as it is, between the lines. */
+  /** Writes raw text to the log destination. */
   print(text: string): void;
-  /** Waits a moment for unwritten lines. */
+  /** Waits briefly for buffered lines to be written. */
   flush(): Promise<void>;
-  /** Waits a limited time for unwritten lines, and ends with this text. Later lines are not written. */
+  /** Flushes with a timeout and writes `lastText` last. Later lines are discarded. */
   close(lastText?: string): Promise<void>;
 }
 
@@ -42,10 +42,10 @@ export interface LogDestination {
   readonly reserve: Reserve;
 }
 
-/** Receives each line, which is JSON, instead of a file. */
+/** Callback that receives each JSON log line, as an alternative to a file. */
 export type LineReceiver = (line: string) => void;
 
-/** Logs JSON lines, or readable text on a terminal. Nobody who logs waits for the destination, or sees it fail. */
+/** Logs JSON lines, or readable text on a terminal. Logging never blocks or throws because of the destination. */
 export function createLogger(
   config: LoggerConfig,
   place: LogDestination | LineReceiver,
@@ -101,7 +101,7 @@ function openWriter(
   onLost: () => void,
 ): { readonly write: LineReceiver; readonly writer?: LineWriter } {
   const isText = logFormat === 'text' || (logFormat === 'auto' && isTerminal);
-  // The configuration would fill a screen. `mokv serve --check-config` shows it.
+  // Omit `config`, which would fill the screen. `mokv serve --check-config` shows it.
   const ignore = 'pid,hostname,node,config';
   const format: (line: string) => string = isText
     ? prettyFactory({ colorize: isTerminal, singleLine: true, ignore })

@@ -5,7 +5,7 @@ import type { MetricFamily } from './metric-families.ts';
 const limits = {
   busyMs: 10,
   idleMs: 100,
-  /** The loop is busy when it has worked for this share of the time between two samples. */
+  /** Event loop utilization between two samples above which the loop counts as busy. */
   workShare: 0.3,
   /** A node counts as busy for this long after a call. */
   lingerMs: 1000,
@@ -16,9 +16,9 @@ const limits = {
  * busy one, and with `samplePerIteration` it misses the time that is spent on sockets and files.
  */
 export class LoopDelay {
-  /** Microseconds. They include `busyMs`, as in every program that has these metrics from prom-client. */
+  /** Samples in microseconds. They include the `busyMs` sampling interval, as prom-client's do. */
   readonly #sinceScrape = createHistogram();
-  /** Kept for the same reason as in an `Interval`. */
+  /** Captured up front, because tests that embed a node may install fake timers later. */
   readonly #clock = { setTimeout, clearTimeout };
   #longestMs = 0;
   #busySamples = 0;
@@ -26,7 +26,7 @@ export class LoopDelay {
   #dueAt = 0;
   #timer = this.#sampleIn(limits.idleMs);
 
-  /** Somebody would notice a delay now. */
+  /** Switches to fast sampling, since delays matter while clients are active. */
   noteCall(): void {
     const wasIdle = this.#busySamples === 0;
     this.#busySamples = limits.lingerMs / limits.busyMs;
@@ -42,12 +42,12 @@ export class LoopDelay {
     return longestUs;
   }
 
-  /** The usual metrics of a Node.js process. A scrape reads them in their order, and the last one starts anew. */
+  /** The standard Node.js event loop lag metrics. A scrape reads them in order, and the last resets the histogram. */
   metrics(): MetricFamily[] {
     const samples = this.#sinceScrape;
     return loopFigures.map((figure) => ({
       name: loopMetricName(figure),
-      help: `The delay of the event loop since the last scrape, plus ${limits.busyMs} ms.`,
+      help: `Event loop delay since the last scrape, including the ${limits.busyMs} ms sampling interval.`,
       read: () => {
         if (samples.count === 0) samples.record(limits.busyMs * 1000);
         const us = typeof figure === 'number' ? samples.percentile(figure) : samples[figure];
@@ -59,7 +59,7 @@ export class LoopDelay {
 
   close(): void {
     this.#clock.clearTimeout(this.#timer);
-    // A call that ends later must not start the timer again.
+    // Prevents a late `noteCall` from restarting the timer.
     this.#dueAt = 0;
   }
 

@@ -3,18 +3,18 @@ import type { Metric, Registry } from 'prom-client';
 export interface Sample {
   readonly value: number;
   readonly labels?: Readonly<Record<string, string | number>>;
-  /** The name of a part of a histogram, such as `..._bucket`. */
+  /** Series name for a histogram component, such as `..._bucket`. */
   readonly metricName?: string;
 }
 
-/** Undefined if the node has no such value at present. */
+/** Undefined if the metric currently has no value. */
 type Reading = number | readonly Sample[] | undefined;
 
 /** A metric that is read at each scrape, and costs nothing in between. */
 export interface MetricFamily {
   readonly name: string;
   readonly help: string;
-  /** A gauge, unless it says otherwise. */
+  /** Defaults to a gauge. */
   readonly type?: 'counter' | 'histogram';
   read(): Reading | Promise<Reading>;
 }
@@ -26,7 +26,7 @@ export function registerFamilies(registry: Registry, families: readonly MetricFa
       const values = typeof reading === 'number' ? [{ value: reading }] : reading;
       return { name, help, type, values };
     };
-    // A registry needs no more of a metric. prom-client's own histogram cannot take counts that were made elsewhere.
+    // The registry only needs `name` and `get`. prom-client's own histogram cannot accept precomputed counts.
     registry.registerMetric({ name, get } as unknown as Metric);
   }
 }

@@ -9,9 +9,9 @@ import { processMetrics } from './metrics.ts';
 import type { ReadinessState } from './readiness.ts';
 
 const limits = {
-  /** The time limit for the headers and for the whole request, which has no body. */
+  /** Timeout for both the headers and the whole request, which has no body. */
   requestMs: 5000,
-  /** Also ends a connection whose answer nobody reads, so that such readers do not keep the probes out. */
+  /** Also closes connections that don't read their response, so that they cannot lock out health probes. */
   idleMs: 5000,
   connectionsMax: 64,
   headerBytesMax: 8 * 1024,
@@ -21,10 +21,10 @@ const limits = {
 export interface MetricsServerOptions {
   readonly host: string;
   readonly port: number;
-  /** The metrics of the node. Those of the process are added to them. */
+  /** The node's metrics. Process metrics are merged in on each scrape. */
   readonly registry: Registry;
   readonly loopDelay: LoopDelay;
-  /** One line that explains why the node has failed; undefined while it works. */
+  /** Returns a one-line reason if the node has failed, otherwise undefined. */
   readonly failure: () => string | undefined;
   readonly readiness: () => ReadinessState;
   readonly log: Logger;
@@ -46,12 +46,12 @@ interface Served extends MetricsServerOptions {
 }
 
 /**
- * Serves /metrics for Prometheus, /livez (whether the process works or should be restarted) and /readyz (whether the
- * node should get traffic) over plain HTTP. Everybody who can connect can read them, so the address should be on
- * loopback or in a private network. @throws CONFIG or FILE_PERMISSION when the address cannot be bound.
+ * Serves /metrics (Prometheus), /livez (liveness) and /readyz (readiness) over plain HTTP. There is no authentication,
+ * so bind it to loopback or a private network.
+ * @throws CONFIG or FILE_PERMISSION if the address cannot be bound.
  */
 export async function startMetricsServer(options: MetricsServerOptions): Promise<MetricsServer> {
-  processMetrics(); // it measures garbage collections from now on
+  processMetrics(); // starts GC measurement
   const served = { ...options, scrape: scraperOf(options) };
   const server = createServer(
     {
@@ -73,11 +73,11 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
   return { port, close: () => close(server) };
 }
 
-/** Requests that come together share one answer, so that a thousand on one connection cost no more than one. */
+/** Coalesces concurrent scrapes, so that a thousand pipelined requests cost no more than one. */
 function scraperOf({ registry, loopDelay }: MetricsServerOptions): () => Promise<Answer> {
   let running: Promise<Answer> | undefined;
   const collect = async (): Promise<Answer> => {
-    // Merged each time, because parts that start later add metrics.
+    // Merge on every scrape, because components that start later add metrics.
     const all = Registry.merge([processMetrics(), registry]);
     registerFamilies(all, loopDelay.metrics());
     return { code: 200, type: all.contentType, body: Buffer.from(await all.metrics()) };
@@ -103,7 +103,7 @@ async function respond(
     'content-type': type,
     'content-length': Buffer.byteLength(body),
     'cache-control': 'no-store',
-    // The server does not read the body of such a request, and would take it for the next request.
+    // Close the connection, or the unread request body would be parsed as the next request.
     ...(code === 405 ? { allow: 'GET, HEAD', connection: 'close' } : {}),
   });
   response.end(request.method === 'HEAD' ? undefined : body);
@@ -113,7 +113,7 @@ async function answerTo(
   { scrape, failure, readiness }: Served,
   { method, url }: IncomingMessage,
 ): Promise<Answer> {
-  if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD');
+  if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD are allowed');
   switch (url?.split('?', 1)[0]) {
     case '/metrics':
       return scrape();

@@ -21,13 +21,13 @@ export interface EndedCall {
 const electionCauses = ['failover', 'handover'] as const;
 export type ElectionCause = (typeof electionCauses)[number];
 
-/** The Prometheus metrics of a node. Labels have few values, so they never contain a key, a value or a user. */
+/** A node's Prometheus metrics. Labels are low-cardinality and never contain keys, values or user names. */
 export interface Metrics {
   readonly registry: Registry;
   callEnded(call: EndedCall): void;
-  /** Counts a write to the log that has reached the disk. */
+  /** Records the latency of a synced log write. */
   writeDurable(durationMs: number): void;
-  /** `handover`: the leader before asked this node to take over. `failover`: no leader was heard of. */
+  /** `handover` is a leadership transfer, and `failover` an election after the leader was lost. */
   electionWon(cause: ElectionCause): void;
   aclReloadFailed(): void;
   auditRecordLost(): void;
@@ -43,38 +43,38 @@ export function createMetrics(): Metrics {
   registerFamilies(registry, [
     {
       name: callsName,
-      help: 'Time from the arrival of a gRPC call to its answer; its count is the number of calls.',
+      help: 'gRPC call latency from arrival to response; the count is the number of calls.',
       type: 'histogram',
       read: () => calls.samples(),
     },
     {
       name: syncsName,
-      help: 'Time that a synced write to the log took.',
+      help: 'Latency of synced writes to the Raft log.',
       type: 'histogram',
       read: () => syncs.samples(syncsName),
     },
   ]);
   const elections = new Counter({
     name: 'mokv_raft_elections_won_total',
-    help: 'Elections that this node won: a handover was asked for by the leader, a failover was not.',
+    help: 'Elections won by this node, by cause: handover (leadership transfer) or failover.',
     labelNames: ['cause'],
     registers,
   });
-  // Prometheus sees no increase in a series that begins at 1.
+  // Initialize to 0, because Prometheus sees no increase in a series that starts at 1.
   for (const cause of electionCauses) elections.inc({ cause }, 0);
   const reloadFailures = new Counter({
     name: 'mokv_acl_reload_failures_total',
-    help: 'Changed access control files that could not be used; the policy before them stays.',
+    help: 'Failed reloads of the access control files; the previous policy stays active.',
     registers,
   });
   const lostRecords = new Counter({
     name: 'mokv_audit_records_lost_total',
-    help: 'Audit records that could not be written: the disk is full, or a pipe too slow.',
+    help: 'Audit records dropped because of a full disk or a slow pipe.',
     registers,
   });
   new Gauge({
     name: 'mokv_build_info',
-    help: 'Always 1; the labels say which build runs.',
+    help: 'Always 1; the labels identify the running build.',
     labelNames: ['version', 'commit'],
     registers,
   }).set({ version, commit }, 1);
@@ -92,13 +92,13 @@ export function createMetrics(): Metrics {
 let ofProcess: Registry | undefined;
 
 /**
- * The metrics of the process, for example its memory and CPU time. prom-client observes a process from the first
- * call on and never stops, so all nodes of a process share one registry.
+ * Returns the process metrics, such as memory and CPU time. prom-client's collectors cannot be stopped once started, so
+ * all nodes in a process share one registry.
  */
 export function processMetrics(): Registry {
   if (ofProcess === undefined) {
     ofProcess = new Registry();
-    // LoopDelay has these metrics. The timer of prom-client cannot be turned off, only made to wait for weeks.
+    // LoopDelay provides the lag metrics. prom-client's sampler cannot be disabled, so give it the maximum interval.
     collectDefaultMetrics({ register: ofProcess, eventLoopMonitoringPrecision: 2 ** 31 - 1 });
     for (const figure of loopFigures) ofProcess.removeSingleMetric(loopMetricName(figure));
   }

@@ -1,7 +1,7 @@
 import { clusterReasons } from '../../api/cluster-header.ts';
 import { leaderChange, overload } from '../../shared/cluster/leader-errors.ts';
 
-/** `ok`: it got its answer, which may be no. `refused`: the caller is at fault. `failed`: the cluster is. */
+/** `ok`: completed, possibly with a negative result. `refused`: client error. `failed`: cluster error. */
 export type Outcome = 'ok' | 'refused' | 'failed';
 
 /** A MokvError, or the failure of an operation in a batch. */
@@ -10,7 +10,7 @@ export interface Failure {
   readonly metadata?: Readonly<Record<string, string>> | null;
 }
 
-/** Undefined for an operation that is sent on to the leader, or to the next one. It is counted there. */
+/** Classifies an operation. Returns undefined if it is redirected to the current or next leader, which counts it. */
 export function outcomeOf(failure: Failure | undefined): Outcome | undefined {
   if (failure === undefined) return 'ok';
   const reason = failure.metadata?.reason;

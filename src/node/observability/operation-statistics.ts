@@ -9,7 +9,7 @@ import type { EndedCall } from './metrics.ts';
 import { type Failure, type Outcome, outcomeOf } from './operation-outcome.ts';
 
 const limits = {
-  /** One bucket for each second of 15 minutes. */
+  /** 15 minutes of one-second buckets. */
   bucketsMax: 900,
   tickMs: 1000,
 } as const;
@@ -17,21 +17,21 @@ const limits = {
 export const operationKinds = ['get', 'set', 'delete', 'range', 'txn', 'watch', 'other'] as const;
 export type OperationKind = (typeof operationKinds)[number];
 
-/** What a node did since it started. */
+/** Totals for one kind of operation since startup. */
 export interface OperationTotals {
   readonly kind: OperationKind;
   readonly outcomes: Readonly<Record<Outcome, number>>;
   readonly durations: DurationHistogram;
 }
 
-/** What a node did in one second. */
+/** A node's statistics for one second. */
 export interface StatisticsBucket extends NodeGauges {
   /** The start of the second in Unix time. */
   readonly second: number;
   /** Only contains the kinds of operations that occurred. */
   readonly operations: mokv.v1.OperationStats[];
   readonly keysWritten: number;
-  /** The longest delay of the event loop. */
+  /** Maximum event loop delay. */
   readonly loopDelayUs: number;
   readonly rssBytes: number;
   readonly heapBytes: number;
@@ -72,14 +72,14 @@ const kindOfMethod = new Map(
   }),
 );
 
-/** The values that are read once a second. */
+/** Gauges sampled once per second. */
 export interface NodeGauges {
   readonly keys: number;
   readonly revision: number;
   readonly appliedIndex: number;
 }
 
-/** Counts operations per second and keeps the last 15 minutes, so that a chart shows the past as soon as it opens. */
+/** Counts operations per second and retains 15 minutes, so that a chart has history as soon as it opens. */
 export class Statistics {
   readonly loopDelay = new LoopDelay();
   readonly #gauges: () => NodeGauges;
@@ -96,7 +96,7 @@ export class Statistics {
     this.#timer = setInterval(() => this.#closeBucket(), limits.tickMs);
   }
 
-  /** Counts a call that is one operation. Batches, pipelines and imports count each of their operations themselves. */
+  /** Counts a single-operation call. Batches, pipelines and imports report their operations individually. */
   callEnded(call: Ended): void {
     const kind = kindOfMethod.get(call.method);
     if (kind !== undefined)
@@ -131,7 +131,7 @@ export class Statistics {
     return seconds === 0 ? [] : this.#buckets.slice(-seconds);
   }
 
-  /** Calls the follower with each completed second until the returned function is called. */
+  /** Subscribes to completed one-second buckets and returns an unsubscribe function. */
   follow(follower: (bucket: StatisticsBucket) => void): () => void {
     this.#followers.add(follower);
     return () => this.#followers.delete(follower);
@@ -171,7 +171,7 @@ export class Statistics {
 }
 
 function failureOf({ code, error }: Ended, kind: OperationKind): Failure | undefined {
-  // Its caller ends a watch in one of these ways. To another call they happen before it has an answer.
+  // Cancellation and deadline expiry are normal ends for a watch, but mean that any other call got no response.
   const hasLeft = code === statusCodes.CANCELLED;
   const isLate = code === statusCodes.DEADLINE_EXCEEDED;
   if (kind === 'watch' && (hasLeft || isLate)) return undefined;
@@ -185,7 +185,7 @@ class OperationCounter implements OperationTotals {
   readonly outcomes = { ok: 0, refused: 0, failed: 0 };
   readonly durations = new DurationHistogram();
   readonly #ofSecond: RecordableHistogram = createHistogram();
-  /** Operations that failed by the fault of the cluster. */
+  /** Operations that failed with a cluster error. */
   #errors = 0;
 
   constructor(kind: OperationKind) {
@@ -202,7 +202,7 @@ class OperationCounter implements OperationTotals {
     this.durations.observe(durationMs);
   }
 
-  /** Returns what was counted since the last call. */
+  /** Returns and resets the current second's statistics. */
   take(): mokv.v1.OperationStats[] {
     const { count, max } = this.#ofSecond;
     if (count === 0) return [];

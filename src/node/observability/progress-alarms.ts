@@ -2,21 +2,23 @@ import type { Currency, RaftStatus } from '../raft/status.ts';
 import type { Alarm } from './alarms.ts';
 
 const limits = {
-  /** A write that waits this long hangs. One on a slow disk has three syncs of 5 s, but for a node's first. */
+  /**
+   * A write pending this long counts as hung. Except for a node's first write, a slow disk needs at most three 5 s
+   * fsyncs.
+   */
   hangMs: 20_000,
-  /** A write that waits this long, or a commit, is worth a word before it has ended. */
+  /** A write or commit pending this long is reported before it completes. */
   waitMs: 3000,
 } as const;
 
-/** Names each cause once, on the node that can see it. A silent peer and a missing leader are reported elsewhere. */
+/** Reports each cause once, on the node that observes it. Unreachable peers and leader loss are reported elsewhere. */
 export function diagnose(status: RaftStatus): Alarm[] {
   const disk = diskAlarms(status);
   const isBehind = status.leader !== undefined && !status.isCurrent && status.lagMs !== undefined;
   const behind: Alarm = {
     kind: 'behind',
     message: `it is behind: ${lagText(status)}`,
-    remedy:
-      "if no other alarm of 'mokv doctor' names the cause, look at the node's processor and network",
+    remedy: "if 'mokv doctor' shows no other cause, check the node's CPU and network",
   };
   return [
     ...commitAlarms(status),
@@ -26,7 +28,7 @@ export function diagnose(status: RaftStatus): Alarm[] {
   ];
 }
 
-/** Why a node that knows a leader is not current. */
+/** Describes how far a node is behind its leader. */
 export function lagText({ lagMs }: Currency): string {
   if (lagMs === undefined) return 'it has not applied what the leader has committed';
   return `it has not applied what was committed ${seconds(lagMs)} ago`;
@@ -36,11 +38,10 @@ function diskAlarms({ disk: { writingMs, lastWriteMs, isSlow } }: RaftStatus): A
   const waiting = `a write to its disk has been waiting for ${seconds(writingMs)}`;
   if (writingMs >= limits.hangMs) {
     const remedy =
-      'look at the device under data-dir (dmesg, iostat -x); if it is lost, replace the node';
+      'check the data-dir device (dmesg, iostat -x); if it has failed, replace the node';
     return [{ kind: 'disk-hangs', message: waiting, remedy }];
   }
-  const remedy =
-    'give data-dir a faster device, or one that it does not share (iostat -x shows the load)';
+  const remedy = 'move data-dir to a faster or dedicated device (iostat -x shows the load)';
   if (writingMs >= Math.max(limits.waitMs, lastWriteMs))
     return [{ kind: 'disk-slow', message: waiting, remedy }];
   if (!isSlow) return [];
@@ -60,11 +61,11 @@ function linkAlarms({ peers }: RaftStatus): Alarm[] {
       kind: 'entries-not-delivered',
       subject: id,
       message: `entries do not reach ${id}, heartbeats do`,
-      remedy: `the way to ${id} drops large packets or is too slow: compare the MTU along it (ping -M do -s 1472 HOST)`,
+      remedy: `the network path to ${id} drops large packets or is too slow: check its MTU (ping -M do -s 1472 HOST)`,
     }));
 }
 
-/** Slow disks and links still commit, so they get more time than a link that loses entries. */
+/** Slow disks and links commit eventually, so they get a longer threshold than a link that drops entries. */
 function commitAlarms({ uncommittedMs, peers, disk, leader }: RaftStatus): Alarm[] {
   const unreached = peers.filter(({ unreachedMs }) => unreachedMs > 0).map(({ id }) => id);
   const writing = [{ id: leader?.id, ...disk }, ...peers]
@@ -86,7 +87,7 @@ function commitAlarms({ uncommittedMs, peers, disk, leader }: RaftStatus): Alarm
         `it leads, and has committed nothing for ${seconds(uncommittedMs)}`,
         ...causes,
       ].join('; '),
-      remedy: "no other node could do better: fix what the other findings of 'mokv doctor' name",
+      remedy: "a different leader would not help: fix the other problems reported by 'mokv doctor'",
     },
   ];
 }

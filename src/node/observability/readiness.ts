@@ -21,10 +21,10 @@ export type ReadinessState =
   | { readonly type: 'notReady'; readonly code: NotReadyReason; readonly reason: string };
 
 /**
- * Tells whether this node can serve. It must be current (raft/current.ts), and a read barrier must have passed since
- * the start, which proves that the node has everything that was acknowledged before.
+ * Tracks whether this node can serve. It must be up to date (raft/current.ts) and have passed a read barrier since
+ * startup, which proves that it has every previously acknowledged write.
  *
- *   starting --leader known, read barrier passed--> ready <--current / not current--> no leader, or behind
+ *   starting --leader known, read barrier passed--> ready <--caught up / lagging--> no leader, or behind
  */
 export class Readiness {
   readonly #node: ServingNode;
@@ -45,7 +45,7 @@ export class Readiness {
     const { raft, appliedIndex } = this.#node.status();
     if (this.#retired) return notReady('stopping', 'the node is stopping');
     if (this.#node.isOutvoted) {
-      return notReady('diverged', 'its contents differ from those of the majority');
+      return notReady('diverged', "the node's data has diverged from the majority");
     }
     if (!this.#node.hasStore) return notReady('loading-snapshot', 'loading a snapshot');
     if (raft.leader === undefined) {
@@ -56,7 +56,7 @@ export class Readiness {
       return notReady('replaying', reason);
     }
     if (!raft.isCurrent) return notReady('behind', `behind: ${lagText(raft)}`);
-    // Last, so that a drain never hides a reason not to count on this voter.
+    // Checked last, so that draining never masks an unhealthy voter.
     if (this.#drained) return notReady('drained', 'drained by an operator');
     return { type: 'ready' };
   }
@@ -70,13 +70,13 @@ export class Readiness {
     return this.#drained;
   }
 
-  /** A drained node reports that it is not ready, but still answers calls. */
+  /** A drained node reports not ready but still serves calls. */
   drain(drained: boolean): void {
     this.#drained = drained;
     this.look();
   }
 
-  /** Reports that the node is not ready because it stops. */
+  /** Marks the node as not ready because it is shutting down. */
   retire(): void {
     this.#retired = true;
     this.look();
@@ -92,10 +92,7 @@ export class Readiness {
     this.#timer.close();
   }
 
-  /**
-   * Checks the state at once, for example when a leader was elected. Without this call the next poll notices the
-   * change.
-   */
+  /** Checks the state immediately instead of at the next poll, e.g. after an election. */
   look(): void {
     this.#tryToCatchUp();
     const { type } = this.state();
@@ -115,7 +112,7 @@ export class Readiness {
         this.look();
       },
       () => {
-        this.#barrierPending = false; // The leader was lost again. The next poll tries it again.
+        this.#barrierPending = false; // Leader lost; the next poll retries.
       },
     );
   }
@@ -132,10 +129,7 @@ interface CatchUp {
   isOver(): boolean;
 }
 
-/**
- * Logs once a second how far a started node has applied its log, until it has caught up. @returns a function that ends
- * this.
- */
+/** Logs replay progress once per second until the node has caught up. @returns a function that stops logging. */
 export function logCatchUp(
   { log, status, isOver }: CatchUp,
   intervalMs: number = limits.intervalMs,
@@ -147,7 +141,7 @@ export function logCatchUp(
       return;
     }
     const { appliedIndex, raft } = status();
-    // Without a leader the node applies nothing. That is logged elsewhere.
+    // No progress usually means no leader, which is logged elsewhere.
     if (appliedIndex === loggedIndex) return;
     loggedIndex = appliedIndex;
     log.info({ applied: appliedIndex, committed: raft.commitIndex }, 'applying the log');

@@ -9,7 +9,7 @@ import type { Journal } from './journal.ts';
 import type { ElectionCause, Metrics } from './metrics.ts';
 
 const limits = {
-  /** A synced write that takes longer is recorded in the journal, but at most one in `slowWriteIntervalMs`. */
+  /** Synced writes slower than this are recorded in the journal, at most once per `slowWriteIntervalMs`. */
   slowWriteMs: 250,
   slowWriteIntervalMs: 1000,
 } as const;
@@ -22,7 +22,7 @@ export interface ReplicaObserverOptions {
   readonly changes: Pick<ReplicaObserver, 'changed' | 'storeReplaced'>;
   onApplied(store: Store): void;
   onLeaderKnown(): void;
-  /** Called when the leader of another cluster has this node as a member, while this node is alone in its own. */
+  /** Called when this node is a single-node cluster but another cluster's leader lists it as a member. */
   onClaimed(event: ForeignCluster): void;
 }
 
@@ -30,7 +30,7 @@ type EventOf<Type> = Extract<RaftEvent, { readonly type: Type }>;
 
 export type ForeignCluster = EventOf<'foreignCluster'>;
 
-/** Writes what the replica reports to the log, the metrics, the journal and the change feed. */
+/** Forwards replica notifications to the log, metrics, journal and change feed. */
 export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserver {
   const { nodeId, log, metrics, journal, changes } = options;
   const report = raftReporter(nodeId, log, journal);
@@ -80,7 +80,7 @@ function electionCounter(metrics: Metrics): (event: RaftEvent) => void {
   };
 }
 
-/** Writes Raft's events to the log and the journal, with their causes as far as this node knows them. */
+/** Writes Raft events to the log and the journal, with their causes where known. */
 export function raftReporter(
   nodeId: string,
   log: Logger,

@@ -8,7 +8,7 @@ interface QueueCounts {
   readonly stalls: number;
 }
 
-/** The parts of a node that count what they hold. */
+/** The components that track their resource usage. */
 export interface UsageSources {
   readonly node: {
     readonly memory: MemoryPool;
@@ -26,7 +26,7 @@ export interface UsageSources {
 
 export type ResourceUsage = ReturnType<typeof readUsage>;
 
-/** What uses a node's memory at present, for the metrics and as the fields of `StatusResponse`. */
+/** Returns current memory and client usage, for metrics and `StatusResponse`. */
 export function readUsage({ node, memory: { queues, clients }, store }: UsageSources) {
   const { memory: pool, views } = node;
   return {
@@ -74,12 +74,12 @@ function poolMetrics(memory: () => ResourceUsage['memory']): MetricFamily[] {
     },
     {
       name: 'mokv_memory_used_bytes',
-      help: 'What this consumer uses of the pool.',
+      help: 'Pool memory used by this consumer.',
       read: byConsumer('usedBytes'),
     },
     {
       name: 'mokv_memory_limit_bytes',
-      help: 'What this consumer may use at present; it depends on what the others use.',
+      help: "This consumer's current limit, which depends on the other consumers' usage.",
       read: byConsumer('limitBytes'),
     },
     {
@@ -96,7 +96,7 @@ function poolMetrics(memory: () => ResourceUsage['memory']): MetricFamily[] {
     },
     {
       name: 'mokv_memory_apply_paused_seconds_total',
-      help: 'Time for which applying the log was paused until pinned memory was freed.',
+      help: 'Time spent with log application paused, waiting for pinned memory to be freed.',
       type: 'counter',
       read: () => memory().applyPausedMs / 1000,
     },
@@ -109,12 +109,12 @@ function queueMetrics(memory: () => ResourceUsage['memory']): MetricFamily[] {
   return [
     {
       name: 'mokv_call_queue_used_bytes',
-      help: 'Memory that the calls of this queue use.',
+      help: 'Memory used by calls in this queue.',
       read: byQueue('usedBytes'),
     },
     {
       name: 'mokv_call_queue_waiting',
-      help: 'Calls that wait for memory in this queue.',
+      help: 'Calls waiting for memory in this queue.',
       read: byQueue('waiting'),
     },
     {
@@ -125,7 +125,7 @@ function queueMetrics(memory: () => ResourceUsage['memory']): MetricFamily[] {
     },
     {
       name: 'mokv_call_queue_stalls_total',
-      help: 'Stalled calls that were cancelled because others waited for their memory.',
+      help: 'Stalled calls cancelled to free memory for waiting calls.',
       type: 'counter',
       read: byQueue('stalls'),
     },
@@ -137,13 +137,13 @@ function clientMetrics(clients: () => ResourceUsage['clients']): MetricFamily[] 
     { name: 'mokv_watches', help: 'Open watches on this node.', read: () => clients().watches },
     {
       name: 'mokv_streams',
-      help: 'Open long-lived streams on this node, such as those of watches and keep-alives.',
+      help: 'Open long-lived streams on this node, such as watches and keep-alives.',
       read: () => clients().streams,
     },
     { name: 'mokv_store_leases', help: 'Leases in the store.', read: () => clients().leases },
     {
       name: 'mokv_pending_writes',
-      help: 'Writes that this node has accepted, and that wait for their commit.',
+      help: 'Writes accepted by this node and not yet committed.',
       read: () => clients().pendingWrites,
     },
   ];

@@ -9,7 +9,7 @@ import type { MetricFamily, Sample } from './metric-families.ts';
 import type { OperationTotals } from './operation-statistics.ts';
 
 const limits = {
-  /** How long a scrape waits for the size of the disk. */
+  /** How long a scrape waits for `statfs`. */
   diskMs: 1000,
 } as const;
 
@@ -23,7 +23,7 @@ export interface ServingNode {
   readonly alarms: Pick<Alarms, 'counts'>;
 }
 
-/** What a node does for its clients, and how near that brings it to its limits. */
+/** Metrics for client traffic and for resource usage against the node's limits. */
 export function servingMetrics(node: ServingNode): MetricFamily[] {
   return [
     ...operationMetrics(node),
@@ -31,18 +31,18 @@ export function servingMetrics(node: ServingNode): MetricFamily[] {
     ...spaceMetrics(node),
     {
       name: 'mokv_alarms',
-      help: 'Alarms of this kind that are raised on this node.',
+      help: 'Active alarms on this node, by kind.',
       read: () => node.alarms.counts().map(({ count, ...labels }) => ({ labels, value: count })),
     },
     {
       name: 'mokv_log_lines_dropped_total',
-      help: 'Lines for stderr that were dropped, because it was full, closed or not read.',
+      help: 'Log lines dropped because stderr was full, closed or not being read.',
       type: 'counter',
       read: () => node.logger.droppedLines,
     },
     {
       name: 'mokv_acl_files_refused',
-      help: '1 while the access rules on disk are not in force.',
+      help: '1 if the access rules on disk were rejected and are not active.',
       read: () => Number(node.authorization.inForce.refusal !== undefined),
     },
   ];
@@ -53,7 +53,7 @@ function operationMetrics({ statistics }: ServingNode): MetricFamily[] {
   return [
     {
       name: 'mokv_operations_total',
-      help: 'Operations on keys and leases that this node executed; failed ones are the fault of the cluster.',
+      help: 'Key and lease operations executed by this node; the failed outcome means a cluster error.',
       type: 'counter',
       read: () =>
         statistics.totals().flatMap(({ kind, outcomes }) =>
@@ -65,7 +65,7 @@ function operationMetrics({ statistics }: ServingNode): MetricFamily[] {
     },
     {
       name: duration,
-      help: 'Time that these operations took, without watches.',
+      help: 'Latency of key and lease operations, excluding watches.',
       type: 'histogram',
       read: () =>
         statistics
@@ -83,19 +83,19 @@ function connectionMetrics({ listener }: ServingNode): MetricFamily[] {
   return [
     {
       name: 'mokv_connections',
-      help: 'Connections to rpc-port that count against this limit: all, and those of the address with most.',
+      help: 'Open connections to rpc-port, by limit: in total, and from the busiest address.',
       read: () => byLimit('open'),
     },
     {
       name: 'mokv_connections_max',
-      help: 'The limit in force, which too few open files may have lowered.',
+      help: 'Effective connection limit, which may be lowered by the open file limit.',
       read: () => byLimit('max'),
     },
   ];
 }
 
 function spaceMetrics({ config, node }: ServingNode): MetricFamily[] {
-  // The other metrics are most wanted when the disk gives no answer. It is not asked again before it has answered.
+  // A hung disk must not block the scrape, so `statfs` has a timeout and only one call is in flight at a time.
   let asked: Promise<StatsFs | undefined> | undefined;
   const ask = () =>
     statfs(config.dataDir)
@@ -111,27 +111,27 @@ function spaceMetrics({ config, node }: ServingNode): MetricFamily[] {
   return [
     {
       name: 'mokv_store_max_bytes',
-      help: 'The size at which the store is full; absent without a limit.',
+      help: 'Store size limit; absent if unlimited.',
       read: () => node.quota.bytesMax || undefined,
     },
     {
       name: 'mokv_memory_max_bytes',
-      help: 'The memory that the node may take.',
+      help: "The node's memory budget.",
       read: () => config.memory.bytes,
     },
     {
       name: 'mokv_heap_max_bytes',
-      help: 'The size of the heap at which the process ends.',
+      help: 'Heap size limit, at which the process crashes.',
       read: () => config.memory.heapBytes,
     },
     {
       name: 'mokv_disk_size_bytes',
-      help: 'Size of the file system of data-dir.',
+      help: 'Size of the data-dir file system.',
       read: () => disk('blocks'),
     },
     {
       name: 'mokv_disk_available_bytes',
-      help: 'Free space on the file system of data-dir.',
+      help: 'Free space on the data-dir file system.',
       read: () => disk('bavail'),
     },
   ];

@@ -6,7 +6,7 @@ import type { MetricFamily, Sample } from './metric-families.ts';
 import type { NodeGauges } from './operation-statistics.ts';
 
 const limits = {
-  /** This many digits of a digest are shown as a number. 48 bits fit exactly into a sample, which is a double. */
+  /** Hex digits of the digest to export. A sample is a double, which represents 48 bits exactly. */
   hashDigits: 12,
 } as const;
 
@@ -19,15 +19,13 @@ export interface ObservedNode {
   readonly node: { status(): NodeState };
   /** When the server's certificate expires, in Unix milliseconds; undefined for a node without TLS. */
   readonly certificateExpiryMs: (() => number) | undefined;
-  /**
-   * When the next revocation list is due, in Unix milliseconds, if a list says so; undefined for a node without lists.
-   */
+  /** When the next CRL update is due, in Unix milliseconds, if specified. Undefined for a node without CRLs. */
   readonly crlExpiryMs?: (() => number | undefined) | undefined;
-  /** The digest of the access rules in hexadecimal digits. Nodes with the same rules have the same digest. */
+  /** Hex digest of the access rules, identical on nodes with the same rules. */
   readonly rulesDigest: () => string;
 }
 
-/** The state of Raft, of the store, and of the files that decide who is let in. */
+/** Metrics for Raft, the store, certificates and access rules. */
 export function stateMetrics(observed: ObservedNode): MetricFamily[] {
   const { node } = observed;
   const raft = (): RaftStatus => node.status().raft;
@@ -43,12 +41,12 @@ export function stateMetrics(observed: ObservedNode): MetricFamily[] {
     { name: 'mokv_store_keys', help: 'Keys in the store.', read: () => node.status().keys },
     {
       name: 'mokv_store_bytes',
-      help: 'Bytes of the keys and values in the store.',
+      help: 'Total size of the keys and values in the store.',
       read: () => node.status().storeBytes,
     },
     {
       name: 'mokv_store_revision',
-      help: 'Mutations that the state machine has counted.',
+      help: 'Current store revision.',
       read: () => node.status().revision,
     },
     ...accessMetrics(observed),
@@ -62,33 +60,33 @@ function roleMetrics(raft: () => RaftStatus): MetricFamily[] {
     { name: 'mokv_raft_term', help: 'Current term.', read: () => raft().term },
     {
       name: 'mokv_raft_role',
-      help: '1 for the role that the node has.',
+      help: "1 for the node's current role.",
       read: () => roles.map((role) => ({ labels: { role }, value: Number(role === raft().role) })),
     },
     {
       name: 'mokv_raft_leader_known',
-      help: '1 while the node knows a leader.',
+      help: '1 if the node has a leader.',
       read: () => Number(raft().leader !== undefined),
     },
     {
       name: 'mokv_raft_current',
-      help: '1 while the node is current: it knows a leader, and has applied what was committed a few seconds ago.',
+      help: '1 if the node is up to date: it has a leader and lags by at most a few seconds.',
       read: () => Number(raft().isCurrent),
     },
     {
       name: 'mokv_raft_lag_seconds',
-      help: 'The node has applied everything that was committed so long ago. Infinite until it first has.',
+      help: 'Replication lag: all entries committed at least this long ago are applied. Infinite until the node first catches up.',
       read: () => (raft().lagMs ?? Number.POSITIVE_INFINITY) / 1000,
     },
     {
       name: 'mokv_raft_voters',
-      help: 'Voters of the configuration.',
+      help: 'Number of voters in the Raft configuration.',
       read: () => raft().configuration.servers.filter((one) => one.suffrage === 'voter').length,
     },
   ];
 }
 
-/** Only a leader has these. */
+/** Per-peer and quorum metrics, reported only by the leader. */
 function peerMetrics(raft: () => RaftStatus): MetricFamily[] {
   const ofPeers = (read: (peer: PeerStatus, status: RaftStatus) => number): Sample[] => {
     const status = raft();
@@ -106,17 +104,17 @@ function peerMetrics(raft: () => RaftStatus): MetricFamily[] {
     },
     {
       name: 'mokv_raft_peer_reachable',
-      help: 'On the leader: 1 if this member has answered in the last two seconds.',
+      help: 'On the leader: 1 if this member has responded in the last two seconds.',
       read: () => ofPeers((peer) => Number(peerState(peer) !== 'unreachable')),
     },
     {
       name: 'mokv_raft_peer_current',
-      help: 'On the leader: 1 while this member is current.',
+      help: 'On the leader: 1 if this member is up to date.',
       read: () => ofPeers((peer) => Number(peer.isCurrent)),
     },
     {
       name: 'mokv_raft_peer_lag_entries',
-      help: 'On the leader: committed entries that this member has not confirmed.',
+      help: 'On the leader: committed entries that this member has not acknowledged.',
       read: () => ofPeers((peer, { commitIndex }) => Math.max(0, commitIndex - peer.matchIndex)),
     },
   ];
@@ -127,22 +125,22 @@ function logMetrics(raft: () => RaftStatus): MetricFamily[] {
     { name: 'mokv_raft_commit_index', help: 'Commit index.', read: () => raft().commitIndex },
     {
       name: 'mokv_raft_last_index',
-      help: 'Index of the last entry of the log.',
+      help: 'Index of the last log entry.',
       read: () => raft().lastIndex,
     },
     {
       name: 'mokv_raft_durable_index',
-      help: 'Index of the last entry on the disk.',
+      help: 'Index of the last log entry synced to disk.',
       read: () => raft().durableIndex,
     },
     {
       name: 'mokv_log_sync_waiting_seconds',
-      help: 'How long the write to the log that is under way has taken so far; 0 when there is none.',
+      help: 'Elapsed time of the in-flight log write; 0 if there is none.',
       read: () => raft().disk.writingMs / 1000,
     },
     {
       name: 'mokv_raft_snapshot_index',
-      help: 'Index that the last snapshot covers.',
+      help: 'Last log index included in the latest snapshot.',
       read: () => raft().snapshotIndex,
     },
     {
@@ -161,18 +159,18 @@ function accessMetrics({
   return [
     certificateExpiryMs && {
       name: 'mokv_certificate_expiry_timestamp_seconds',
-      help: 'When the server certificate ends, in Unix time.',
+      help: 'When the server certificate expires, in Unix time.',
       read: () => certificateExpiryMs() / 1000,
     },
     crlExpiryMs && {
       name: 'mokv_crl_expiry_timestamp_seconds',
-      help: 'When the next revocation list is due, in Unix time; infinite when no list says.',
+      help: 'When the next CRL update is due, in Unix time; infinite if no CRL specifies it.',
       read: () => (crlExpiryMs() ?? Number.POSITIVE_INFINITY) / 1000,
     },
     // The digest is the value and not a label, so that a changed policy creates no new time series.
     {
       name: 'mokv_acl_rules_hash',
-      help: 'Of the access rules in force: nodes with different values decide differently.',
+      help: 'Hash of the active access rules; nodes with different values enforce different rules.',
       read: () => Number.parseInt(rulesDigest().slice(0, limits.hashDigits), 16),
     },
   ].filter((family) => family !== undefined);

@@ -4,13 +4,13 @@ import type { FoundMemory } from '../memory/find-memory.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Alarm } from './alarms.ts';
 
-/** The same as in the alert MokvStoreNearlyFull. */
+/** Matches the MokvStoreNearlyFull alert threshold. */
 const nearlyFullShare = 0.8;
 
 const dropWarning =
   '; deleting keys that have a retention rule may drop the oldest retained versions of deleted keys';
 
-/** Each node judges the store by its own setting and its own memory, so the smallest member speaks up. */
+/** Each node checks the store against its own limit and memory, so the smallest member raises the alarm first. */
 export function storeAlarms(
   { storeBytes: bytes, quota }: { readonly storeBytes: number; readonly quota: StoreQuota },
   memory: FoundMemory,

@@ -1,10 +1,10 @@
 /**
- * To wake a sleeping process costs more than what most of its timers do. So those that a node always has end on the
- * multiples of this time, and share their wake-ups.
+ * Waking an idle process costs more than most timer callbacks, so periodic timers are aligned to multiples of this
+ * interval to coalesce wakeups.
  */
 const beatMs = 50;
 
-/** The delay closest to `ms` that ends on a beat. One that is shorter than a beat stays as it is. */
+/** Rounds a delay so that it expires on a multiple of `beatMs`. Shorter delays are unchanged. */
 export function alignedMs(ms: number): number {
   if (ms < beatMs) return ms;
   const now = Math.floor(performance.now());
@@ -13,7 +13,9 @@ export function alignedMs(ms: number): number {
 
 /** Like `setInterval`, with aligned delays. */
 export class Interval {
-  /** The tests around an embedded node may fake these later, and would then drop the next run. */
+  /**
+   * Captured up front, because tests that embed a node may install fake timers later, which would drop the next run.
+   */
   readonly #clock = { setTimeout, clearTimeout };
   #timer: NodeJS.Timeout;
   #hasRef = true;

@@ -3,11 +3,11 @@ const limits = {
 } as const;
 
 /**
- * A structured logger: each line has facts and one constant sentence. Facts never contain a value of the store, a key
- * of a certificate or the gossip key. An `error` among them is logged with its stack.
+ * A structured logger: each line has fields and a constant message. Fields must never contain stored values, private
+ * keys or the gossip key. An `error` field is logged with its stack.
  */
 export interface Logger {
-  /** Whether lines of this level are written. Callers check it to avoid collecting facts for nothing. */
+  /** Lets callers skip building fields for a disabled level. */
   isLevelEnabled(level: 'debug'): boolean;
   debug(facts: object, message: string): void;
   info(facts: object, message: string): void;
@@ -15,7 +15,7 @@ export interface Logger {
   error(facts: object, message: string): void;
 }
 
-/** Logs a warning that anybody on the network can cause, at most once a second, with the number of suppressed ones. */
+/** Rate-limits a remotely triggerable warning to once per second, and logs how many were suppressed. */
 export function rateLimitedWarning(log: Logger, now: () => number): Logger['warn'] {
   let nextMs = Number.NEGATIVE_INFINITY;
   let suppressed = 0;

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 
-/** A node stops when no file is left for its log or a snapshot. */
+/** Share of file descriptors for connections. The node stops if it cannot open a log or snapshot file. */
 const connectionsShare = 0.75;
 
-/** How many files this process may open, and how many of them may be connections. Only Linux tells: else Infinity. */
+/** Returns the open file limit and the share available for connections. Both are Infinity except on Linux. */
 export async function openFilesMax(): Promise<{ all: number; connections: number }> {
   const table = await readFile('/proc/self/limits', 'latin1').catch(() => '');
   const all = Number(/^Max open files +(\d+)/m.exec(table)?.[1] ?? Number.POSITIVE_INFINITY);

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 
 const retired = Symbol('retired');
 
-/** Asks whoever uses a connection to finish what is under way on it, and to begin nothing more there. */
+/** Signals the connection's owner to drain it: finish in-flight work and start nothing new. */
 export function retireConnection(socket: Duplex, reason: string): void {
   socket.emit(retired, reason);
 }

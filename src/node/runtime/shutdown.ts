@@ -5,20 +5,17 @@ type Stop = () => Promise<void> | void;
 
 interface Part {
   readonly stop: Stop;
-  /** Whether its stop waits for the disk. */
+  /** Whether stopping the component waits for disk I/O. */
   readonly writes: boolean;
 }
 
 export interface Deadline {
   readonly ms: number;
-  /** The error of a late stop names this directory. */
+  /** Included in the timeout error. */
   readonly dataDir: string;
 }
 
-/**
- * Stops what was started, in reverse order: each part may use the parts that were started before it until it has
- * stopped itself.
- */
+/** Stops components in reverse start order, so that each can use its dependencies until it has stopped. */
 export class Shutdown {
   readonly #parts: Part[] = [];
 
@@ -27,16 +24,16 @@ export class Shutdown {
   }
 
   /**
-   * For a part that finishes its files when it stops, and needs no other part for that. The others stop meanwhile, so
-   * that the syncs of a slow disk do not add up, and a disk that hangs keeps no port open.
+   * Adds a component that flushes files on stop and needs no other component to do so. It stops concurrently with the
+   * rest, so that slow fsyncs don't add up and a hung disk doesn't keep ports open.
    */
   addWriter(stop: Stop): void {
     this.#parts.push({ stop, writes: true });
   }
 
   /**
-   * Stops every part even if one fails, and then throws the first error. At the deadline it tells the remaining parts
-   * to stop, waits for none of them, and throws DISK or INTERNAL.
+   * Stops every component even if one fails, then throws the first error. At the deadline, stops the remaining
+   * components without waiting and throws DISK or INTERNAL.
    */
   async stop(deadline?: Deadline): Promise<void> {
     const parts = this.#parts.splice(0);
@@ -67,13 +64,13 @@ export class Shutdown {
 }
 
 function tooLate({ ms, dataDir }: Deadline, stopping: readonly Part[]): MokvError {
-  const givenUp = `the stop was given up after ${ms / 1000} s`;
+  const givenUp = `shutdown timed out after ${ms / 1000} s`;
   if (!stopping.some(({ writes }) => writes)) {
-    return new MokvError('INTERNAL', `${givenUp}: a part of the node has not ended`, {
-      hint: 'this is a bug of mokv; no acknowledged write is lost, and the node can be started again',
+    return new MokvError('INTERNAL', `${givenUp}: a component did not stop`, {
+      hint: 'this is a bug in mokv; no acknowledged writes were lost, and it is safe to restart the node',
     });
   }
-  return new MokvError('DISK', `${givenUp}: a write to ${dataDir} has not returned`, {
-    hint: 'no acknowledged write depends on it; check the disk and the kernel log, then start the node again',
+  return new MokvError('DISK', `${givenUp}: a write to ${dataDir} is still pending`, {
+    hint: 'no acknowledged writes were lost; check the disk and the kernel log, then restart the node',
   });
 }

@@ -1,14 +1,18 @@
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 
-// Every call to a file takes one of the four threads that Node gives a process, and keeps it while its file system
-// hangs. So the state of this module is that of the process, whichever number of nodes it runs.
+// Every file operation uses one of libuv's four pool threads and blocks it if the file system hangs. The pool is
+// process-wide, so all nodes in a process share this module's state.
 
 const limits = {
-  /** The third is left to the log, which must tell what hangs, and the fourth to the data directory. */
+  /**
+   * The third thread is reserved for the logger, so that it can report hangs, and the fourth for the data directory.
+   */
   threads: 2,
 } as const;
 
-/** Runs work on files when a thread may be taken for it. The work must make one call at a time, and not ask again. */
+/**
+ * Runs file I/O once a thread is available. `work` must issue one operation at a time and not request another thread.
+ */
 export type OnThread = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
 export const onLogThread: OnThread = serialQueue();
@@ -16,7 +20,7 @@ export const onLogThread: OnThread = serialQueue();
 let taken = 0;
 const waiting: (() => void)[] = [];
 
-/** Runs work on other files beside the data directory. */
+/** Runs I/O on files outside the data directory. */
 export async function onSpareThread<Result>(work: () => Promise<Result>): Promise<Result> {
   if (taken < limits.threads) taken += 1;
   else await new Promise<void>((resolve) => waiting.push(resolve));
@@ -31,7 +35,7 @@ export async function onSpareThread<Result>(work: () => Promise<Result>): Promis
 
 interface FileInUse {
   readonly file: string;
-  /** By `performance.now`. */
+  /** Start time, from `performance.now`. */
   readonly sinceMs: number;
 }
 
@@ -39,8 +43,8 @@ const inTurn = serialQueue();
 let inUse: FileInUse | undefined;
 
 /**
- * The same for the configuration, certificates, rules and keys, of which `file` is one. They take turns on one thread,
- * so that the audit log and the backups go on when these files hang.
+ * Runs I/O on a config, certificate, ACL or key file. These share a single thread, so that the audit log and backups
+ * keep working if they hang.
  */
 export function withConfigurationFile<Result>(
   file: string,

@@ -1,6 +1,6 @@
-/** The TLS settings of a node for all of its connections. */
+/** TLS settings for all of a node's connections. */
 export interface TlsProtocol {
   readonly minVersion: 'TLSv1.2' | 'TLSv1.3';
-  /** OpenSSL's names of ciphers, separated by colons; undefined for the default list of Node.js. */
+  /** Colon-separated OpenSSL cipher names, or undefined for the Node.js defaults. */
   readonly ciphers: string | undefined;
 }

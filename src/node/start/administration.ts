@@ -12,7 +12,7 @@ const limits = {
   drainPollMs: 250,
 } as const;
 
-/** Carries out what an operator asks of this node. */
+/** Implements the admin operations on this node. */
 export class Administration implements NodeAdministration {
   readonly #parts: NodeParts;
   readonly #timer: Interval;
@@ -47,8 +47,7 @@ export class Administration implements NodeAdministration {
   }
 
   /**
-   * Reloads as much as possible, so that a wrong policy does not keep a new certificate out. Rejects with the first
-   * failure.
+   * Attempts every reload, so that an invalid policy does not block a new certificate. Rejects with the first failure.
    */
   async reload(): Promise<void> {
     const { reloads, logger, journal } = this.#parts;
@@ -64,8 +63,8 @@ export class Administration implements NodeAdministration {
   setLogLevel(level: string): void {
     const known = logLevels.find((candidate) => candidate === level);
     if (known === undefined) {
-      throw new MokvError('INVALID_ARGUMENT', `there is no log level ${quoted(level)}`, {
-        hint: `one of ${logLevels.join(', ')}`,
+      throw new MokvError('INVALID_ARGUMENT', `unknown log level ${quoted(level)}`, {
+        hint: `use one of ${logLevels.join(', ')}`,
       });
     }
     this.#parts.logger.level = known;
@@ -82,11 +81,11 @@ export class Administration implements NodeAdministration {
     return this.#parts.logger.lines(count);
   }
 
-  /** A drained node can still be elected. It then hands leadership over again. */
+  /** Transfers leadership away again if this node was elected while drained. */
   async #stayDrained(): Promise<void> {
     if (this.#handsOver || !this.isDrained || !this.#leadsOthers()) return;
     this.#handsOver = true;
-    // Refused while a transfer is under way or nobody could take over; the next poll tries again.
+    // Fails if a transfer is in progress or there is no eligible target. The next poll retries.
     await this.#parts.membership.transferLeadership(undefined).catch(() => undefined);
     this.#handsOver = false;
   }

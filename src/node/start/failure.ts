@@ -1,6 +1,6 @@
 import { messageOf } from '../../shared/errors.ts';
 
-/** The first failure of a node, which is final. */
+/** Records a node's first fatal error and ignores later ones. */
 export class NodeFailure {
   readonly #onFailure: (error: unknown) => void;
   #reason: string | undefined;
@@ -10,7 +10,7 @@ export class NodeFailure {
     this.#onFailure = onFailure;
   }
 
-  /** One line; undefined while the node works. */
+  /** One-line failure reason, or undefined if the node has not failed. */
   readonly reason = (): string | undefined => this.#reason;
 
   readonly raise = (error: unknown): void => {
@@ -20,7 +20,7 @@ export class NodeFailure {
     this.#onFailure(error);
   };
 
-  /** Names what keeps a failed node from acknowledging anything, because its process may live on for a while. */
+  /** Registers the callback that stops a failed node from acknowledging requests before the process exits. */
   haltWith(halt: () => void): void {
     this.#halt = halt;
     if (this.#reason !== undefined) halt();

@@ -8,11 +8,11 @@ import type { AppendEntries } from '../raft/messages.ts';
 import type { Logger } from '../runtime/logger.ts';
 
 const hint =
-  "copy its keys to a new cluster with 'mokv export --keys-from DIR' and 'mokv import' (docs/from-mokv.md)";
+  "copy the keys to a new cluster with 'mokv export --keys-from DIR' and 'mokv import' (docs/from-mokv.md)";
 
 /**
- * Looks at the entries of a leader of mökv before they are stored. Returns why this node cannot be a member of that
- * cluster, if so. A single write beyond mokv's limits is only logged: any client could stop all mokv nodes otherwise.
+ * Checks entries from a mökv leader before they are stored, and returns an error if this node cannot join that cluster.
+ * A write that exceeds mokv's limits is only logged, or any client could stop every mokv node.
  */
 export function checkGoEntries(
   { from, entries }: AppendEntries,
@@ -20,9 +20,9 @@ export function checkGoEntries(
 ): MokvError | undefined {
   for (const { index, type, data } of entries) {
     if (type !== entryTypes.command) continue;
-    // To read these would not be enough: such nodes take the entries of a mokv leader for batches, too.
+    // Decoding these batches would not help: those mökv versions also misread a mokv leader's entries as batches.
     if (keysOfGoBatch(data) !== undefined) {
-      const message = `cannot join ${from}: entry ${index} has the batch form of mökv of February to November 2025`;
+      const message = `cannot join ${from}: entry ${index} has the batch format that mökv used from February to November 2025`;
       return new MokvError('CONFIG', message, { hint });
     }
     for (const command of decodeCommands(data).commands) {
@@ -34,9 +34,10 @@ export function checkGoEntries(
   return undefined;
 }
 
-/** mökv writes the values into a snapshot one after the other, without keys and lengths. */
+/** mökv snapshots are concatenated values with no keys or lengths, so they cannot be loaded. */
 export function snapshotWithoutKeys(cause?: unknown): MokvError {
   const message =
-    "cannot catch up: the leader's snapshot has values without keys, which mökv itself cannot read; a node of mökv that restarts loses them";
+    "cannot catch up: the leader's snapshot has values without keys; " +
+    'mökv cannot read it either, and loses this data on restart';
   return new MokvError('CONFIG', message, { hint, cause });
 }

@@ -33,7 +33,11 @@ const typeNames = {
 } as const;
 
 function notApplied(index: number, applied: number): MokvError {
-  return new MokvError('DEADLINE_EXCEEDED', `index ${index} is not applied yet, ${applied} is`, {
-    hint: 'the node lags behind or has no leader; ask again later',
-  });
+  return new MokvError(
+    'DEADLINE_EXCEEDED',
+    `index ${index} is not applied yet (applied index: ${applied})`,
+    {
+      hint: 'the node is behind or has no leader; retry later',
+    },
+  );
 }

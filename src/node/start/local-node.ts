@@ -15,7 +15,7 @@ interface Surroundings {
   isOutvoted(): boolean;
 }
 
-/** The replica as the services use it, with promises instead of callbacks. */
+/** Wraps the replica in the promise-based interface that the services use. */
 export function localNodeOf(
   id: string,
   replica: Replica,
@@ -23,7 +23,7 @@ export function localNodeOf(
   { clientAddressOf, quota, spools, isOutvoted }: Surroundings,
 ): LocalNode {
   const leads = (): boolean => replica.leader?.id === id;
-  // The outcome of a command comes from the store of the leader. An outvoted one is handing over.
+  // Outcomes come from the leader's store, so a diverged leader rejects commands while it transfers leadership.
   const submit: LocalNode['submit'] = (command, done, sequence) => {
     if (isOutvoted() && leads()) done(outvotedNode(id, { reason: leaderChange }), undefined);
     else replica.propose(command, done, sequence);
@@ -131,8 +131,8 @@ export function promised<Result>(start: (done: Done<Result>) => void): Promise<R
 }
 
 /**
- * Returns the address of a server for clients. For this node it comes from the configuration, for others from the
- * gossip pool, and for servers that are not in the pool from the Raft configuration.
+ * Resolves a server's client address: from the config for this node, otherwise from gossip, falling back to the Raft
+ * configuration.
  */
 export function clientAddresses(
   { nodeName, advertised }: Pick<NodeConfig, 'nodeName' | 'advertised'>,
@@ -143,7 +143,7 @@ export function clientAddresses(
     id === nodeName ? own : (pool.clientAddressOf(id) ?? pool.rpcAddressOf(id) ?? address);
 }
 
-/** Passes the changes of the state machine on to listeners. */
+/** Broadcasts state machine changes to listeners. */
 export class ChangeFeed {
   readonly #listeners = new Set<ChangeListener>();
 

@@ -22,25 +22,22 @@ import type { ContentsComparison } from '../verification/contents-comparison.ts'
 
 export interface StartNodeOptions {
   readonly config: NodeConfig;
-  /** The value of each configuration key, without secrets, for operators. */
+  /** Each setting's value, without secrets, for display to operators. */
   readonly configuration: Readonly<Record<string, string>>;
   readonly logger: NodeLogger;
-  /** The room that other files leave to the data directory. The logger must have the same one. */
+  /** Disk space reserved for the data directory. Must be the same instance that the logger uses. */
   readonly reserve: Reserve;
-  /** The node is not embedded, so all memory of the process is its own. */
+  /** True if the node is not embedded, so all process memory belongs to it. */
   readonly ownsProcess?: boolean;
-  /** No cluster can have this node as a member, because its certificates were made by this start. */
+  /** True if the node's certificates were just generated, so it cannot be a member of any existing cluster. */
   readonly isUnknown: boolean;
-  /**
-   * Called when the node cannot continue because its disk failed or an invariant is broken. It serves nothing any
-   * more.
-   */
+  /** Called on a fatal error, such as a disk failure or invariant violation. The node has already stopped serving. */
   onFailure(error: unknown): void;
-  /** Called when the node has left the cluster at somebody's request, so that the caller stops it. */
+  /** Called after the node has left the cluster on request. The caller should then stop it. */
   onLeft(): void;
 }
 
-/** What a node opens before its replica. Each step of the start takes what it needs from these. */
+/** Components created before the replica and shared by the startup steps. */
 export interface BaseParts extends StartNodeOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
@@ -51,16 +48,16 @@ export interface BaseParts extends StartNodeOptions {
   readonly journal: Journal;
   readonly alarms: Alarms;
   readonly authorization: Authorization;
-  /** Undefined for a node without TLS, where everybody who reaches the port may speak Raft. */
+  /** Undefined without TLS, in which case Raft connections are unauthenticated. */
   readonly certificates: Certificates | undefined;
   readonly revocations: Revocations | undefined;
-  /** Functions that read files again. One that rejects keeps the old content in force. */
+  /** File reload callbacks. If one rejects, its previous content stays active. */
   readonly reloads: (() => Promise<void>)[];
-  /** The gossip pool, which answers once the node has joined it. */
+  /** The gossip pool. Unavailable until gossip has started. */
   readonly gossip: GossipAccess;
 }
 
-/** The parts of a node whose replica runs. */
+/** A node's components once its replica is running. */
 export interface NodeParts extends BaseParts {
   readonly transport: RaftTransport;
   readonly replica: Replica;

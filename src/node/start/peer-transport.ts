@@ -17,20 +17,20 @@ import type { BaseParts } from './node-parts.ts';
 export interface PeerTransportOptions extends BaseParts {
   /** Only called when messages arrive, because the replica is created after the transport. */
   replica(): Replica;
-  /** A snapshot of this node may have its wrong contents. */
+  /** Whether this node has diverged, in which case its snapshots must not be sent to peers. */
   isOutvoted(): boolean;
-  /** Takes over a connection on which a peer passes calls of its clients on. */
+  /** Accepts a connection over which a peer forwards client calls. */
   acceptCalls(connection: AdmittedConnection): void;
 }
 
-/** Raft's connections to the other nodes, with the peer identity of this one. */
+/** Starts the Raft transport, using this node's peer certificate. */
 export function startPeerTransport(
   shutdown: Shutdown,
   options: PeerTransportOptions,
 ): RaftTransport {
   const { config, log, storage, replica, gossip } = options;
   const { certificates, authorization, revocations } = options;
-  // A cluster with an id has no nodes of mökv, and the core refuses their requests.
+  // A cluster with an ID has no mökv members, and the Raft core rejects their requests.
   const isGoMember = (id: string) =>
     !transport.speaksMokv(id) && replica().status().cluster === undefined;
   const transport: RaftTransport = new RaftTransport({
@@ -67,12 +67,12 @@ export function startPeerTransport(
   return transport;
 }
 
-/** This node cannot take the data of the cluster. */
+/** Leaves the gossip pool and fails the node because it cannot load the cluster's data. */
 function abandonJoin({ gossip, onFailure }: BaseParts, reason: unknown): void {
   void gossip.withdraw().finally(() => onFailure(reason));
 }
 
-/** A node that cannot hold a snapshot even without its old store fails, and a new one leaves the cluster. */
+/** Fails the node if the snapshot would not fit in memory even without the old store. A joining node also leaves. */
 function checkRoom(options: PeerTransportOptions, snapshot: Footprint): void {
   const { config, replica, onFailure } = options;
   try {
@@ -100,15 +100,16 @@ async function receiveSnapshot(
       await sink.write(chunk);
     }
     reader.checkEnd();
-    // Values that are empty or all zeros look like a snapshot of nothing.
-    if (!reader.hasHeader && reader.keys === 0) throw new MokvError('CORRUPT', 'it has no keys');
+    // A mökv snapshot whose values are all empty or zero bytes would parse as an empty snapshot.
+    if (!reader.hasHeader && reader.keys === 0)
+      throw new MokvError('CORRUPT', 'the snapshot has no keys');
     await sink.commit();
   } catch (error) {
     await sink.abort();
     const isUnreadable = error instanceof MokvError && error.code === 'CORRUPT';
     if (!isUnreadable || reader.hasHeader || meta.cluster !== undefined) throw error;
     const reason = snapshotWithoutKeys(error);
-    // A member that lags can still get a snapshot from a later mokv leader.
+    // Only a joining node gives up: a lagging member may still get a snapshot from a future mokv leader.
     if (options.replica().status().lastIndex === 0) abandonJoin(options, reason);
     throw reason;
   }

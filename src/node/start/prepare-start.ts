@@ -23,8 +23,8 @@ import { checkGossipKey } from './start-gossip.ts';
 const limits = { backupDirectoryMs: 3000 } as const;
 
 /**
- * Refuses what a node cannot start with, and makes the files of a first start. Resolves with the paths of these. The
- * message of a refusal begins with the line of the configuration file that is at fault.
+ * Runs the preflight checks, generates the first-start files and resolves with their paths. Errors are prefixed with
+ * the offending config file line.
  */
 export async function prepareStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
   await checkPlaces(loaded, log);
@@ -34,13 +34,13 @@ export async function prepareStart(loaded: LoadedConfig, log: Logger): Promise<r
 }
 
 /**
- * Refuses the same as `prepareStart`, but changes nothing. Resolves with the paths that a start would make. A port or
- * a data directory that is in use passes, because the node itself may be running.
+ * Dry run of `prepareStart` that resolves with the paths it would create. A port or data directory in use is not an
+ * error, because the node may be running.
  */
 export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
   const missing = await checkPlaces(loaded, log);
   await checkFiles(loaded, log, missing);
-  // A start does this last, when it answers probes already: it may wait for the name.
+  // A real startup resolves this address last, once health probes are served, because it may have to wait for DNS.
   const { bindAddress, advertised } = loaded.config;
   await advertisedEndpoint({ bindAddress, advertisedAddress: advertised.gossip, log }).catch(
     blame(loaded, ['advertise-addr']),
@@ -49,8 +49,8 @@ export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<rea
 }
 
 /**
- * Checks where the node writes and listens, before certificates are made for a wrong name or address. Resolves with the
- * paths that a first start makes.
+ * Checks directories and listen addresses before any certificate is issued for a wrong name or address. Resolves with
+ * the paths to generate.
  */
 async function checkPlaces(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
   const { config } = loaded;
@@ -69,7 +69,7 @@ async function checkPlaces(loaded: LoadedConfig, log: Logger): Promise<readonly 
 
 const pairKeys = securityKeys.filter((key) => key.includes('-tls-'));
 
-/** Reads every file as the parts of the node will. Those in `missing` need not be there. */
+/** Loads each file the way the node will, ignoring the absence of those in `missing`. */
 async function checkFiles(
   loaded: LoadedConfig,
   log: Logger,
@@ -97,15 +97,15 @@ async function checkCertificates(config: NodeConfig, log: Logger): Promise<void>
   for (const warning of warnings) log.warn({ warning }, 'TLS');
 }
 
-/** A node of several cannot make its certificates, because all of them need one CA. */
+/** Adds a hint for missing certificates in a multi-node cluster, where they must come from a shared CA. */
 function withClusterHint(error: unknown, config: NodeConfig): unknown {
   const { nodeName, founders, startJoinAddresses } = config;
   const isAlone = founders.length === 0 && startJoinAddresses.length === 0;
   if (isAlone || !(error instanceof MokvError) || missingPathOf(error) === undefined) return error;
   const making = founders.includes(nodeName)
-    ? `on one machine, 'mokv cert node ${founders.join(' ')}' makes a folder for each founder`
-    : `where the key of the cluster's CA is, 'mokv cert node ${nodeName}' makes a folder`;
-  const hint = `${making}: this node needs ~/.mokv/nodes/${nodeName} from there as its cert-dir`;
+    ? `run 'mokv cert node ${founders.join(' ')}' on one machine`
+    : `run 'mokv cert node ${nodeName}' on the machine with the cluster's CA key`;
+  const hint = `${making}, then copy ~/.mokv/nodes/${nodeName} from there to this node's cert-dir`;
   return withHint(error, hint);
 }
 
@@ -118,7 +118,7 @@ async function checkPolicy({ acl }: NodeSecurity, dataDir: string): Promise<void
   await readRules(acl).catch(async (error: unknown) => {
     const copy = policyCopyIn(dataDir);
     if (!(error instanceof MokvError) || !(await exists(copy))) throw error;
-    const hints = [`the policy that was last in force is in ${copy}`, error.hint ?? []].flat();
+    const hints = [`the last active policy is saved in ${copy}`, error.hint ?? []].flat();
     throw withHint(error, hints.join('; '));
   });
 }
@@ -128,7 +128,7 @@ async function checkRevocations(
   missing: readonly string[],
 ): Promise<void> {
   if (crlFile === undefined) return;
-  // A CA that is still to be made has signed no list.
+  // Skip CA files that don't exist yet, since they cannot have signed a CRL.
   const caFiles = [serverTls.caFile, peerTls.caFile].filter((file) => !missing.includes(file));
   await new Revocations(crlFile, caFiles, () => undefined).load();
 }
@@ -142,8 +142,8 @@ async function checkAuditFile({ audit: { file }, dataDir }: NodeConfig): Promise
 }
 
 /**
- * Refuses only a path that can be no directory. A volume that is not mounted, is read-only or hangs must not keep a
- * voter down, because all nodes may share it. The backups report it for as long as it lasts.
+ * Rejects only a path that can never be a directory. An unmounted, read-only or hung volume must not block startup,
+ * because all voters may share it. Backups keep reporting the problem until it is fixed.
  */
 async function checkBackupDirectory(directory: string, log: Logger): Promise<void> {
   const checking = checkDirectory(directory).then(
@@ -153,12 +153,14 @@ async function checkBackupDirectory(directory: string, log: Logger): Promise<voi
       return messageOf(error);
     },
   );
-  const hanging = delay(limits.backupDirectoryMs, `${directory} does not answer`, { ref: false });
+  const hanging = delay(limits.backupDirectoryMs, `timed out accessing ${directory}`, {
+    ref: false,
+  });
   const reason = await Promise.race([checking, hanging]);
   if (reason !== undefined) log.warn({ reason }, 'backup-dir cannot be used');
 }
 
-/** The file whose absence is the cause of an error. */
+/** Returns the path of an ENOENT error in the cause chain. */
 function missingPathOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   if (errnoCodeOf(error) === 'ENOENT' && 'path' in error) return String(error.path);

@@ -11,13 +11,13 @@ export interface ReloadNodeOptions {
   readonly logger: NodeLogger;
   /** The configuration that the node was started with. */
   readonly loaded: LoadedConfig;
-  /** Reads the configuration in the same way as at the start. */
+  /** Loads the configuration the same way as at startup. */
   load(): Promise<LoadedConfig>;
 }
 
 /**
- * Applies changed files to a running node: certificates, access control and the log level. Errors are logged, and the
- * old content stays in force. Changes that need a restart are named in the log. It never rejects.
+ * Reloads certificates, access rules and the log level on a running node, and logs changed settings that require a
+ * restart. Never rejects: errors are logged and the previous values stay active.
  */
 export async function reloadNode({ node, logger, loaded, load }: ReloadNodeOptions): Promise<void> {
   const { log } = logger;
@@ -35,6 +35,6 @@ export async function reloadNode({ node, logger, loaded, load }: ReloadNodeOptio
     await node.reload();
     log.info({ logLevel: logger.level }, 'reloaded');
   } catch {
-    // The node has logged the error.
+    // Already logged by the node.
   }
 }

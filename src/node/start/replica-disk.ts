@@ -16,9 +16,9 @@ import { promised } from './local-node.ts';
 import type { BaseParts } from './node-parts.ts';
 
 const limits = {
-  /** The interval between two log lines. A snapshot that is loaded faster gets none. */
+  /** Interval between progress log lines. Faster loads log nothing. */
   intervalMs: 1000,
-  /** What an urgent snapshot writes in one turn: a few milliseconds of work. */
+  /** Bytes that an urgent snapshot writes per event loop tick, a few milliseconds of work. */
   urgentBatchBytes: 1024 * 1024,
 } as const;
 
@@ -29,8 +29,7 @@ interface OpenDataOptions {
 }
 
 /**
- * Opens the data directory. If it belongs to the cluster that the configuration sets aside, the data is moved to a
- * subdirectory first.
+ * Opens the data directory. If it belongs to the cluster named by `set-aside`, first moves the data to a subdirectory.
  */
 export async function openData(options: OpenDataOptions): Promise<OpenedStorage> {
   const { config, logger } = options;
@@ -61,18 +60,18 @@ export interface LoadProgress {
   readonly bytesTotal: number;
   /** The footprint so far plus the bytes still to be read. It grows as the load proceeds. */
   readonly needed: Footprint;
-  /** The whole store cannot be loaded with less heap. */
+  /** Lower bound on the heap needed to load the whole store. */
   readonly heapBytesMin: number;
 }
 
 type NoteProgress = (progress: LoadProgress) => void;
 
-/** The storage with callbacks instead of promises, as the replica needs it. */
+/** Adapts the storage to the replica's callback interface. */
 export function replicaDisk(storage: Storage, pacer: Pacer, note?: NoteProgress): ReplicaDisk {
   return {
     write: (write, done) => settle(storage.write(write), done),
     saveSnapshot: (meta, chunks, done, isUrgent) => {
-      // A node that stops waits for the snapshot.
+      // Shutdown waits for the snapshot, so treat it as urgent once storage is closed.
       const paced = withPauses(chunks, pacer, () => storage.isClosed || isUrgent());
       settle(saveSnapshot(storage, meta, paced), done);
     },
@@ -109,7 +108,7 @@ export async function loadStore(
   return reader.finish();
 }
 
-/** Loads the store of a node that starts. @throws CONFIG if it does not fit beside the log. */
+/** Loads the store at startup. @throws CONFIG if it does not fit in memory alongside the log. */
 export function loadFittingStore(
   { config, storage, log }: Pick<BaseParts, 'config' | 'storage' | 'log'>,
   { snapshot, entries }: DurableState,
@@ -141,7 +140,10 @@ export async function saveSnapshot(
   }
 }
 
-/** A busy node's turns of the event loop are long, so an urgent snapshot writes several chunks in each. */
+/**
+ * Paces snapshot writes. Event loop ticks are long on a busy node, so an urgent snapshot writes several chunks per
+ * tick.
+ */
 async function* withPauses(
   chunks: Iterable<Uint8Array>,
   pacer: Pacer,
@@ -175,7 +177,7 @@ function settle<Result>(work: Promise<Result>, done: Done<Result>): void {
   );
 }
 
-/** Logs the progress of loading snapshots, one after the other. */
+/** Returns a callback that logs snapshot load progress. It can be reused for successive snapshots. */
 export function loadingLog(
   log: Logger,
   now: () => number,

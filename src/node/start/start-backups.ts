@@ -5,7 +5,7 @@ import { watchRestoredNode } from '../membership/restored-node.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import type { NodeParts } from './node-parts.ts';
 
-/** Loads what the last run knew of backups, so that status and metrics have it at once. Undefined without backup-dir. */
+/** Loads the saved backup state so that status and metrics report it immediately. Undefined without backup-dir. */
 export async function openBackups(parts: NodeParts): Promise<Backups | undefined> {
   const { backup: settings, dataDir } = parts.config;
   if (settings === undefined) return undefined;
@@ -14,7 +14,7 @@ export async function openBackups(parts: NodeParts): Promise<Backups | undefined
   return backups;
 }
 
-/** Starts what needs the gossip pool: the schedule of backups, and the guard of a node that was restored from one. */
+/** Starts the backup schedule and the restored-node check, both of which need gossip. */
 export async function startBackups(
   shutdown: Shutdown,
   backups: Backups | undefined,

@@ -34,9 +34,8 @@ const limits = {
 } as const;
 
 /**
- * Joins the gossip pool and starts what depends on it: the membership that the leader derives from the pool, the search
- * for a duplicate of this node, and the bootstrap of a new cluster. Resolves with the pod if the node is one of a
- * StatefulSet.
+ * Joins the gossip pool and starts its dependents: membership reconciliation, duplicate detection and cluster
+ * bootstrap. Resolves with the `Pod` if the node runs in a StatefulSet.
  */
 export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise<Pod | undefined> {
   const { config, log, journal, replica, gossip, onFailure } = parts;
@@ -108,7 +107,7 @@ async function startPod(
   const { config, log, replica, gossip, onFailure } = parts;
   const { nodeName: id, statefulSet } = config;
   if (statefulSet === undefined) return undefined;
-  // Other nodes need no HTTPS client.
+  // Imported lazily, since only StatefulSet pods need an HTTPS client.
   const { inClusterApi } = await import('../../shared/net/kubernetes-api.ts');
   const pod = new Pod({
     ...parts,
@@ -125,7 +124,7 @@ async function startPod(
   return pod;
 }
 
-/** Checks the gossip key before a cluster is bootstrapped: without it an encrypted node could not gossip. */
+/** Checks the gossip key up front, so that a node that cannot gossip does not bootstrap a cluster. */
 export async function checkGossipKey({ gossipKeyFile }: NodeConfig): Promise<void> {
   if (gossipKeyFile === undefined) return;
   await readKeyFile(gossipKeyFile).catch(throwWithKeyHint);
@@ -134,14 +133,16 @@ export async function checkGossipKey({ gossipKeyFile }: NodeConfig): Promise<voi
 function throwWithKeyHint(error: unknown): never {
   if (!(error instanceof MokvError) || error.hint !== undefined) throw error;
   throw new MokvError(error.code, `gossip key: ${error.message}`, {
-    hint: 'copy the key file of another member; the first member of all has one made by: mokv cert init; among members that gossip in plain text, start with --insecure-gossip',
+    hint:
+      'copy the key file from another member, or for a new cluster run: mokv cert init; ' +
+      'if the cluster does not encrypt gossip, pass --insecure-gossip',
     cause: error,
   });
 }
 
 /**
- * Leaves for good. The node hands leadership over and leaves the pool. The leader notices that and removes it from the
- * configuration, unless that would cost the quorum.
+ * Leaves the cluster permanently by transferring leadership and leaving the gossip pool. The leader then removes this
+ * node from the configuration, unless that would lose quorum.
  */
 async function leave(
   pool: GossipNode,
@@ -157,17 +158,17 @@ async function leave(
   if (isMember()) log.warn({}, 'left the pool, but the cluster still counts on this node');
 }
 
-/** The majority of the pool has given the name of this node to another one (serf-wire §6.7). */
+/** Stops the node if it lost a gossip name conflict vote (serf-wire §6.7). */
 function stopOnLostName(event: GossipEvent, id: string, onFailure: (error: unknown) => void): void {
   if (event.type !== 'nameLost') return;
   onFailure(
-    new MokvError('CONFIG', `another node of the pool is named ${id}`, {
-      hint: 'stop whichever is the copy; a further node needs a --node-name and a --data-dir of its own',
+    new MokvError('CONFIG', `another node in the gossip pool is named ${id}`, {
+      hint: 'stop the duplicate; each node needs its own --node-name and --data-dir',
     }),
   );
 }
 
-/** A node that listens at every address has to choose one that the others can reach. */
+/** Logs the advertised addresses when bind-addr is a wildcard. */
 function logAdvertised({ bindAddress, advertised }: NodeConfig, log: Logger): void {
   if (!isEveryAddress(bindAddress.host)) return;
   const { gossip, rpc, clients } = advertised;
@@ -181,7 +182,7 @@ function logAdvertised({ bindAddress, advertised }: NodeConfig, log: Logger): vo
   } else log.info(facts, 'listens at every address, and tells the others these');
 }
 
-/** Writes to the journal which members join the pool, fail or leave. */
+/** Records gossip joins, failures and leaves in the journal. */
 function recordPoolChange(journal: Journal, change: PoolChange): void {
   if (change.type === 'user' || change.type === 'update') return;
   const { name, address } = change.member;
