@@ -10,8 +10,8 @@ import { keyToPaste } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';
 
 /**
- * The hint for an absent key or folder that exists without its leading slash, or with one. It costs up to two calls,
- * which a script makes only after `cd`.
+ * Returns a hint if a missing key or folder exists with the leading slash added or removed. This costs up to two
+ * requests, so scripts skip it unless they have used `cd`.
  */
 export async function slashHint(
   context: CommandContext,
@@ -29,7 +29,7 @@ export async function slashHint(
   return undefined;
 }
 
-/** The hint if a key that starts with a slash also exists without it. */
+/** Returns a hint if a key with a leading slash also exists without the slash. */
 export async function twinKeyHint(
   context: CommandContext,
   client: KvClient,

@@ -39,16 +39,16 @@ export const command = defineCommand({
 });
 
 async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
-  const { items, absent, ofFolder } = await withReadClient(run, async (client, read) => {
+  const { items, absent, folderSuggestion } = await withReadClient(run, async (client, read) => {
     const items = await readKeys(client, keys, read);
     const absent = keys.filter((_, index) => items[index] === undefined);
     const asked = { keys: mayBeFolders(run, absent), command: 'exists --prefix' };
-    return { items, absent, ofFolder: await folderHint(run, client, read, asked) };
+    return { items, absent, folderSuggestion: await folderHint(run, client, read, asked) };
   });
   const records = keys.map((key, index) => ({ key, exists: items[index] !== undefined }));
   if (isJson(run.options.output)) await printJson(run, records);
   if (absent.length === 0) return;
-  const { message, hint } = keysNotFound(run, 'exists', absent, ofFolder);
+  const { message, hint } = keysNotFound(run, 'exists', absent, folderSuggestion);
   // The exit code alone doesn't show which key is missing, or that a pattern was treated literally.
   if (keys.length > 1 || hint !== undefined) await printNote(run, message, hint);
   throw new ReportedExit(3);

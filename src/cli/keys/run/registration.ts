@@ -13,27 +13,27 @@ import { checkWritePermission } from './write-permission.ts';
 
 const limits = {
   checksPerTtl: 3,
-  /** A program that is starting or recovering is looked at sooner. */
+  /** Maximum check interval while unregistered, so a starting or recovering program is registered promptly. */
   unregisteredMsMax: 1000,
-  /** A cluster that is away must not hold up the end of the program. */
+  /** Timeout for revoking the lease, so an unreachable cluster doesn't block shutdown. */
   revokeMs: 2000,
 } as const;
 
 interface Lease {
   readonly id: number;
-  /** Aborted when it is no longer renewed. */
+  /** Aborted when the lease is no longer being renewed. */
   readonly keeping: AbortController;
   hasKey: boolean;
 }
 
-/** The loop that keeps the key. */
+/** The background loop that keeps the key registered. */
 interface Keeper {
   readonly stopping: AbortController;
   readonly registered: Promise<void>;
   readonly stopped: Promise<void>;
 }
 
-/** The key of --register. Unlike a lock, it is simply made again when it was lost. */
+/** Maintains the --register key. Unlike a lock, the key is simply recreated if it is lost. */
 export class Registration {
   readonly #run: Run<RunOptions>;
   readonly #client: KvClient;
@@ -41,7 +41,7 @@ export class Registration {
   readonly #notes: Notes;
   #lease: Lease | undefined;
   #keeper: Keeper | undefined;
-  /** Resolves when the previous keeper has removed the key. */
+  /** Resolves when the previous loop has removed the key. */
   #stopped: Promise<unknown> = Promise.resolve();
 
   constructor(run: Run<RunOptions>, client: KvClient, key: string) {
@@ -51,7 +51,7 @@ export class Registration {
     this.#notes = new Notes(run);
   }
 
-  /** Throws if the user may not write the key, or if that would end a key which is meant to last. */
+  /** Throws if the user can't write the key, or if registering would overwrite a permanent key. */
   async check(): Promise<void> {
     const { options, signal } = this.#run;
     const found = orFailure(this.#client.find(this.#key, { timeoutMs: options.timeout, signal }));
@@ -60,12 +60,14 @@ export class Registration {
     if (item instanceof MokvError || item?.leaseId !== 0 || item.expiresAtMs) return;
     throw new MokvError(
       'USAGE',
-      `the key ${quoted(this.#key)} exists, and would end with the program`,
-      { hint: 'give --register another key, or delete this one' },
+      `key ${quoted(this.#key)} already exists and would be deleted when the program exits`,
+      { hint: 'delete the key or use a different one for --register' },
     );
   }
 
-  /** Keeps the key while the check succeeds. Resolves when the key is first written, or after `stop`. */
+  /**
+   * Keeps the key registered while the health check passes. Resolves when the key is first written, or after `stop`.
+   */
   start(check: HealthCheck): Promise<void> {
     if (this.#keeper === undefined) {
       const stopping = new AbortController();
@@ -76,7 +78,7 @@ export class Registration {
     return this.#keeper.registered;
   }
 
-  /** Removes the key. Resolves with whether it was there. */
+  /** Removes the key. Returns true if it was registered. */
   async stop(): Promise<boolean> {
     const wasRegistered = this.#lease !== undefined;
     this.#keeper?.stopping.abort();
@@ -89,7 +91,7 @@ export class Registration {
   async #keep(check: HealthCheck, signal: AbortSignal, onRegistered: () => void): Promise<void> {
     const intervalMs = this.#run.options.ttl / limits.checksPerTtl;
     const onFailure = this.#notes.onFailure(
-      `cannot register ${quoted(this.#key)}, trying again`,
+      `cannot register ${quoted(this.#key)}, retrying`,
       signal,
     );
     for (let failures = 0; !signal.aborted; ) {
@@ -132,16 +134,20 @@ export class Registration {
       await this.#client.set(this.#key, value, { leaseId: lease.id, ...call });
       lease.hasKey = true;
     }
-    // Two that took the key from each other would keep all its readers reloading.
+    // Don't take the key from another instance: the two would keep overwriting it and triggering reloads in every
+    // watcher.
     if (holder === 0 || holder === lease.id) this.#notes.tell(`${quoted(this.#key)} is registered`);
     else
       this.#notes.tell(
-        `somebody else has registered ${quoted(this.#key)}`,
-        'give each instance a key of its own',
+        `another instance has registered ${quoted(this.#key)}`,
+        'use a different key for each instance',
       );
   }
 
-  /** The lease of the key; 0 if it was deleted or overwritten. Who may not read the key relies on the lease. */
+  /**
+   * Returns the key's lease ID, or 0 if the key was deleted or overwritten. Without read permission, assumes that our
+   * lease still holds it.
+   */
   async #holder(own: Lease, call: CallOptions): Promise<number> {
     const item = await orFailure(this.#client.find(this.#key, call), ['PERMISSION_DENIED']);
     return item instanceof MokvError ? own.id : (item?.leaseId ?? 0);
@@ -152,7 +158,7 @@ export class Registration {
     if (lease === undefined) return;
     this.#lease = undefined;
     lease.keeping.abort();
-    // After a failure the lease ends when its time is over.
+    // If the revoke fails, the lease will still expire after its TTL.
     await orFailure(this.#client.revokeLease(lease.id, { timeoutMs: limits.revokeMs }));
   }
 }

@@ -7,17 +7,17 @@ import type { Keys } from './followed-keys.ts';
 
 /** The value of NAME/status, as JSON. Instances of different versions share it, so fields may only be added. */
 export interface Attempt {
-  /** `trying` is left behind by an instance that dies. */
+  /** The state stays `trying` if the instance dies mid-attempt. */
   readonly state: 'trying' | 'ok' | 'halted';
   readonly reason?: string | undefined;
   readonly instance: string;
-  /** The revision at which the instance read the keys that it tried. */
+  /** Revision of the keys being rolled out. */
   readonly revision: number;
-  /** The revision of the keys that it had before. */
+  /** Revision of the keys that the instance used before the attempt. */
   readonly good_revision: number;
-  /** The prefixes whose keys differ between the two. */
+  /** Prefixes that differ between `good_revision` and `revision`. */
   readonly changed: readonly string[];
-  /** A digest of the tried keys for each prefix. */
+  /** Per-prefix digest of the keys being rolled out. */
   readonly digests: Readonly<Record<string, string>>;
 }
 
@@ -31,8 +31,8 @@ export function digestsOf({ sections = [] }: Keys): Record<string, string> {
 }
 
 /**
- * How the keys of an instance relate to an attempt. Only the prefixes that both follow are compared, because an instance
- * may have an overlay of its own.
+ * Compares an instance's keys with those of an attempt. Only shared prefixes count, because an instance may have its
+ * own overlay.
  */
 export function relationOf(attempt: Attempt, keys: Keys): 'same' | 'superseded' | 'unrelated' {
   const shared = (keys.sections ?? []).filter(({ prefix }) =>
@@ -43,7 +43,7 @@ export function relationOf(attempt: Attempt, keys: Keys): 'same' | 'superseded' 
   return keys.revision > attempt.revision ? 'superseded' : 'unrelated';
 }
 
-/** The key with the latest attempt of a rollout. */
+/** Reads and writes the key that records a rollout's latest attempt. */
 export class RolloutStatus {
   readonly key: string;
   readonly #client: KvClient;
@@ -60,13 +60,13 @@ export class RolloutStatus {
     const { createRevision, modRevision } = item;
     if (attempt) return { ...attempt, createRevision, modRevision };
     throw new MokvError('USAGE', `the key ${quoted(this.key)} was not written by --rolling`, {
-      hint: 'delete it, or give --rolling another name',
+      hint: 'delete the key or use a different name for --rolling',
     });
   }
 
   /**
-   * Rejects with CONDITION_FAILED unless the key is still as it was read. So even an instance that has lost its turn
-   * without noticing cannot begin an attempt alongside another.
+   * Updates the status with compare-and-swap, throwing CONDITION_FAILED on a conflict. This stops an instance that
+   * unknowingly lost the lock from starting a concurrent attempt.
    */
   async replace(
     old: StoredAttempt | undefined,

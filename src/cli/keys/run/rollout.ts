@@ -21,7 +21,7 @@ import { checkWritePermission } from './write-permission.ts';
 
 const limits = {
   recordAgainMs: 1000,
-  /** An unreachable cluster must not delay the exit of mokv for long. */
+  /** Timeout for recording a result, so an unreachable cluster doesn't block shutdown. */
   lastRecordMs: 2000,
 } as const;
 
@@ -30,14 +30,17 @@ interface Parts extends TrialParts {
   readonly client: KvClient;
 }
 
-/** Decides when this instance may apply a change under --rolling: one at a time, and never values that have failed. */
+/** Coordinates --rolling: instances apply a change one at a time, and never apply values that have already failed. */
 export class Rollout {
   readonly status: RolloutStatus;
   readonly #run: Run<RunOptions>;
   readonly #parts: Parts;
   readonly #turn: string;
   readonly #instance: string;
-  /** Another instance's attempt with its own overlay may replace the record, and must not cause a retry here. */
+  /**
+   * This instance's last failed attempt. Kept locally to avoid a retry when an instance with a different overlay
+   * overwrites the shared status.
+   */
   #ownFailure: StoredAttempt | undefined;
 
   constructor(run: Run<RunOptions>, parts: Parts) {
@@ -54,13 +57,16 @@ export class Rollout {
     return checkWritePermission(this.#run, this.#parts.client, keys).catch(this.#explainDenial);
   }
 
-  /** For a start: the attempt that has failed with these keys, or is still trying them. */
+  /** Returns the failed or in-progress attempt for these keys, if any. Used at startup. */
   async unprovenAttempt(keys: Keys, signal: AbortSignal): Promise<Attempt | undefined> {
     const last = await this.status.read(this.#call(signal)).catch(this.#explainDenial);
     return last && last.state !== 'ok' && relationOf(last, keys) === 'same' ? last : undefined;
   }
 
-  /** Resolves with the keys that the service has afterwards. Rejects, with the service on `good`, if they are held back. */
+  /**
+   * Applies the latest change and returns the keys now in use. If the change is held back, throws and leaves the
+   * service on `good`.
+   */
   async update(good: Keys, read: () => Promise<Keys>, signal: AbortSignal): Promise<Keys> {
     const { client, notes } = this.#parts;
     const seen = await read();
@@ -82,8 +88,8 @@ export class Rollout {
   haltedError({ state, revision, instance, reason, changed, good_revision }: Attempt): MokvError {
     const message =
       state === 'halted'
-        ? `the rollout of revision ${revision} has halted at ${instance}: ${reason}`
-        : `${instance} has not finished trying revision ${revision}`;
+        ? `rollout of revision ${revision} halted at ${instance}: ${reason}`
+        : `${instance} has not finished applying revision ${revision}`;
     const retry = `mokv delete ${wordToPaste(this.status.key, 'KEY')}`;
     const revert = changed
       .map(
@@ -109,7 +115,10 @@ export class Rollout {
     return 'try';
   }
 
-  /** An instance records its result before it gives up its turn, so an open attempt means that it has died. */
+  /**
+   * Reads the status while holding the lock. Instances record their result before unlocking, so an unfinished attempt
+   * means its instance died.
+   */
   async #readInTurn(signal: AbortSignal): Promise<StoredAttempt | undefined> {
     const call = this.#call(signal);
     const last = await this.status.read(call);
@@ -131,12 +140,12 @@ export class Rollout {
         await recording;
       });
     } catch (error) {
-      // Nothing has been touched, as after a failed --validate.
+      // The attempt failed before changing anything, e.g. in --validate.
       if (recording === undefined) throw error;
       const recorded = await recording.catch(() => undefined);
       const isAborted = recorded === undefined || (signal.aborted && !trial.hasDelivered);
       if (!isAborted) throw await this.#fail(recorded, { trial, good, error }, signal);
-      // The values are not to blame, and a write that has failed may still have been applied.
+      // The values didn't cause this failure, so record 'ok': the failed status write may still have been applied.
       const reason = 'the attempt was canceled before it changed anything';
       await this.#recordResult({ ...attempt, state: 'ok', reason }, signal);
       throw error;
@@ -144,7 +153,7 @@ export class Rollout {
     if (recording !== undefined) await this.#recordResult({ ...attempt, state: 'ok' }, signal);
   }
 
-  /** Halts the rollout and rolls back. Returns the error that holds the keys back from now on. */
+  /** Halts the rollout and rolls back. Returns the error to report while the change is held back. */
   async #fail(
     recorded: StoredAttempt,
     { trial, good, error }: { trial: Trial; good: Keys; error: unknown },
@@ -155,7 +164,7 @@ export class Rollout {
     this.#ownFailure = failure;
     await Promise.all([
       this.#recordResult(failure, signal),
-      trial.rollBack(good, `revision ${recorded.revision} has failed: ${reason}`),
+      trial.rollBack(good, `revision ${recorded.revision} failed: ${reason}`),
     ]);
     return this.haltedError(failure);
   }
@@ -169,13 +178,16 @@ export class Rollout {
       instance: this.#instance,
       revision: keys.revision,
       good_revision: good.revision,
-      // Only a file that someone has edited differs although the keys do not.
+      // If no prefix changed, the attempt was triggered by a manually edited output file.
       changed: changed.length > 0 ? changed : prefixes,
       digests,
     };
   }
 
-  /** Retries while the cluster is unreachable. A late success also corrects the verdict of those who took us for dead. */
+  /**
+   * Records the result, retrying while the cluster is unreachable. A late write also corrects the status if another
+   * instance marked this one as dead.
+   */
   async #recordResult(result: Attempt, signal: AbortSignal): Promise<void> {
     const retried = [...unreachableCodes, 'OUTCOME_UNKNOWN', 'CONDITION_FAILED'] as const;
     for (;;) {
@@ -195,7 +207,7 @@ export class Rollout {
     if (isOwn || last === undefined) await this.status.replace(last, result, call);
   }
 
-  /** The server's hint would grant one key at a time. */
+  /** Replaces the server's hint, which suggests a grant for a single key, with a grant for the whole rollout prefix. */
   readonly #explainDenial = (error: unknown): never => {
     if (!hasCode(error, 'PERMISSION_DENIED')) throw error;
     const folder = wordToPaste(`${dirname(this.#turn)}/`, 'NAME/');

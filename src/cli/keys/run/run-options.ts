@@ -14,7 +14,7 @@ import {
 } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 
-/** Not defaults of the flags, so that a flag without --rolling can be rejected. */
+/** Defaults are applied here rather than on the flags, so that using a flag without --rolling can be detected. */
 export function rolloutTimes({
   drain = 5000,
   minUptime = 5000,
@@ -29,55 +29,60 @@ export function rolloutTimes({
 
 export const runFlags = Object.entries({
   'Keys:': [
-    flag('--prefix <prefix>', 'the keys; of several prefixes the last one wins', repeatable),
-    flag('--allow-empty', 'continue if there are no keys, or a prefix loses all of them'),
-    flag('--cache <file>', 'keep a copy here, for a start without the cluster'),
-    flag('--dir <dir>', 'write a file for each key, and give no variables'),
+    flag(
+      '--prefix <prefix>',
+      'key prefix to read; repeatable, and later prefixes take precedence',
+      repeatable,
+    ),
+    flag('--allow-empty', 'continue even if a prefix is or becomes empty'),
+    flag('--cache <file>', 'cache keys in this file for starting when the cluster is unreachable'),
+    flag('--dir <dir>', 'write one file per key instead of setting variables'),
     flag(
       '--template <in:out>',
-      'fill in a Liquid template, and give no variables; may be repeated',
+      'render a Liquid template instead of setting variables; repeatable',
       repeatable,
     ),
-    flag('--env', 'give variables beside the files'),
-    flag('--mode <octal>', 'of the files; otherwise 600, or what OUT has', parseMode),
+    flag('--env', 'set environment variables in addition to writing files'),
+    flag(
+      '--mode <octal>',
+      'mode of output files (default: 600, or the existing mode of OUT)',
+      parseMode,
+    ),
   ],
   'Variables:': [
-    flag('--keep-names', 'do not change names to upper case; only / becomes _'),
-    flag(
-      '--allow-var <name>',
-      'allow a protected name such as JAVA_OPTS; may be repeated',
-      repeatable,
-    ),
-    flag(
-      '--skip-var <name>',
-      'leave out a variable or key; may be repeated, and contain *',
-      repeatable,
-    ),
+    flag('--keep-names', 'preserve the case of names and only replace / with _'),
+    flag('--allow-var <name>', 'allow a protected name such as JAVA_OPTS; repeatable', repeatable),
+    flag('--skip-var <name>', 'variable or key to skip; repeatable, supports *', repeatable),
     flag('--withhold-credentials', "remove mokv's credentials from the program's environment"),
   ],
   'Changes:': [
-    flag('--validate <command>', 'must succeed first; the new files are $1, $2, ...'),
-    flag('--signal <signal>', 'send this for new files, and do not restart', parseSignal).conflicts(
-      ['reload', 'once'],
+    flag(
+      '--validate <command>',
+      'command that must succeed before a change; gets the new files as $1, $2, ...',
     ),
-    flag('--reload <command>', 'run this for new files, and do not restart'),
-    flag('--once', 'read the keys once, and follow no changes'),
-    durationOption('--settle', 'the quiet time that ends a burst', '1s'),
+    flag(
+      '--signal <signal>',
+      'signal to send when files change, instead of restarting',
+      parseSignal,
+    ).conflicts(['reload', 'once']),
+    flag('--reload <command>', 'command to run when files change, instead of restarting'),
+    flag('--once', 'read the keys once instead of watching for changes'),
+    durationOption('--settle', 'quiet period to wait for before applying changes', '1s'),
     durationOption('--grace', 'time between SIGTERM and SIGKILL', '5s'),
   ],
   'Registration:': [
-    flag('--register <key>', 'keep this key while the program is healthy'),
-    flag('--value <text>', 'its value; otherwise the name of this machine'),
-    flag('--check <command>', 'succeeds while the program is healthy'),
+    flag('--register <key>', 'key to register while the program is healthy'),
+    flag('--value <text>', 'value of the registered key (default: the hostname)'),
+    flag('--check <command>', 'health check command'),
     flag(
       '--check-failures <n>',
       'deregister after n failed checks in a row (default: 1)',
       parseWholeNumber,
     ),
-    durationOption('--ttl', 'how long the key outlasts this machine', '10s'),
+    durationOption('--ttl', 'how long the key stays registered if this machine dies', '10s'),
   ],
   'Rolling restarts:': [
-    flag('--rolling <name>', 'take turns with the instances that share this name').conflicts(
+    flag('--rolling <name>', 'restart instances that share this name one at a time').conflicts(
       'once',
     ),
     flag(
@@ -103,7 +108,7 @@ export type RunOptions = OptionsOf<typeof runFlags>;
 
 function parseMode(text: string): number {
   if (/^0?[4-7][0-7]{2}$/.test(text)) return Number.parseInt(text, 8);
-  throw new InvalidArgumentError('It must be a mode that lets the owner read, such as 640.');
+  throw new InvalidArgumentError('Expected an octal mode readable by the owner, such as 640.');
 }
 
 function isSignal(name: string): name is NodeJS.Signals {
@@ -113,41 +118,41 @@ function isSignal(name: string): name is NodeJS.Signals {
 function parseSignal(text: string): NodeJS.Signals {
   const name = text.toUpperCase().replace(/^(SIG)?/, 'SIG');
   if (isSignal(name)) return name;
-  throw new InvalidArgumentError('It must be the name of a signal, such as HUP or USR1.');
+  throw new InvalidArgumentError('Expected a signal name, such as HUP or USR1.');
 }
 
 export function givesVariables({ env, dir, template }: RunOptions): boolean {
   return env ?? (dir === undefined && template === undefined);
 }
 
-/** Throws USAGE for flags that would have no effect, or not the one that was meant. */
+/** Throws USAGE for flags that would have no effect or an unintended one. */
 export function checkOptions(options: RunOptions, words: readonly string[]): void {
   const { prefix, register, rolling, value = '', ttl } = options;
-  // An unset variable of a script gives these.
+  // Empty values usually come from an unset variable in a script.
   const empty = Object.entries(options).find(([name, given]) => given === '' && name !== 'value');
   if (empty) throw usage(`--${empty[0]} is empty`);
-  if (words[0] === '') throw usage('the name of the program is empty');
+  if (words[0] === '') throw usage('the program name is empty');
   if (prefix === undefined && register === undefined)
-    throw usage('--prefix or --register is needed');
+    throw usage('--prefix or --register is required');
   checkNeeds(options, words.length > 0);
   for (const one of prefix ?? []) {
     if (/[^\p{L}\p{N}*]$/u.test(checkText('the prefix', one))) continue;
     throw usage(`the prefix ${quoted(one)} does not end with a separator, such as /`);
   }
-  if ((register ?? rolling) && ttl < 1000) throw usage('--ttl must be 1s or more');
+  if ((register ?? rolling) && ttl < 1000) throw usage('--ttl must be at least 1s');
   if (rolling !== undefined) checkRolling(rolling, options);
   if (register === undefined) return;
   checkKey(register);
   checkText('the value', value);
   if (words.length > 0 && restartsFor(register, options)) {
     throw usage(
-      `${quoted(register)} is under --prefix, so each start of the program would cause the next`,
-      'register it elsewhere, or use files with --signal or --reload',
+      `${quoted(register)} is under --prefix, which would cause a restart loop`,
+      'register a key outside the prefix, or use files with --signal or --reload',
     );
   }
 }
 
-/** The keys of `--rolling NAME`: the record of the latest attempt, and the lock. */
+/** Returns the status key and lock name for `--rolling NAME`. */
 export function rolloutKeys(name: string): { readonly status: string; readonly turn: string } {
   const folder = name.replace(/\/$/, '');
   return { status: `${folder}/status`, turn: `${folder}/turn` };
@@ -156,9 +161,9 @@ export function rolloutKeys(name: string): { readonly status: string; readonly t
 function checkRolling(name: string, { prefix = [], register }: RunOptions): void {
   checkKey(name);
   const { status, turn } = rolloutKeys(name);
-  const hint = 'give --rolling a name of its own, such as rollout/api';
+  const hint = 'use a separate name for --rolling, such as rollout/api';
   if (prefix.some((one) => status.startsWith(one) || `${turn}/`.startsWith(one))) {
-    throw usage(`${quoted(name)} is under --prefix, so each turn would be a change`, hint);
+    throw usage(`${quoted(name)} is under --prefix, so each rollout would trigger another`, hint);
   }
   if (register !== undefined && dirname(register) === dirname(status)) {
     throw usage(`the keys under ${quoted(name)} would be mistaken for registered instances`, hint);
@@ -182,17 +187,17 @@ function checkNeeds(options: RunOptions, hasProgram: boolean): void {
     [['rolling'], 'a program after --, or --reload', hasProgram || reload],
     [
       ['keepNames', 'allowVar', 'skipVar'],
-      '--prefix, and with files --env',
+      '--prefix, plus --env when writing files',
       prefix && givesVariables(options),
     ],
     [['signal', 'reload', 'mode'], '--dir or --template', dir ?? template],
     [['signal', 'env', 'withholdCredentials'], 'a program after --', hasProgram],
     [['prefix'], 'a program after --, --dir or --template', hasProgram || (dir ?? template)],
-    [['register'], 'a program after --, or no --once', hasProgram || !once],
+    [['register'], 'a program after -- when used with --once', hasProgram || !once],
   ];
   for (const [names, what, isThere] of needs) {
     const given = names.find((name) => options[name] !== undefined);
-    if (given && !isThere) throw usage(`${flagOf(given)} needs ${what}`);
+    if (given && !isThere) throw usage(`${flagOf(given)} requires ${what}`);
   }
 }
 

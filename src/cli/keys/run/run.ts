@@ -12,7 +12,7 @@ import { Supervisor } from './supervisor.ts';
 import { readTemplates } from './templates/template-files.ts';
 
 export const command = defineCommand({
-  sentence: 'Give a program its keys as variables or files, and keep them current.',
+  sentence: 'Run a program with keys as environment variables or files, kept up to date.',
   examples: [
     'mokv run --prefix config/api/ -- ./app',
     'mokv run --prefix config/api/ --dir /run/api --signal HUP -- ./app',
@@ -22,12 +22,12 @@ export const command = defineCommand({
     'mokv run --prefix config/api/ --rolling rollout/api --check ./healthy -- ./app',
   ],
   exitCodes: [0, 1, 2, 3, 5, 6, 8],
-  notes: `The key db/host under the prefix is the variable DB_HOST, the file db/host, and
-{{ data.db.host }} in a template, where key["db/host"] is the untyped text. A list is
+  notes: `The key db/host under the prefix maps to the variable DB_HOST, the file db/host, and
+{{ data.db.host }} in templates (key["db/host"] for the raw text). To loop over keys:
 {% for one in folder["web"].keys %}{{ one.name }} {{ one.value }}{% endfor %}.
 A change restarts the program. When the program exits, mokv exits with its code.
-With --rolling, instances restart one at a time, and values that fail on one are
-rolled back and not tried on the others. The key NAME/status has the reason.
+With --rolling, instances restart one at a time. A change that fails on one instance
+is rolled back and not applied to the rest; the key NAME/status records the reason.
 Anyone with write access to the prefix controls the program.`,
   arguments: [argument('[words...]', 'the program to run, after --')],
   flags: runFlags,

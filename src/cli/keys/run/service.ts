@@ -14,7 +14,7 @@ import { type RunOptions, rolloutTimes } from './run-options.ts';
 import { runShellCommand } from './shell-command.ts';
 
 const limits = {
-  /** A signal would kill a program that has not yet installed its handler. */
+  /** Minimum uptime before sending --signal, which would kill a program that hasn't installed its handler yet. */
   startMs: 1000,
   checkIntervalMs: 500,
 } as const;
@@ -31,7 +31,7 @@ export interface ServiceParts {
   readonly registration: Registration | undefined;
 }
 
-/** What consumes the keys: the program after `--` through all its restarts, or a daemon that runs by itself. */
+/** The process that consumes the keys: either the program after `--`, across restarts, or an external daemon. */
 export class Service {
   /** The files have changed since the service last loaded them. */
   isReloadDue = false;
@@ -39,7 +39,7 @@ export class Service {
   readonly #parts: ServiceParts;
   readonly #exit = Promise.withResolvers<number>();
   #program: Program | undefined;
-  /** Aborted, with the error as its reason, when that program has exited. */
+  /** Aborted when the current program exits, with an error as the reason. */
   #running = new AbortController();
   #restarting: Promise<void> | undefined;
   #isOnTrial = false;
@@ -76,7 +76,7 @@ export class Service {
     if (!this.#isEnding) await this.#parts.registration?.start(this.#check);
   }
 
-  /** Resolves with whether the service was registered. */
+  /** Returns true if the service was registered. */
   async deregister(): Promise<boolean> {
     return (await this.#parts.registration?.stop()) ?? false;
   }
@@ -88,13 +88,16 @@ export class Service {
     return hasCrashed || changed.variables || (changed.files && !(signal || reload));
   }
 
-  /** Calls during a restart join it, since the new program gets the latest keys. It never rejects. */
+  /**
+   * Restarts the program; never rejects. Concurrent calls share one restart, since the new process gets the latest
+   * keys.
+   */
   restart(): Promise<void> {
     this.#restarting ??= this.#restart().catch(this.#exit.reject);
     return this.#restarting;
   }
 
-  /** Tells the service about new files, if that is due. */
+  /** Sends --signal or runs --reload if the files have changed. */
   async reload(signal: AbortSignal): Promise<void> {
     if (!this.isReloadDue) return;
     const { options } = this.#run;
@@ -112,7 +115,7 @@ export class Service {
     this.#markLoaded();
   }
 
-  /** During a trial, a restart does not register the service, and an exit of the program does not end mokv. */
+  /** During a rollout trial, restarts don't register the service, and mokv keeps running if the program exits. */
   beginTrial(): void {
     this.#isOnTrial = true;
   }
@@ -163,7 +166,7 @@ export class Service {
   }
 
   async #restart(): Promise<void> {
-    // The key goes first, so that nobody is sent to a program that is stopping.
+    // Deregister first, so no traffic is routed to a program that is shutting down.
     await this.deregister();
     if (this.#isEnding) return;
     await this.#program?.stop();

@@ -6,16 +6,19 @@ import type { ProgramOptions } from '../../programs/program.ts';
 const limits = { timeoutMs: 60_000, graceMs: 1000 } as const;
 
 interface ShellCommand extends Pick<ProgramOptions, 'variables' | 'output' | 'isProbe'> {
-  /** The flag that gave the command, for messages. */
+  /** The flag that specified the command, for error messages. */
   readonly flag: string;
   readonly command: string;
-  /** $1, $2 and so on. Nothing is ever put into the text of the command. */
+  /** Positional parameters ($1, $2, ...). Values are never interpolated into the command text. */
   readonly parameters?: readonly string[];
   readonly timeoutMs?: number;
   readonly signal: AbortSignal;
 }
 
-/** Runs the command of a flag, and leaves stdin to the program. Throws UNHEALTHY if it fails or takes too long. */
+/**
+ * Runs a hook command with empty stdin, so it can't consume the main program's input. Throws UNHEALTHY on failure or
+ * timeout.
+ */
 export async function runShellCommand(
   launcher: Launcher,
   { flag, command, parameters = [], timeoutMs = limits.timeoutMs, signal, ...rest }: ShellCommand,
@@ -35,6 +38,6 @@ export async function runShellCommand(
   }, timeoutMs);
   const code = await hook.exited.finally(() => clearTimeout(timer));
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
-  if (isLate) throw new MokvError('UNHEALTHY', `${flag} took more than ${formatTtl(timeoutMs)}`);
+  if (isLate) throw new MokvError('UNHEALTHY', `${flag} timed out after ${formatTtl(timeoutMs)}`);
   if (code !== 0) throw new MokvError('UNHEALTHY', `${flag} failed with exit code ${code}`);
 }

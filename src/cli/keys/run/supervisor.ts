@@ -15,7 +15,10 @@ import { Rollout } from './rollout.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
 import { Service, type ServiceParts } from './service.ts';
 
-/** A failure is retried without a further change: the cause may be a full disk or a daemon that was starting. */
+/**
+ * Failures are retried even without a new change, since the cause may be transient: a full disk or a daemon still
+ * starting.
+ */
 const limits = { retry: { initialMs: 2000, maxMs: 60_000 } } as const;
 
 interface Parts extends Omit<ServiceParts, 'registration'> {
@@ -33,9 +36,9 @@ export class Supervisor {
   readonly #service: Service;
   readonly #rollout: Rollout | undefined;
   readonly #notes: Notes;
-  /** The keys that the service has. */
+  /** The keys that the service is currently using. */
   #accepted: Keys = { revision: 0, entries: [] };
-  /** Under --rolling, the keys of the start are cached only once the service has been healthy with them. */
+  /** With --rolling, the initial keys are cached only after the service has been healthy with them. */
   #isProven: boolean;
   #isHeldBack = false;
 
@@ -85,15 +88,18 @@ export class Supervisor {
     const changed = await this.#delivery.deliver(keys.entries, { signal });
     this.#accepted = keys;
     for (const { prefix } of options.allowEmpty ? [] : (keys.sections?.filter(isEmpty) ?? [])) {
-      this.#notes.tell(`there are no keys under ${quoted(prefix)}; starting without them`);
+      this.#notes.tell(`no keys found under ${quoted(prefix)}; starting anyway`);
     }
     if (keys === read && this.#isProven) await this.#cache?.save(keys);
     if (this.#service.hasProgram) return;
     this.#service.isReloadDue = changed.files || (this.#delivery.pendingReload?.isSet ?? false);
-    if (!options.once) this.#notes.tell(`revision ${keys.revision}: the files are written`);
+    if (!options.once) this.#notes.tell(`revision ${keys.revision}: files written`);
   }
 
-  /** Avoids values that another instance has failed with. Without a cache, the cluster may still have the earlier ones. */
+  /**
+   * Reads the initial keys. If they failed on another instance, falls back to the cache, then to the last good
+   * revision.
+   */
   async #readAtStart(): Promise<Keys> {
     const { signal } = this.#run;
     const keys = await this.#keys.read(signal);
@@ -106,14 +112,14 @@ export class Supervisor {
     const past = { prefixes: attempt.changed, revision: attempt.good_revision };
     const earlier = await orFailure(this.#keys.read(signal, past), ['COMPACTED']);
     if (earlier instanceof MokvError) throw halted;
-    this.#notes.tell(`using the keys of revision ${past.revision}: ${halted.message}`);
+    this.#notes.tell(`using keys from revision ${past.revision}: ${halted.message}`);
     return earlier;
   }
 
   async #fromCache(failure: MokvError): Promise<Keys> {
     if (this.#cache === undefined) throw failure;
     const keys = await this.#cache.load(failure);
-    this.#notes.tell(`using the copy of revision ${keys.revision}: ${failure.message}`);
+    this.#notes.tell(`using cached keys from revision ${keys.revision}: ${failure.message}`);
     return keys;
   }
 
@@ -139,18 +145,18 @@ export class Supervisor {
   async #follow(signal: AbortSignal): Promise<void> {
     const service = this.#service;
     this.#keys.watch(signal);
-    // Deleting the status retries a halted rollout.
+    // Watch the status key too, because deleting it retries a halted rollout.
     if (this.#rollout)
       this.#keys.watchAlso(this.#rollout.status.key, () => this.#isHeldBack, signal);
     let retries = 0;
     while (!signal.aborted) {
       await service
         .reload(signal)
-        .catch(this.#notes.onFailure('the new files are not loaded yet', signal));
+        .catch(this.#notes.onFailure('failed to reload the new files', signal));
       const hasFailed = service.isReloadDue || this.#isHeldBack;
       await this.#keys.nextBurst(signal, hasFailed ? backoffMs(limits.retry, retries) : undefined);
       retries = hasFailed ? retries + 1 : 0;
-      await this.#update(signal).catch(this.#notes.onFailure('the change is held back', signal));
+      await this.#update(signal).catch(this.#notes.onFailure('change not applied', signal));
     }
   }
 
@@ -163,8 +169,7 @@ export class Supervisor {
     this.#isHeldBack = false;
     this.#accepted = keys;
     if (this.#delivery.changeCount > changeCount) this.#isProven = true;
-    else if (wasHeldBack)
-      this.#notes.tell(`revision ${keys.revision}: nothing is held back any more`);
+    else if (wasHeldBack) this.#notes.tell(`revision ${keys.revision}: up to date again`);
     if (this.#isProven) await this.#saveCache(signal);
   }
 
@@ -184,7 +189,7 @@ export class Supervisor {
     return keys;
   }
 
-  /** Lets the service know, and returns how. */
+  /** Triggers a restart or reload, and returns a description of the action. */
   #announce(changed: Changed): string {
     const { signal, reload } = this.#run.options;
     const isRestart = this.#service.needsRestart(changed);
@@ -194,12 +199,12 @@ export class Supervisor {
       return 'restarting the program';
     }
     if (signal) return `sending ${signal}`;
-    return reload ? 'reloading' : 'the files are written';
+    return reload ? 'reloading' : 'files written';
   }
 
   async #saveCache(signal: AbortSignal): Promise<void> {
     await this.#cache
       ?.save(this.#accepted)
-      .catch(this.#notes.onFailure('the copy is outdated', signal));
+      .catch(this.#notes.onFailure('cannot update the cache', signal));
   }
 }

@@ -15,9 +15,9 @@ export interface TrialParts {
   readonly notes: Notes;
 }
 
-/** One instance's turn in a rollout: it leaves the service, tries new keys, and returns with them or with the old ones. */
+/** One instance's step in a rollout: deregister, try the new keys, and register again, rolling back on failure. */
 export class Trial {
-  /** The service has got the new keys. */
+  /** True once the new keys have been delivered to the service. */
   hasDelivered = false;
   readonly #options: RunOptions;
   readonly #parts: TrialParts;
@@ -29,17 +29,20 @@ export class Trial {
     this.#signal = signal;
   }
 
-  /** `begin` is called after --validate, before anything is touched. A failure after that needs `rollBack`. */
+  /**
+   * Calls `begin` after --validate and before any changes. If this fails after `begin`, the caller must call
+   * `rollBack`.
+   */
   async apply(keys: Keys, begin: () => Promise<void>): Promise<void> {
     const { delivery, service, notes } = this.#parts;
     const signal = this.#signal;
     const changed = await delivery.deliver(keys.entries, {
       signal,
-      // The files wait for the drain too, because a program may read them at any time.
+      // Drain before replacing the files too, because the program may read them at any time.
       beforeChange: async () => {
         await begin();
         service.beginTrial();
-        notes.tell(`revision ${keys.revision}: trying it`);
+        notes.tell(`revision ${keys.revision}: applying`);
         if (await service.deregister()) await pause(rolloutTimes(this.#options).drain, signal);
         signal.throwIfAborted();
       },
@@ -55,17 +58,17 @@ export class Trial {
     const { delivery, service, notes } = this.#parts;
     const signal = this.#signal;
     try {
-      if (!signal.aborted) notes.tell(`${why}; going back to revision ${good.revision}`);
+      if (!signal.aborted) notes.tell(`${why}; rolling back to revision ${good.revision}`);
       await service.deregister();
-      // Also when mokv is stopping, so that a daemon does not find the bad files later.
+      // Restore the files even during shutdown, so a daemon doesn't load the bad ones later.
       const changed = await delivery.deliver(good.entries, { signal, isValidated: true });
       const failure = signal.aborted ? undefined : await orFailure(this.#load(changed));
       if (failure && !signal.aborted) {
-        const hint = 'the change may not be the cause; test the program and its hooks by hand';
-        notes.tell(`revision ${good.revision} fails too: ${failure.message}`, hint);
+        const hint = 'the change may not be the cause; test the program and its hooks manually';
+        notes.tell(`revision ${good.revision} also failed: ${failure.message}`, hint);
       }
     } catch (error) {
-      if (!signal.aborted) notes.failed(`cannot go back to revision ${good.revision}`, error);
+      if (!signal.aborted) notes.failed(`cannot roll back to revision ${good.revision}`, error);
     }
     service.endTrial();
   }
@@ -80,12 +83,13 @@ export class Trial {
     await (isRestart ? service.restart() : service.reload(this.#signal));
     await service.whileRunning(this.#signal, async (signal) => {
       const uptime = pause(minUptime, signal);
-      // Right after a reload, a check may still be answered with the old configuration.
+      // Wait first: right after a reload, the health check may still hit the old configuration.
       if (check === undefined || !isRestart) await uptime;
       await service.untilCheckPasses(signal);
       if (signal.aborted) return;
       const registered = service.register().then(() => true);
-      // A program may crash or hang only once it gets requests. If its check fails again, it never registers.
+      // Check again, since a program may crash or hang only under traffic. Keep checking while waiting, because an
+      // unhealthy program never registers.
       await uptime;
       do await service.untilCheckPasses(signal);
       while (!signal.aborted && !(await within(limits.registeredMs, registered)));

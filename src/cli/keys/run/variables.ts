@@ -11,16 +11,16 @@ import {
 import { type Entry, refusedKey } from './followed-keys.ts';
 import type { RunOptions } from './run-options.ts';
 
-/** With more, the system might refuse to start the program after its predecessor was stopped. */
+/** Above these limits, the OS might fail to start the new process after the old one has already been stopped. */
 const limits = {
   /** Linux's limit for NAME=VALUE with its NUL. */
   variableBytesMax: 128 * 1024,
-  /** Half of what macOS has for all arguments and variables, and a quarter of what Linux has. */
+  /** Half of the macOS limit on total argument and environment size, and a quarter of the Linux limit. */
   totalBytesMax: 512 * 1024,
   pointerBytes: 8,
 } as const;
 
-/** Variables by which a loader, a shell or a runtime is told what code to run or whom to trust. */
+/** Variables that control which code a loader, shell or runtime runs, or which certificates it trusts. */
 const takingOver = new RegExp(
   `^(${[
     'LD_.*|DYLD_.*|GCONV_PATH|GLIBC_TUNABLES|LOCPATH|NLSPATH|HOSTALIASES|RES_OPTIONS',
@@ -36,15 +36,15 @@ const takingOver = new RegExp(
   ].join('|')})$`,
 );
 
-const filesHint = 'deliver the keys as files with --dir, or leave keys out with --skip-var';
+const filesHint = 'write the keys to files with --dir, or exclude keys with --skip-var';
 
 export type Variables = Readonly<Record<string, string>>;
 
 interface Found {
   readonly variables: Variables;
-  /** The names that are left out because they are inherited. */
+  /** Names skipped because they are already set in the inherited environment. */
   readonly shadowed: readonly string[];
-  /** A notice about names that have lost their case. */
+  /** A notice about names that were converted to uppercase. */
   readonly renamed: string | undefined;
 }
 
@@ -79,13 +79,13 @@ function byName(
     );
   } catch (error) {
     if (!(error instanceof MokvError)) throw error;
-    throw reworded(error, { hint: `${error.hint}; --skip-var KEY leaves a key out` });
+    throw reworded(error, { hint: `${error.hint}; use --skip-var KEY to exclude a key` });
   }
 }
 
 type Matcher = (variable: string, entry: Entry) => boolean;
 
-/** A pattern may name the variable, or the key with or without its prefix. */
+/** A pattern can match the variable name, or the key with or without its prefix. */
 function matcherOf(patterns: readonly string[] = []): Matcher {
   const tests = patterns.flatMap((pattern) => [
     compilePattern(pattern),
@@ -94,7 +94,7 @@ function matcherOf(patterns: readonly string[] = []): Matcher {
   return (variable, { key, name }) => tests.some((test) => [variable, name, key].some(test));
 }
 
-/** The hint lists all of them, so that the operator does not have to find them one run at a time. */
+/** Rejects protected names. The hint lists them all, so the operator can fix them in one go. */
 function checkProtectedNames(named: ReadonlyMap<string, Entry>, isAllowed: Matcher): void {
   const refused = [...named].filter(
     ([name, entry]) => isProtected(name) && !isAllowed(name, entry),
@@ -102,11 +102,11 @@ function checkProtectedNames(named: ReadonlyMap<string, Entry>, isAllowed: Match
   const [name, entry] = refused[0] ?? [];
   if (entry === undefined) return;
   const flags = (flag: string): string => refused.map(([one]) => `${flag} ${one}`).join(' ');
-  const hint = `add ${flags('--allow-var')} if you trust the writers of the prefix, or else ${flags('--skip-var')}`;
-  throw refusedKey(entry.key, `would be ${name}, which can take over a process`, hint);
+  const hint = `add ${flags('--allow-var')} if you trust everyone who can write to the prefix, or use ${flags('--skip-var')}`;
+  throw refusedKey(entry.key, `would set ${name}, which can be used to hijack a process`, hint);
 }
 
-/** npm reads its variables in any case. */
+/** npm's config variables are case-insensitive. */
 function isProtected(name: string): boolean {
   return takingOver.test(name) || /^npm_config_/i.test(name);
 }
@@ -116,7 +116,11 @@ function valuesOf(named: ReadonlyMap<string, Entry>): Variables {
   let totalBytes = 0;
   for (const [name, { key, value }] of named) {
     if (!isUtf8(value) || value.includes(0))
-      throw refusedKey(key, 'has bytes that no variable can hold', filesHint);
+      throw refusedKey(
+        key,
+        'has a binary value that cannot be stored in an environment variable',
+        filesHint,
+      );
     const sizeBytes = `${name}=\0`.length + value.length;
     if (sizeBytes > limits.variableBytesMax)
       throw refusedKey(key, 'has a value that is too long for a variable', filesHint);
@@ -124,6 +128,6 @@ function valuesOf(named: ReadonlyMap<string, Entry>): Variables {
     variables[name] = value.toString();
   }
   if (totalBytes <= limits.totalBytesMax) return variables;
-  const message = `the variables would have ${totalBytes} bytes, and ${limits.totalBytesMax} are allowed`;
+  const message = `the variables total ${totalBytes} bytes, exceeding the limit of ${limits.totalBytesMax}`;
   throw new MokvError('INVALID_ARGUMENT', message, { hint: filesHint });
 }

@@ -3,8 +3,8 @@ import type { Run } from '../../command-context.ts';
 import { orFailure, unreachableCodes } from '../../errors.ts';
 
 /**
- * Throws if the user may not write the keys, but not if the cluster is unreachable. It writes nothing: a server also
- * checks the permissions for the branch of a transaction that it does not take.
+ * Throws if the user can't write the keys, but not if the cluster is unreachable. Nothing is written: the writes are in
+ * a transaction branch that never runs, but that the server still authorizes.
  */
 export async function checkWritePermission(
   { options, signal }: Run,

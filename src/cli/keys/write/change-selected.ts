@@ -15,22 +15,22 @@ import { warnIfRestricted } from '../restricted-reads.ts';
 
 interface Change {
   readonly selection: Selection;
-  /** Receives words such as `2 keys under "a/" ("a/1", "a/2")`. */
+  /** Builds the confirmation prompt from a description such as `2 keys under "a/" ("a/1", "a/2")`. */
   readonly questionOf: (keys: string) => string;
   readonly operationOf: (key: string) => Operation;
-  /** What becomes of a key, as in "deleted". */
+  /** Past participle for messages, e.g. "deleted". */
   readonly done: string;
 }
 
 /**
- * Lists the selected keys, asks, and changes exactly these, as many at one revision as a transaction takes. Keys that
- * have gone meanwhile do not count.
+ * Lists the selected keys, asks for confirmation, then changes exactly those keys in transaction-sized batches. Keys
+ * deleted in the meantime aren't counted.
  */
 export async function changeSelected(
   run: Run<ConfirmOptions>,
   { selection, questionOf, operationOf, done }: Change,
 ): Promise<{ readonly changed: number; readonly revision: number }> {
-  const restriction = warnIfRestricted(run, selection.range, `any others are not ${done}`);
+  const restriction = warnIfRestricted(run, selection.range, `any others will not be ${done}`);
   const { keys, ...listed } = await withTransferClient(run, (client, call) =>
     selectedKeys(client, selection, { ...call, ...restriction }),
   );
@@ -65,7 +65,7 @@ async function selectedKeys(client: KvClient, { range, matching }: Selection, ca
   const raw = items.find(({ rawKey }) => rawKey);
   if (raw === undefined) return { keys: items.map(({ key }) => key), revision };
   throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(raw.key)} is not UTF-8`, {
-    hint: 'nothing was changed; select keys without it, or use a client of etcd',
+    hint: 'nothing was changed; exclude this key from the selection, or use an etcd client',
   });
 }
 
@@ -73,8 +73,8 @@ function isChange(result: OperationResult): boolean {
   return result.type === 'delete' ? result.deleted : result.type !== 'failure';
 }
 
-/** Adds to the error of a command what it had done by then, as in "(2 of 4 keys were deleted before)". */
+/** Appends partial progress to an error, e.g. "(2 of 4 keys were deleted before the error)". */
 export function withDoneCount(error: unknown, done: number, ofAll: string): unknown {
   if (done === 0 || !(error instanceof MokvError)) return error;
-  return reworded(error, { message: `${error.message} (${done} of ${ofAll} before)` });
+  return reworded(error, { message: `${error.message} (${done} of ${ofAll} before the error)` });
 }

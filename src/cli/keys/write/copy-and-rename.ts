@@ -15,12 +15,12 @@ import { keyToPaste } from '../key-to-paste.ts';
 import { type Move, moveKey } from './move-key.ts';
 import { copyFlags, copyTree, type MoveOptions, renameFlags, renameTree } from './move-tree.ts';
 
-const treeHelp = `With -r it prints a plan, asks before it replaces or deletes, and fails if somebody changes one of
-those keys meanwhile. The plan says if it takes more than one revision. Keys of leases stay as they
-are. --timeout then limits only the time without progress.`;
+const treeHelp = `With -r, prints a plan, prompts before replacing or deleting keys, and fails if any of them is
+modified concurrently. The plan shows whether multiple revisions are needed. Leased keys are
+skipped, and --timeout acts as an idle timeout.`;
 
 export const copyCommand = defineCommand({
-  sentence: 'Give another key the value of a key, in one transaction.',
+  sentence: 'Copy a key atomically.',
   examples: [
     'mokv copy cfg/a cfg/a.old',
     'mokv copy cfg/a.old cfg/a --overwrite',
@@ -29,14 +29,14 @@ export const copyCommand = defineCommand({
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   notes: treeHelp,
-  arguments: [argument('<key>', 'key to copy'), argument('<new-key>', 'the new name')],
+  arguments: [argument('<key>', 'key to copy'), argument('<new-key>', 'destination key')],
   flags: copyFlags,
   schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
   action: (run, from: string, to: string) => move(run, { from, to, keepsSource: true }),
 });
 
 export const renameCommand = defineCommand({
-  sentence: 'Give a key another name, in one transaction; it keeps its time to live and its lease.',
+  sentence: 'Rename a key atomically, preserving its TTL and lease.',
   examples: [
     'mokv rename cfg/a cfg/b',
     'mokv rename cfg/next cfg/live --overwrite --if-rev 48213',
@@ -44,7 +44,7 @@ export const renameCommand = defineCommand({
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   notes: treeHelp,
-  arguments: [argument('<key>', 'key to rename'), argument('<new-key>', 'the new name')],
+  arguments: [argument('<key>', 'key to rename'), argument('<new-key>', 'destination key')],
   flags: renameFlags,
   schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
   action: (run, from: string, to: string) => move(run, { from, to, keepsSource: false }),
@@ -53,17 +53,16 @@ export const renameCommand = defineCommand({
 function movedSchema({ z, keySchema, revisionSchema }: SchemaParts) {
   return z.object({
     from: keySchema,
-    key: keySchema.describe('the new name'),
+    key: keySchema.describe('destination key'),
     rev: revisionSchema,
-    created: z.boolean().describe('false: a key was replaced'),
+    created: z.boolean().describe('false if an existing key was replaced'),
   });
 }
 
 async function move(run: Run<MoveOptions>, what: Omit<Move, 'overwrite'>): Promise<void> {
   const { recursive, prune, replaceLists, dryRun, overwrite = false, ifRev, keepTtl } = run.options;
   if (recursive) {
-    if (ifRev !== undefined)
-      throw new MokvError('USAGE', '--if-rev is for one key, and goes without -r');
+    if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev cannot be used with -r');
     return (what.keepsSource ? copyTree : renameTree)(run, what.from, what.to);
   }
   refuseTreeFlags(run.options, {
@@ -89,10 +88,10 @@ async function move(run: Run<MoveOptions>, what: Omit<Move, 'overwrite'>): Promi
   if (to.endsWith('/') && !from.endsWith('/')) {
     const inside = keyToPaste(run, to + from.replace(/.*\//s, ''));
     const hint = `to move it into that folder: mokv rename ${keyToPaste(run, to)} ${inside}`;
-    await printNote(run, `the new key is named ${quoted(to)}, like a folder`, hint);
+    await printNote(run, `the new key ${quoted(to)} ends with /, like a folder`, hint);
   }
   if (droppedTtl) {
-    const note = `${quoted(from)} expires and the copy does not; --keep-ttl lets both end`;
+    const note = `${quoted(from)} expires but the copy does not; use --keep-ttl to copy the expiry`;
     await printNote(run, note);
   }
 }

@@ -23,8 +23,10 @@ import { withDoneCount } from './change-selected.ts';
 export const deleteKeysFlags = [
   ifRevFlag,
   flag('--must-exist', 'fail when there is nothing to delete'),
-  flag('--if-exists', 'say nothing of absent keys, even with a * in them').conflicts('mustExist'),
-  flag('--dry-run', 'only say how many keys it would delete'),
+  flag('--if-exists', 'silently ignore missing keys, even if they contain *').conflicts(
+    'mustExist',
+  ),
+  flag('--dry-run', 'only print how many keys would be deleted'),
   requestIdFlag,
 ];
 
@@ -34,17 +36,17 @@ interface Deletions {
   readonly revision: number;
 }
 
-/** Deletes the given keys, one after the other, and says how many of them there were. */
+/** Deletes the given keys sequentially and reports how many existed. */
 export async function deleteKeys(
   run: Run<typeof deleteKeysFlags>,
   keys: readonly string[],
 ): Promise<void> {
   const { options } = run;
-  const { deleted, absent, revision, isKnown, ofFolder } = await withClient(
+  const { deleted, absent, revision, isKnown, suggestion } = await withClient(
     run,
     async (client, call) => {
       if (isAttended(run)) await refusePatterns(run, client, keys, call);
-      // A key that is named twice is deleted once. Under --must-exist the second time fails.
+      // Deduplicate the keys, except with --must-exist, where deleting a key twice fails.
       const each = options.mustExist ? keys : [...new Set(keys)];
       const write = each.length > 1 && !options.dryRun ? await inChangeset(client, call) : call;
       const done = await deleteEach(run, client, each, write);
@@ -52,31 +54,34 @@ export async function deleteKeys(
       const absent = done.deleted === 0 ? done.absent : mayBeFolders(run, done.absent);
       const doubtful = isKnown && !options.ifExists && showsHints(run) ? absent : [];
       const asked = { keys: doubtful, command: 'delete -r' };
-      return { ...done, isKnown, ofFolder: await folderHint(run, client, call, asked) };
+      return { ...done, isKnown, suggestion: await folderHint(run, client, call, asked) };
     },
   );
   const record = { keys, ...(isKnown ? { deleted, rev: revision } : {}) };
-  // To a person, "OK" would say that the folder is gone.
-  if (!(ofFolder && deleted === 0 && run.stdout.isTTY))
+  // On a terminal, printing "OK" would wrongly suggest that the folder was deleted.
+  if (!(suggestion && deleted === 0 && run.stdout.isTTY))
     await printDeleted(run, deleted, { text: doneText(revision), record });
   if (!isKnown) return;
   const missing =
     absent.length > 0 && !options.ifExists
-      ? keysNotFound(run, 'delete', absent, ofFolder)
+      ? keysNotFound(run, 'delete', absent, suggestion)
       : undefined;
   const parts = [options.dryRun ? undefined : `${count(deleted, 'key')} deleted`, missing?.message];
   const note = parts.filter(Boolean).join('; ');
   if (note !== '') await printNote(run, note, missing?.hint);
 }
 
-/** Prints what was done or, under --dry-run, what would be. */
+/** Prints the result, or the expected result with --dry-run. */
 export function printDeleted(run: Run<typeof deleteKeysFlags>, deleted: number, done: Result) {
   if (!run.options.dryRun) return printResult(run, done);
   const text = `would delete ${count(deleted, 'key')}`;
   return printResult(run, { text, record: { ...done.record, dry_run: true } });
 }
 
-/** Throws USAGE before anything is deleted. Flags that say what an absent key means leave no doubt. */
+/**
+ * Throws USAGE before deleting anything if a key appears to be a pattern. Skipped if a flag already defines how to
+ * handle missing keys.
+ */
 async function refusePatterns(
   run: Run<typeof deleteKeysFlags>,
   client: KvClient,
@@ -87,13 +92,9 @@ async function refusePatterns(
   if (ifExists || mustExist || ifRev !== undefined || requestId !== undefined) return;
   for (const key of keys) {
     if (!(await isMeantAsPattern(client, key, onlyKey(key), call))) continue;
-    throw new MokvError(
-      'USAGE',
-      `${quoted(key)} is taken as a key, and there is none; nothing was deleted`,
-      {
-        hint: `${patternHint(run, 'delete', key)}; as it stands: --if-exists`,
-      },
-    );
+    throw new MokvError('USAGE', `no key is literally named ${quoted(key)}; nothing was deleted`, {
+      hint: `${patternHint(run, 'delete', key)}; for a literal key: --if-exists`,
+    });
   }
 }
 
@@ -119,7 +120,7 @@ async function deleteEach(
       else absent.push(key);
     }
   } catch (error) {
-    // A server of mökv has no revisions, and does not say whether a key existed.
+    // mökv servers have no revisions and don't report whether a key existed.
     const done = revision === 0 ? absent.length : deleted;
     throw options.dryRun ? error : withDoneCount(error, done, `${keys.length} keys were deleted`);
   }
@@ -138,13 +139,13 @@ async function deleteKey(
   if (ifRev !== undefined && (await client.find(key, call))?.modRevision !== ifRev) {
     throw new MokvError(
       'CONDITION_FAILED',
-      `the last change of ${quoted(key)} was not at revision ${ifRev}`,
+      `the last change to ${quoted(key)} was not at revision ${ifRev}`,
     );
   }
   return { deleted: deleted > 0, revision };
 }
 
-/** Tells a cluster that was never written to from a server of mökv: both answer with revision 0. */
+/** Distinguishes a new, empty cluster from a mökv server. Both respond with revision 0. */
 async function hasRevisions(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
   const probe = await orFailure(client.deleteRange(onlyKey(key), { ...call, dryRun: true }));
   return !(probe instanceof MokvError);

@@ -24,30 +24,27 @@ import { changeSelected } from './change-selected.ts';
 import { deleteKeys, deleteKeysFlags, printDeleted } from './delete-keys.ts';
 
 const flags = [
-  flag('-r, --recursive', 'the arguments are folders: delete all their keys').conflicts([
-    'prefix',
-    'match',
-    'range',
-    'all',
-    'ifRev',
-  ]),
-  flag('--prefix <prefix>', 'all keys that start with this, at one revision').conflicts([
+  flag(
+    '-r, --recursive',
+    'treat the arguments as folders and delete all keys under them',
+  ).conflicts(['prefix', 'match', 'range', 'all', 'ifRev']),
+  flag('--prefix <prefix>', 'atomically delete all keys with this prefix').conflicts([
     'range',
     'all',
   ]),
   ...matchFlags,
-  flag('--range', 'all keys from the first one given, before the second').conflicts([
+  flag('--range', 'delete from the first key up to, but not including, the second').conflicts([
     'all',
     'match',
   ]),
-  flag('--all', 'all keys of the cluster').conflicts('match'),
+  flag('--all', 'delete all keys in the cluster').conflicts('match'),
   ...deleteKeysFlags,
   ...confirmFlags,
   noteFlag,
 ];
 
 export const command = defineCommand({
-  sentence: 'Delete keys, and say how many there were; one that is absent is no failure.',
+  sentence: 'Delete keys and report how many existed; missing keys are not an error.',
   examples: [
     'mokv delete cfg/a',
     'mokv delete cfg/a --if-rev 48213 --must-exist',
@@ -58,12 +55,12 @@ export const command = defineCommand({
     'mokv list tmp/ -0 | xargs -0 mokv delete --',
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
-  arguments: [argument('[keys...]', 'keys to delete, one after the other')],
+  arguments: [argument('[keys...]', 'keys to delete, in order')],
   flags,
   schema: ({ z, keySchema, revisionSchema }) =>
     z.object({
-      keys: z.array(keySchema).optional().describe('those that were named'),
-      deleted: z.number().optional().describe('how many keys there were'),
+      keys: z.array(keySchema).optional().describe('keys passed as arguments'),
+      deleted: z.number().optional().describe('number of keys deleted'),
       rev: revisionSchema.optional(),
       dry_run: z.literal(true).optional().describe('nothing was deleted'),
     }),
@@ -76,19 +73,20 @@ async function deleteChosen(run: Run<typeof flags>, keys: readonly string[]): Pr
   const selection = selectionOf(undefined, run.options);
   if (run.options.recursive) return deleteFolders(run, keys);
   if ((prefix ?? match) === undefined && !range && !all) return deleteNamed(run, keys);
-  if (run.options.ifRev !== undefined) throw usageError('--if-rev is about one key');
+  if (run.options.ifRev !== undefined) throw usageError('--if-rev requires a single key');
   if (range) {
     const [start, end, ...others] = keys;
     if (start === undefined || end === undefined || others.length > 0) {
-      throw usageError('--range takes two keys: from the first, before the second');
+      throw usageError('--range requires two keys: start (inclusive) and end (exclusive)');
     }
     return deleteSelected(run, { range: { start, end }, matching: {} });
   }
   const given = prefix === undefined ? '--match' : '--prefix';
-  if (keys.length > 0) throw usageError(`${all ? '--all' : given} goes without keys`);
+  if (keys.length > 0)
+    throw usageError(`${all ? '--all' : given} cannot be combined with key arguments`);
   if (prefix === '') {
-    throw new MokvError('USAGE', 'the prefix is empty: every key starts with it', {
-      hint: 'to delete everything say --all',
+    throw new MokvError('USAGE', 'the prefix is empty and would match every key', {
+      hint: 'use --all to delete all keys',
     });
   }
   return deleteSelected(run, selection);
@@ -96,17 +94,18 @@ async function deleteChosen(run: Run<typeof flags>, keys: readonly string[]): Pr
 
 async function deleteNamed(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   if (keys.length === 0)
-    throw usageError('there is nothing to delete: no key, --prefix, --match, --range or --all');
+    throw usageError('nothing to delete: specify a key, --prefix, --match, --range or --all');
   const isForOne = run.options.ifRev !== undefined || run.options.requestId !== undefined;
-  if (isForOne && keys.length > 1) throw usageError('--if-rev and --request-id are about one key');
+  if (isForOne && keys.length > 1)
+    throw usageError('--if-rev and --request-id require a single key');
   await deleteKeys(run, keys);
 }
 
-/** Each folder is deleted at one revision, after its own question. */
+/** Each folder is confirmed separately and deleted in one revision. */
 async function deleteFolders(run: Run<typeof flags>, names: readonly string[]): Promise<void> {
-  if (names.length === 0) throw usageError('missing argument: -r needs a folder');
+  if (names.length === 0) throw usageError('missing argument: -r requires a folder');
   if (run.options.requestId !== undefined && names.length > 1)
-    throw usageError('--request-id is for one folder');
+    throw usageError('--request-id requires a single folder');
   for (const name of names) {
     const { prefix } = treeOf(run, name, undefined);
     await deleteSelected(run, { range: { prefix }, matching: {} });
@@ -117,7 +116,7 @@ function usageError(message: string): MokvError {
   return new MokvError('USAGE', message, { hint: "run 'mokv delete --help'" });
 }
 
-/** Deletes a selection, and says how many keys it had. */
+/** Deletes the selected keys and reports the count. */
 async function deleteSelected(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const { dryRun, mustExist, ifExists } = run.options;
   if (!dryRun) requireAnswer(run, 'deleting a range');
@@ -136,7 +135,7 @@ async function deleteSelected(run: Run<typeof flags>, selection: Selection): Pro
   await printNote(run, none.message, hint);
 }
 
-/** A server refuses to delete very many keys at once if they keep their versions. */
+/** Falls back to batches if the server rejects a range delete that covers too many keys with retained versions. */
 async function deleteInParts(
   run: Run<typeof flags>,
   selection: Selection,
@@ -144,11 +143,11 @@ async function deleteInParts(
 ): Promise<DeleteRangeResult> {
   const isTooLarge = error instanceof MokvError && error.metadata.reason === 'kept-versions';
   if (!isTooLarge || run.options.requestId !== undefined) throw error;
-  await printWarning(run, `${error.message}, so this takes several revisions`);
+  await printWarning(run, `${error.message}; deleting in multiple revisions`);
   return deleteMatching(run, selection);
 }
 
-/** A server deletes a range at one revision, and a pattern such as `tmp/*` is one. */
+/** Converts a selection such as `tmp/*` to a range where possible, since the server deletes ranges atomically. */
 function asRange({ range, matching }: Selection): KeyRange | undefined {
   if (matching.match === undefined) return range;
   const prefix = literalPrefix(matching.match, matching);
@@ -162,14 +161,14 @@ async function deleteMatching(
   selection: Selection,
 ): Promise<DeleteRangeResult> {
   if (run.options.requestId !== undefined) {
-    throw usageError('--request-id is about one write, and this pattern may take several');
+    throw usageError('--request-id identifies a single write, but this pattern may need several');
   }
   if (run.options.dryRun) {
     const { count: deleted, revision } = await withClient(run, (client, call) =>
       client.count(selection.range, {
         ...call,
         ...selection.matching,
-        ...warnIfRestricted(run, selection.range, 'any others are not deleted'),
+        ...warnIfRestricted(run, selection.range, 'any others will not be deleted'),
       }),
     );
     return { deleted, revision };
@@ -186,7 +185,7 @@ async function deleteMatching(
 /** Deletes a range at one revision. The user confirms the number of keys first. */
 async function deleteRange(run: Run<typeof flags>, range: KeyRange): Promise<DeleteRangeResult> {
   const { dryRun, yes, requestId } = run.options;
-  // With --yes there is no question, and so no need to count the keys first.
+  // With --yes there is no prompt, so skip counting the keys.
   if (dryRun || !yes) {
     const { deleted, revision, samples } = await previewRange(run, range);
     if (dryRun || deleted === 0) return { deleted, revision };

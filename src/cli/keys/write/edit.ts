@@ -21,21 +21,21 @@ import { folderHint } from '../folder-hint.ts';
 import { isAttended } from '../key-selection.ts';
 
 export const command = defineCommand({
-  sentence: 'Change a value in an editor; saved only when nobody else changed it meanwhile.',
+  sentence: 'Edit a value in your editor, failing if it is modified concurrently.',
   examples: ['mokv edit cfg/a', 'EDITOR=nano mokv edit cfg/a'],
   exitCodes: [0, 1, 2, 4, 5, 6, 7],
-  arguments: [argument('<key>', 'key to edit; it may be new')],
+  arguments: [argument('<key>', 'key to edit or create')],
   flags: [noteFlag],
   schema: ({ z, keySchema, revisionSchema }) =>
     z.object({
       key: keySchema,
       rev: revisionSchema,
-      created: z.boolean().describe('it did not exist before'),
+      created: z.boolean().describe('whether the key was created'),
     }),
   action: (run, key: string) => editKey(run, checkKey(key)),
 });
 
-/** Opens a copy of the value in an editor, and writes it back if nobody else changed the key. */
+/** Opens a copy of the value in an editor and saves it with compare-and-swap. */
 async function editKey(run: Run, key: string): Promise<void> {
   const before = await readBefore(run, key);
   const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-'));
@@ -48,7 +48,7 @@ async function editKey(run: Run, key: string): Promise<void> {
       isKept = !isMissingFile(error);
       throw error;
     });
-    // Without a terminal the editor is a script, whose bytes are meant as they are.
+    // Without a terminal, the editor is a script, so keep its output byte for byte.
     const value = run.stdin.isTTY ? withoutAddedLineEnd(before.value, saved) : saved;
     if (Buffer.compare(value, before.value) === 0) {
       const isAbsent = before.condition.type === 'absent';
@@ -66,13 +66,13 @@ async function editKey(run: Run, key: string): Promise<void> {
     isKept = false;
     const record = { key, rev: revision, created };
     await printResult(run, { text: doneText(revision), record });
-    if (created) await printNote(run, `${quoted(key)} is new`);
+    if (created) await printNote(run, `created ${quoted(key)}`);
     if (looksLikeJson(before.value) && !looksLikeJson(value))
-      await printNote(run, `${quoted(key)} was JSON, and is not any more`);
+      await printNote(run, `${quoted(key)} is no longer valid JSON`);
   } catch (error) {
     if (run.signal.aborted && (await isChanged(path, before.value))) {
       isKept = true;
-      await write(run.stderr, messageLines('interrupted', `what you wrote is in ${path}`));
+      await write(run.stderr, messageLines('interrupted', `your changes are saved in ${path}`));
     }
     throw error;
   } finally {
@@ -80,7 +80,7 @@ async function editKey(run: Run, key: string): Promise<void> {
   }
 }
 
-/** An editor shows the name, and colours the text by its ending. */
+/** Names the temp file after the key, since editors show the name and choose syntax highlighting by extension. */
 function fileNameOf(key: string): string {
   return /\w[\w.-]{0,63}$/.exec(key)?.[0] ?? 'value';
 }
@@ -97,8 +97,8 @@ function isChanged(path: string, before: Uint8Array): Promise<boolean> {
 }
 
 /**
- * vim and nano end every file with a line end, which would turn the value `5` into `5\n`. It is taken off again if the
- * value had none, and from a new value of one line.
+ * Strips the trailing newline that vim and nano add, which would turn `5` into `5\n`. Keeps it if the old value had
+ * one, or if the value is new and has multiple lines.
  */
 export function withoutAddedLineEnd(before: Uint8Array, after: Uint8Array): Uint8Array {
   const lineEnd = 0x0a;
@@ -117,20 +117,21 @@ function readBefore(run: Run, key: string): Promise<Before> {
     const item = await client.find(key, call);
     if (item)
       return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
-    // An empty editor would hide the mistake. A script may mean such a key.
+    // Opening an empty editor for a folder would hide the mistake. Scripts may intend a key ending in `/`, so skip the
+    // check for them.
     const keys = key.endsWith('/') && isAttended(run) ? [key] : [];
     const hint = await folderHint(run, client, call, { keys, command: 'list' });
-    if (hint) throw new MokvError('USAGE', 'edit opens one key, not a folder', { hint });
+    if (hint) throw new MokvError('USAGE', 'cannot edit a folder', { hint });
     return { value: new Uint8Array(0), condition: { type: 'absent' } };
   });
 }
 
 /**
- * Has the user edit a file. A shell runs the editor, because EDITOR and VISUAL may contain flags.
+ * Opens a file in the user's editor. The editor runs through a shell, because EDITOR and VISUAL may contain flags.
  *
- * Ctrl-C reaches every process of a terminal. While the editor has it, it is meant for the editor or for what that
- * runs, so neither mokv nor the shell may end. They also wait for the editor after a SIGTERM, or it would remain
- * on the terminal. Without a terminal the editor is a script, and is interrupted like any other.
+ * Ctrl-C is sent to all foreground processes but is meant for the editor, so mokv and the shell ignore it. Both also
+ * wait for the editor after SIGTERM, so it isn't left attached to the terminal. Without a terminal, the editor is a
+ * script and is interrupted normally.
  */
 async function editFile({ environment, signal }: CommandContext, path: string): Promise<void> {
   const editor = environment.visual ?? environment.editor ?? 'vi';
@@ -141,14 +142,14 @@ async function editFile({ environment, signal }: CommandContext, path: string): 
     : await sh(`${editor} "$1"`);
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (code === 0) return;
-  throw new MokvError('CANCELLED', `the editor ended with ${code}; nothing was changed`, {
-    hint: `EDITOR or VISUAL names it: ${quoted(editor)}`,
+  throw new MokvError('CANCELLED', `the editor exited with code ${code}; nothing was changed`, {
+    hint: `the editor was ${quoted(editor)}; set EDITOR or VISUAL to change it`,
   });
 }
 
 function unsaved(error: unknown, key: string, path: string): unknown {
   if (!(error instanceof MokvError)) return error;
   const isConflict = error.code === 'CONDITION_FAILED';
-  const message = isConflict ? `${quoted(key)} was changed meanwhile` : error.message;
-  return reworded(error, { message, hint: `what you wrote is in ${path}` });
+  const message = isConflict ? `${quoted(key)} was modified concurrently` : error.message;
+  return reworded(error, { message, hint: `your changes are saved in ${path}` });
 }

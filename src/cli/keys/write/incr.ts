@@ -6,22 +6,22 @@ import { defineCommand, type Run } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
 
 export const command = defineCommand({
-  sentence: 'Add to the number in a key, and print the sum.',
+  sentence: 'Increment a counter and print the new value.',
   examples: ['mokv incr builds', 'mokv incr stock/7 -3', 'mokv incr builds --request-id job-42'],
   exitCodes: [0, 2, 4, 5, 6, 7],
-  notes: `An absent key counts as 0. The key keeps its time to live and its lease. If its
-value or the sum is no whole number of 64 bits, the exit code is 4.`,
+  notes: `A missing key is treated as 0. The key keeps its TTL and lease. Exits with 4 if the
+current value or the result is not a 64-bit integer.`,
   arguments: [
-    argument('<key>', 'key to count in'),
-    argument('[number]', 'what to add; by default 1'),
+    argument('<key>', 'key to increment'),
+    argument('[number]', 'amount to add (default: 1)'),
   ],
   flags: [requestIdFlag, noteFlag],
   schema: ({ z, keySchema, revisionSchema }) =>
     z.object({
       key: keySchema,
-      value: z.string().describe('the sum, as text because it has 64 bits'),
+      value: z.string().describe('new value, as a string to preserve 64-bit precision'),
       rev: revisionSchema,
-      created: z.boolean().describe('it did not exist before'),
+      created: z.boolean().describe('whether the key was created'),
     }),
   action: incr,
 });

@@ -5,7 +5,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { isAtRevision } from '../../arguments/write-options.ts';
 
 const limits = {
-  /** How often the source is read again because somebody changed it before the transaction. */
+  /** Maximum attempts when the source keeps changing between the read and the transaction. */
   attemptsMax: 10,
 } as const;
 
@@ -14,11 +14,11 @@ export interface Move {
   readonly to: string;
   /** True for a copy, false for a rename. */
   readonly keepsSource: boolean;
-  /** Whether a key that is at `to` may be replaced. */
+  /** Whether an existing destination key may be replaced. */
   readonly overwrite: boolean;
-  /** The last change of the source must be at this revision. Undefined: whatever it holds now is moved. */
+  /** The source's expected mod revision. If undefined, the current value is used. */
   readonly revision?: number | undefined;
-  /** Whether the new key gets the time to live and the lease of the source; by default only on a rename. */
+  /** Whether the destination inherits the source's TTL and lease. Defaults to true for renames only. */
   readonly keepsTtl?: boolean | undefined;
 }
 
@@ -26,13 +26,13 @@ export interface Moved {
   readonly revision: number;
   /** False when a key was replaced. */
   readonly created: boolean;
-  /** Whether the source had a time to live or a lease that the new key has not. */
+  /** True if the source had a TTL or lease that wasn't carried over. */
   readonly droppedTtl: boolean;
 }
 
 /**
- * Copies or renames a key in one transaction. Rejects with NOT_FOUND without a source, with ALREADY_EXISTS if the new
- * name is taken, and with CONDITION_FAILED if the source is not at `revision`. Nothing is changed then.
+ * Copies or renames a key atomically. Throws NOT_FOUND if the source is missing, ALREADY_EXISTS if the destination
+ * exists, and CONDITION_FAILED if the source isn't at `revision`.
  */
 export async function moveKey(
   client: Pick<KvClient, 'get' | 'txn'>,
@@ -40,7 +40,7 @@ export async function moveKey(
   call: CallOptions = {},
 ): Promise<Moved> {
   const { from, to, keepsSource, keepsTtl = !keepsSource } = move;
-  if (from === to) throw new MokvError('USAGE', `the old and the new name are both ${quoted(to)}`);
+  if (from === to) throw new MokvError('USAGE', `source and destination are both ${quoted(to)}`);
   for (let attempt = 0; attempt < limits.attemptsMax; attempt += 1) {
     const source = await client.get(from, call);
     if (move.revision !== undefined && move.revision !== source.modRevision) {
@@ -55,16 +55,16 @@ export async function moveKey(
       return { revision, created, droppedTtl: !keepsTtl && expires(source) };
     }
     if (first?.type === 'get') {
-      const hint = '--overwrite replaces it';
-      throw new MokvError('ALREADY_EXISTS', `key ${quoted(to)} exists`, { hint });
+      const hint = 'use --overwrite to replace it';
+      throw new MokvError('ALREADY_EXISTS', `key ${quoted(to)} already exists`, { hint });
     }
   }
-  throw changed(from, `was changed ${limits.attemptsMax} times meanwhile`);
+  throw changed(from, `was modified concurrently ${limits.attemptsMax} times`);
 }
 
 /**
- * Asks by a transaction, which the leader answers: any node may answer a get, and its clock may be wrong. If the key has
- * changed since it was read, the move fails by its comparison.
+ * Reads the remaining TTL in a transaction so it comes from the leader; a plain get could be served by a node with a
+ * skewed clock. If the key changed in the meantime, the move's comparison fails.
  */
 async function timeLeft(
   client: Pick<KvClient, 'txn'>,
@@ -80,12 +80,12 @@ async function timeLeft(
 }
 
 export function noTimeLeft(key: string): MokvError {
-  return new MokvError('CONDITION_FAILED', `${quoted(key)} has no time left; nothing was done`, {
-    hint: 'if the key stays, the clock of this machine is ahead of that of the cluster',
+  return new MokvError('CONDITION_FAILED', `${quoted(key)} has expired; no changes were applied`, {
+    hint: "if the key still exists, this machine's clock is ahead of the cluster's",
   });
 }
 
-/** The first result is that of the set or, after a failure, the key that is in the way. */
+/** Builds the transaction. Its first result is the set on success, or the existing destination key on failure. */
 function transactionOf(
   source: ItemRead,
   { from, to, keepsSource, overwrite, keepsTtl }: Move,
@@ -108,5 +108,5 @@ function expires({ expiresAtMs, leaseId }: ItemRead): boolean {
 }
 
 function changed(key: string, how: string): MokvError {
-  return new MokvError('CONDITION_FAILED', `${quoted(key)} ${how}; nothing was done`);
+  return new MokvError('CONDITION_FAILED', `${quoted(key)} ${how}; no changes were applied`);
 }

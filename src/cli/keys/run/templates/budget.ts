@@ -2,8 +2,8 @@ import { Context, type Liquid } from 'liquidjs';
 import { MokvError } from '../../../../shared/errors.ts';
 import { wrapFilters, wrapOperators } from './hooks.ts';
 
-// A key can be the bound of a loop. The limit counts work instead of time, so that a template gives the same result
-// on a busy machine.
+// Limits template rendering, since a key's value can control a loop bound. The limit counts steps rather than time, so
+// results don't depend on machine load.
 
 const limits = {
   /** A step took 400 to 1,000 ns on a small cloud VM, so a machine three times as fast still gets five seconds. */
@@ -89,7 +89,7 @@ function costOfScan(input: unknown): number {
   return Array.isArray(input) ? input.length / limits.itemsPerStep : 0;
 }
 
-/** Liquid counts the code points of a string. */
+/** `size` is linear for strings, because Liquid counts code points. */
 function costOfSize(input: unknown): number {
   return typeof input === 'string' ? costOfScan(input) : 0;
 }

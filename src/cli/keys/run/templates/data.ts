@@ -12,11 +12,11 @@ interface Leaf {
 
 const mapSizes = new WeakMap<object, number>();
 
-/** The variable `data`: keys with the nesting and types that `mokv export -o yaml` gives them. */
+/** Builds the `data` template variable, with the same nesting and types as `mokv export -o yaml`. */
 export function createData(entries: readonly Entry[], depth: number, budget: Budget): object {
   const leaves = entries.map((entry) => {
     const path = yamlPathOf(entry.name);
-    // `folder["app.kubernetes.io"]` ends inside a label, which is otherwise a single name.
+    // Kubernetes labels normally stay one segment, but must be split for `folder["app.kubernetes.io"]`.
     return { entry, path: path.length > depth ? path : entry.name.split('/') };
   });
   return createCollection(leaves, depth, budget);
@@ -35,7 +35,7 @@ function createCollection(leaves: readonly Leaf[], depth: number, budget: Budget
   return Object.defineProperty(collection, Symbol.toPrimitive, { value: rejectAsText });
 }
 
-/** A filter such as `append` or `join` would print "[object Object]". */
+/** Prevents filters such as `append` and `join` from printing "[object Object]". */
 function rejectAsText(): never {
   throw new Error('a map cannot be used as text or as a number');
 }
@@ -67,7 +67,10 @@ export abstract class WrappedValue extends Drop {
   }
 }
 
-/** Liquid's `default` replaces false, which would turn `data.tls | default: true` on. It keeps this false. */
+/**
+ * A false value that survives Liquid's `default` filter. With a plain false, `data.tls | default: true` would yield
+ * true.
+ */
 const storedFalse = new (class extends WrappedValue {
   override valueOf(): boolean {
     return false;
@@ -104,11 +107,11 @@ export function adaptEngineToData(liquid: Liquid): void {
   wrapFilters(liquid, ['default'], (run, [value]) => (value === storedFalse ? value : run()));
   // Liquid would return the value named "size", or 0 if the map has none.
   wrapFilters(liquid, ['size'], (run, [value]) => mapSizes.get(toValue(value)) ?? run());
-  // Liquid only searches text and lists, and would answer false for every name.
+  // Liquid's `contains` supports only strings and lists, and would always return false for a map.
   wrapOperators(liquid, ['contains'], (run, [map, name]) =>
     mapSizes.has(toValue(map)) ? Object.prototype.propertyIsEnumerable.call(map, `${name}`) : run(),
   );
-  // `blank` does not unwrap what it is compared with.
+  // Unwrap the operands, because comparisons with `blank` don't do it themselves.
   wrapOperators(liquid, ['==', '!='], (run, operands) => run(operands.map(unwrapFalse)));
 }
 

@@ -6,7 +6,8 @@ import {
   type Value,
 } from 'liquidjs';
 
-// LiquidJS has no hooks for observing a render, so these functions wrap its parts. An expression is evaluated synchronously.
+// LiquidJS has no render hooks, so these functions wrap its filters, operators and values. Wrapped expressions are
+// evaluated synchronously.
 
 /** `run` calls the original, by default with the same operands, and returns its result. */
 type Wrapper = (

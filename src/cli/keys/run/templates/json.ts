@@ -19,7 +19,7 @@ export function registerJsonFilters(liquid: Liquid): void {
     const json = run();
     return typeof json === 'string' ? json.replace(markedNumber, '$1') : json;
   });
-  // Given text, these filters would ignore an exponent.
+  // Convert to numbers first, because arithmetic filters ignore the exponent in a string.
   wrapFilters(liquid, arithmetic, (run, operands) =>
     run(operands.map((operand) => (operand instanceof ExactNumber ? Number(operand) : operand))),
   );
@@ -54,8 +54,8 @@ function parseValue(text: string): unknown {
       fitsDouble(source) ? undefined : new ExactNumber(source),
     );
   } catch (cause) {
-    // The parser's message quotes the value, which may be a secret.
-    throw cause instanceof SyntaxError ? new Error('a value is not JSON', { cause }) : cause;
+    // Replace the parser's message, which quotes the value and could leak a secret.
+    throw cause instanceof SyntaxError ? new Error('value is not valid JSON', { cause }) : cause;
   }
 }
 

@@ -21,7 +21,7 @@ export async function runInSlices(root: Steps): Promise<unknown> {
   return outcome.value;
 }
 
-/** Resumes the innermost generator with the outcome of what it has yielded. */
+/** Resumes the innermost generator with the result of its last yield. */
 function step(stack: Steps[], outcome: Outcome): Outcome {
   const steps = stack.pop() as Steps;
   try {

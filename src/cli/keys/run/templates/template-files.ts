@@ -8,7 +8,7 @@ import { absolutePath, followLinks } from '../files/follow-links.ts';
 import type { TemplateFile } from '../files/output-files.ts';
 import type { RunOptions } from '../run-options.ts';
 
-/** Replacing what these lead to would destroy a log file that stdout is appended to. */
+/** Paths that refer to stdout. Replacing their target would destroy a log file that stdout is redirected to. */
 const standardOutput = /^\/(dev\/stdout|(dev|proc\/self)\/fd\/1)$/;
 
 /** Reads and parses each IN of `--template IN:OUT`. */
@@ -20,8 +20,8 @@ export async function readTemplates(
     const [source, target, more] = given.split(':');
     if (source && target !== '' && more === undefined && (target || once))
       return { source, target: standardOutput.test(target ?? '') ? undefined : target };
-    throw new MokvError('USAGE', `--template ${quoted(given)} is not IN:OUT`, {
-      hint: 'a command goes into --reload; with --once, IN alone prints the result',
+    throw new MokvError('USAGE', `invalid --template ${quoted(given)}: expected IN:OUT`, {
+      hint: 'use --reload to run a command; with --once, omit :OUT to print the result',
     });
   });
   const others = [...pairs.map(({ source }) => source), ...(cache ? [cache] : [])];
@@ -31,8 +31,8 @@ export async function readTemplates(
     const target = pair.target && absolutePath(pair.target);
     const identity = target && (await identityOf(target));
     if (identity && taken.has(identity)) {
-      throw new MokvError('USAGE', `${pair.target} is named twice`, {
-        hint: 'give each template an OUT of its own',
+      throw new MokvError('USAGE', `${pair.target} is specified more than once`, {
+        hint: 'use a different OUT for each template',
       });
     }
     if (identity) taken.add(identity);
@@ -43,7 +43,10 @@ export async function readTemplates(
   return files;
 }
 
-/** Equal for two paths to one file, including bind mounts. Hard links count as separate files: a rename splits them. */
+/**
+ * Returns an ID shared by all paths to the same file, including bind mounts. Hard links get different IDs, since a
+ * rename separates them.
+ */
 async function identityOf(path: string): Promise<string> {
   const stats = await stat(path, { bigint: true }).catch(() => undefined);
   return stats?.nlink === 1n ? `${stats.dev}:${stats.ino}` : resolve(await followLinks(path));

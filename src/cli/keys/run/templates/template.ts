@@ -10,12 +10,12 @@ import { runInSlices } from './run-in-slices.ts';
 import { createView } from './view.ts';
 import { type Warn, Warnings } from './warnings.ts';
 
-/** A key can be the bound of a range. The unit is characters or list items. */
+/** Limit in characters or list items, needed because a key's value can control the size of a range. */
 const limits = { memoryLimit: 50_000_000 } as const;
 
 export type Template = (entries: readonly Entry[]) => Promise<string>;
 
-/** Both parsing and rendering throw CONFIG with the place in the file. */
+/** Parse and render errors are thrown as CONFIG, with the file and line. */
 export function parseTemplate(
   text: string,
   path: string,
@@ -35,7 +35,7 @@ export function parseTemplate(
   return async (entries) => {
     budget.reset();
     const view = createView(entries, budget, (below, depth) => createData(below, depth, budget));
-    // The template may test its own variable before it assigns it, and expects nil then.
+    // Hide the built-in `data`: a template that defines its own expects nil before the first assignment.
     if (hasOwnData) Reflect.deleteProperty(view, 'data');
     const context = new MeteredContext(Object.assign(view, { env }), liquid, budget);
     const steps = liquid.renderer.renderTemplates(parsed, context) as Generator;
@@ -52,12 +52,12 @@ function createEngine(budget: Budget): Liquid {
     strictFilters: true,
     lenientIf: true,
     ownPropertyOnly: true,
-    // `-%}` removes the end of its line, and leaves the indentation of the next.
+    // Make `-%}` trim only through the newline, preserving the next line's indentation.
     greedy: false,
     outputEscape: printValue,
   });
   liquid.registerTag('assign', StrictAssignTag);
-  // They read other files, whose names could come from keys.
+  // Disable tags that read other files, since the file names could come from keys.
   for (const tag of ['include', 'render', 'layout']) delete liquid.tags[tag];
   registerJsonFilters(liquid);
   adaptEngineToData(liquid);
@@ -76,7 +76,10 @@ function assignsData(node: Node): boolean {
   return [...(node.localScope?.() ?? [])].some(({ content }) => content === 'data');
 }
 
-/** Escapes nothing. Liquid would print "[object Object]" for a folder, and so for consul-template's {{ key "a" }}. */
+/**
+ * Prints scalars unescaped and rejects objects. Liquid would print "[object Object]" for a folder, or for
+ * consul-template's {{ key "a" }} syntax.
+ */
 function printValue(value: unknown): string {
   if (value instanceof WrappedValue || (typeof value !== 'object' && value !== undefined))
     return `${value}`;
@@ -101,12 +104,12 @@ function hintFor(what: string, cause: unknown): string {
   const original = cause instanceof LiquidError ? cause.originalError : cause;
   if (original instanceof MokvError && original.hint) return original.hint;
   if (what.startsWith('undefined variable: key.'))
-    return 'set that key, or give a default: {{ key["db/port"] | default: 5432 }}';
+    return 'set the key or provide a default: {{ key["db/port"] | default: 5432 }}';
   if (what.startsWith('undefined variable: data.'))
-    return 'set that key, give a default, or test it with {% if %}; an empty list or map has no key';
+    return 'set the key, provide a default, or guard it with {% if %}; empty lists and maps are not stored';
   if (what.startsWith('{{ }} can only'))
-    return 'print a list or map with | json or | join; one key is {{ key["NAME"] }} or {{ data.NAME }}';
+    return 'print a list or map with | json or | join; for a single key, use {{ key["NAME"] }} or {{ data.NAME }}';
   if (what === 'undefined variable: data')
     return 'a template that assigns "data" hides the built-in variable; rename yours';
-  return 'a template is in Liquid, and sees data, key["NAME"], keys, folder["NAME"], folders and env';
+  return 'templates use Liquid syntax and can access data, key["NAME"], keys, folder["NAME"], folders and env';
 }

@@ -3,10 +3,12 @@ import { unwrapFalse } from './data.ts';
 
 /** A result that Liquid computes correctly but that the author is unlikely to intend. */
 export interface Trap {
-  /** Used to find the variable that holds it. It may be a secret, so only boolean words are ever printed. */
+  /**
+   * The offending value, used to find its variable. It may be a secret, so only words such as "false" are ever printed.
+   */
   readonly value: unknown;
   readonly message: string;
-  /** `source` is that variable as the template spells it, if it is known. */
+  /** `source` is the variable as written in the template, if known. */
   readonly hint: (source: string | undefined) => string;
   readonly isTruthTest?: boolean;
 }
@@ -21,7 +23,7 @@ export const replacedFalse: Trap = {
   hint: () => 'write default: true, allow_false: true',
 };
 
-/** Only nil and the boolean false are false in Liquid. */
+/** Finds values such as "false" and 0, which are truthy in Liquid. Only nil and the boolean false are falsy. */
 export function findTruthTrap(values: Iterable<unknown>): Trap | undefined {
   for (const value of values) {
     if (value !== 0 && !(typeof value === 'string' && falseWord.test(value.trim()))) continue;
@@ -30,13 +32,13 @@ export function findTruthTrap(values: Iterable<unknown>): Trap | undefined {
       const typed = value === 'false' && dataSpelling(source);
       return `use ${typed || `${source} != ${word}`}; to test only that it exists, use ${source} != nil`;
     };
-    const message = `the ${value === 0 ? 'number' : 'text'} ${word} counts as true in a condition`;
+    const message = `the ${value === 0 ? 'number' : 'string'} ${word} counts as true in a condition`;
     return { value, message, hint, isTruthTest: true };
   }
   return undefined;
 }
 
-/** Finds a candidate that differs from `wanted` only in its type, unless another one is really equal. */
+/** Finds a candidate that differs from `wanted` only in type, unless another candidate matches exactly. */
 export function findEqualityTrap(wanted: unknown, candidates: Iterable<unknown>): Trap | undefined {
   let trap: Trap | undefined;
   for (const candidate of candidates) {
@@ -57,16 +59,16 @@ function findTypeMismatch(text: unknown, typed: unknown): Trap | undefined {
   const hint = (source?: string): string => {
     const spelling = isExportedTyped(text) && text === `${typed}` && dataSpelling(source);
     if (spelling) return `use ${spelling}`;
-    return 'compare text with quoted text, and a boolean or number from data with an unquoted one';
+    return 'compare strings with quoted literals, and booleans or numbers from data with unquoted literals';
   };
   return {
     value: text,
-    message: `text never equals a ${typeof typed}, even if both look the same`,
+    message: `a string never equals a ${typeof typed}, even if they look the same`,
     hint,
   };
 }
 
-/** Two texts are ordered character by character. */
+/** Finds numeric strings whose lexicographic order differs from their numeric order. */
 export function findOrderTrap(left: unknown, right: unknown): Trap | undefined {
   if (typeof left !== 'string' || typeof right !== 'string') return undefined;
   const difference = numberIn(left) - numberIn(right);

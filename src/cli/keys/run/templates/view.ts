@@ -3,10 +3,13 @@ import { Drop } from 'liquidjs';
 import { type Entry, refusedKey } from '../followed-keys.ts';
 import type { Budget } from './budget.ts';
 
-/** Creates the typed view of the entries of a folder, which is `depth` levels below the root. */
+/** Creates the typed `data` view for a folder that is `depth` levels below the root. */
 type CreateData = (entries: readonly Entry[], depth: number) => object;
 
-/** The variables of one render. Values are decoded on use, so a binary value only affects a template that reads it. */
+/**
+ * Creates the variables for one render. Values are decoded lazily, so a binary value only affects templates that read
+ * it.
+ */
 export function createView(
   entries: readonly Entry[],
   budget: Budget,
@@ -19,8 +22,8 @@ export function createView(
 const listIndex = /(?<=^|\/)(?:0|[1-9]\d{0,14})(?=\/|$)|(?<=\[)(?:0|[1-9]\d{0,14})(?=\])/g;
 
 /**
- * Sorts by name, except that list indexes are in numeric order. Unlike `inferLists`, this accepts gaps, which a null or
- * deleted item leaves. Numbers that do not start at 0 or 1, such as ports, are ordinary names.
+ * Sorts by name, with list indexes in numeric order. Unlike `inferLists`, this allows gaps left by null or deleted
+ * items. Sequences that don't start at 0 or 1, such as ports, sort as ordinary names.
  */
 function sortListItems(entries: readonly Entry[]): Entry[] {
   const lists = new Set<string>();
@@ -80,7 +83,7 @@ class Folder {
     return new Map(Array.from(groups, ([name, below]) => [name, this.#createChild(name, below)]));
   });
 
-  /** Every name is a folder: a service without instances is an empty list. */
+  /** Unknown names return an empty folder, so a service with no instances renders as an empty list. */
   child(name: string): Folder {
     return this.#children().get(name) ?? this.#createChild(name, []);
   }
@@ -101,7 +104,7 @@ class Folder {
 function viewOf(name: string, folder: Folder): object {
   const view = { name };
   const define = (part: string, get: () => object, enumerable = true): void => {
-    // `{% increment key %}` overwrites the variable.
+    // A setter is needed because `{% increment key %}` overwrites the variable.
     const set = (value: unknown): object =>
       Object.defineProperty(view, part, { value, writable: true });
     Object.defineProperty(view, part, { get, set, enumerable, configurable: true });
@@ -110,7 +113,7 @@ function viewOf(name: string, folder: Folder): object {
   define('keys', folder.keys);
   define('folder', () => new Subfolders(folder));
   define('folders', folder.folders);
-  // `folder["web"] | json` does not include it.
+  // Non-enumerable, so `folder["web"] | json` omits `data`.
   define('data', folder.data, false);
   return view;
 }
@@ -130,12 +133,14 @@ class Subfolders extends Drop {
   }
 }
 
-/** An object for named values. Liquid would answer a missing name "size" with the number of names. */
+/**
+ * Creates a map with `size` undefined. Otherwise Liquid would return the entry count for a missing key named "size".
+ */
 export function createMap(): object {
   return Object.defineProperty({}, 'size', { configurable: true });
 }
 
-/** Reads count as work, because Liquid reads every value of a map before it starts a loop over that map. */
+/** Each read is charged to the budget, because Liquid reads all of a map's values before looping over it. */
 export function lazyProperty(budget: Budget, compute: () => unknown): PropertyDescriptor {
   const read = memoize(compute);
   const get = (): unknown => {

@@ -25,12 +25,12 @@ import {
 
 export type Warn = (message: string, hint?: string) => void;
 
-/** Observes the conditions of one template, and warns once per expression. It never changes a result. */
+/** Checks a template's conditions for likely mistakes and warns once per expression. It never changes the output. */
 export class Warnings {
   readonly #path: string;
   readonly #warn: Warn;
   readonly #reported = new Set<Value>();
-  /** Operators and filters do not know their place in the file. */
+  /** The expression being evaluated. Tracked here because operators and filters have no source position. */
   #current: Value | undefined;
 
   /** Must run before parsing, which binds the filters. */
@@ -128,7 +128,7 @@ function findTagTrap(node: Node, result: unknown, context: Context): Trap | unde
   return undefined;
 }
 
-// These generators are lazy, so that a check reads no value that Liquid itself skips. It could be binary.
+// These generators are lazy so that checks never read a value that Liquid skips, which would throw if it is binary.
 
 function* readWhenValues({ branches }: CaseTag, context: Context): Generator<unknown, void, void> {
   for (const { values } of branches) for (const token of values) yield evaluate(token, context);
