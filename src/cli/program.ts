@@ -24,13 +24,13 @@ export async function runCommand(
   }
 }
 
-/** The command with the subcommands that `rest` begins with, such as "context import". */
+/** Returns the full command name, including any subcommands at the start of `rest`, such as "context import". */
 function pathOf(program: Command, name: string, rest: readonly string[]): string {
   const line = `${[name, ...rest].join(' ')} `;
   return commandPaths(program).findLast(([path]) => line.startsWith(`${path} `))?.[0] ?? name;
 }
 
-/** Converts an error of commander, whose message is "error: ..." and sometimes a suggestion on a second line. */
+/** Converts a commander error, whose message is "error: ..." with an optional suggestion on the second line. */
 function usageError(error: CommanderError, commandName: string): MokvError {
   const [line = '', suggestion] = error.message.split('\n');
   const hint = suggestion?.replace(/^\(Did you mean (.*)\?\)$/, 'did you mean $1?');
@@ -41,7 +41,7 @@ function usageError(error: CommanderError, commandName: string): MokvError {
 }
 
 /**
- * Loads the given commands into a program of commander. It neither writes errors nor exits by itself: it throws them.
+ * Builds a commander program from the given commands. The program throws errors instead of printing them or exiting.
  */
 export async function loadProgram(
   context: CommandContext,
@@ -68,7 +68,7 @@ function createProgram({ argv, stdout, environment }: CommandContext): Command {
   return new Command('mokv')
     .exitOverride()
     .addHelpOption(
-      new Option('-h, --help', 'show help: -h a summary, --help all of it').helpGroup('Command:'),
+      new Option('-h, --help', 'show help (-h: summary, --help: full)').helpGroup('Command:'),
     )
     .helpCommand(false)
     .hook('preAction', (_program, command) => rejectSwallowedFlag(command, argv))
@@ -81,20 +81,20 @@ function createProgram({ argv, stdout, environment }: CommandContext): Command {
     });
 }
 
-/** Commander would silently use the last value of a flag that is given twice. */
+/** Rejects repeated flags. By default, commander silently uses the last value. */
 function refuseRepeatedFlags(command: Command): void {
   for (const option of command.options) {
     if (option.parseArg === repeatable) continue;
     let isGiven = false;
     command.on(`option:${option.name()}`, () => {
-      if (isGiven) command.error(`error: option '${option.flags}' is given twice`);
+      if (isGiven) command.error(`error: option '${option.flags}' cannot be repeated`);
       isGiven = true;
     });
   }
   for (const subcommand of command.commands) refuseRepeatedFlags(subcommand);
 }
 
-/** These flags of writes accept any text, and the name of another flag is never a plausible one. */
+/** Free-text flags on write commands. Another flag's name is never a plausible value for them. */
 const textFlags: readonly string[] = [
   '-m',
   '--note',
@@ -104,20 +104,24 @@ const textFlags: readonly string[] = [
   '--write',
 ];
 
-/** With an empty variable in `-m $NOTE --dry-run`, commander would take `--dry-run` for the note. */
+/** Catches a missing flag value: if $NOTE is empty in `-m $NOTE --dry-run`, commander uses `--dry-run` as the note. */
 function rejectSwallowedFlag({ options }: Command, argv: readonly string[]): void {
   for (const [index, word] of argv.slice(0, endOfFlags(argv)).entries()) {
     const option = options.find(({ short, long }) => word === short || word === long);
     const [next = ''] = argv[index + 1]?.split('=') ?? [];
     if (option?.required && textFlags.includes(word) && options.some(({ long }) => long === next)) {
-      throw new MokvError('USAGE', `${word} has no value: ${next} is another flag`, {
-        hint: `if that is the value, write ${option.long}=${next}`,
-      });
+      throw new MokvError(
+        'USAGE',
+        `${word} requires a value, but is followed by the flag ${next}`,
+        {
+          hint: `to use it as the value, write ${option.long}=${next}`,
+        },
+      );
     }
   }
 }
 
-/** Takes the values of flags that were not given from the environment, and settles the format. */
+/** Fills in omitted flags from the environment and resolves the output format. */
 function applyEnvironment(command: Command, environment: Environment): void {
   const { timeout, output, consistency } = environment;
   if (timeout !== undefined && command.getOptionValueSource('timeout') === 'default') {
@@ -137,14 +141,16 @@ function timeoutOf(variable: string): number {
   try {
     return parseDuration(variable);
   } catch (error) {
-    const expected = 'a duration such as 500ms, 5s or 1m, at most 24h';
+    const expected = 'a duration such as 500ms, 5s or 1m, up to 24h';
     throw error instanceof InvalidArgumentError
       ? wrongVariable('timeout', variable, expected)
       : error;
   }
 }
 
-/** Every flag that names a format wins over MOKV_OUTPUT, which counts only for the commands that have its format. */
+/**
+ * Resolves the output format. Flags override MOKV_OUTPUT, which is ignored if the command doesn't support its format.
+ */
 function formatOf(command: Command, variable: string | undefined): string | undefined {
   const preset = variable === 'simple' ? 'plain' : variable;
   if (preset !== undefined && !isOutputFormat(preset)) {
@@ -162,6 +168,6 @@ function choicesOf(command: Command, flag: string): readonly string[] {
 }
 
 function wrongVariable(key: VariableKey, value: string, expected: string): MokvError {
-  const hint = `it must be ${expected}`;
-  return new MokvError('USAGE', `${variableNames[key]} is ${quoted(value)}`, { hint });
+  const hint = `expected ${expected}`;
+  return new MokvError('USAGE', `invalid ${variableNames[key]} ${quoted(value)}`, { hint });
 }

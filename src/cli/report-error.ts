@@ -14,7 +14,7 @@ export interface Report {
   readonly json: boolean;
 }
 
-/** Prints on stderr why a command failed, and returns the exit code. */
+/** Prints a command's error on stderr and returns the exit code. */
 export async function reportError(
   error: unknown,
   context: CommandContext,
@@ -33,14 +33,17 @@ export async function reportError(
   return exit;
 }
 
-/** A hint that a command has added stays, because it may say where unsaved text is. */
+/**
+ * Replaces the generic NO_LEADER hint with one for `mokv dev`. Keeps a command's own hint, which may point to unsaved
+ * text.
+ */
 function withDevHint(error: unknown): unknown {
   const noLeader = errorChain(error).findLast(({ code }) => code === 'NO_LEADER');
   const isInherited = noLeader && error instanceof MokvError && error.hint === noLeader.hint;
   return isInherited ? reworded(error, { hint: devQuorumHint }) : error;
 }
 
-/** The lines that say why a command failed, and its exit code. */
+/** Formats an error for stderr and determines the exit code. */
 export function errorReport(
   error: unknown,
   { debug, program }: Environment,
@@ -49,9 +52,11 @@ export function errorReport(
   const known = asMokvError(error);
   const { code, message, requestId } = known;
   const exit = exitCodeOf(code, kind);
-  // The cluster remembers for a while what became of a write whose answer was lost.
+  // If a write's response was lost, its outcome can still be looked up by request ID for a while.
   const request_id = requestId && `${requestId.client}/${requestId.sequence}`;
-  const hint = request_id ? `'mokv outcome ${request_id}' tells what became of it` : known.hint;
+  const hint = request_id
+    ? `run 'mokv outcome ${request_id}' to check whether the write was applied`
+    : known.hint;
   const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
   const lines = json
     ? `${jsonText({ error: { code, exit, message, hint, request_id } })}\n`
@@ -59,10 +64,10 @@ export function errorReport(
   return { text: withoutSecrets(stack + lines), exit, hasHint: hint !== undefined };
 }
 
-/** Any other error is a bug. */
+/** Wraps anything other than a MokvError as INTERNAL, since it indicates a bug. */
 export function asMokvError(error: unknown): MokvError {
   if (error instanceof MokvError) return error;
   return new MokvError('INTERNAL', `internal error: ${messageOf(error)}`, {
-    hint: 'this is a bug of mokv; run it again with MOKV_DEBUG=1 to see where',
+    hint: 'this is a bug in mokv; rerun with MOKV_DEBUG=1 for a stack trace',
   });
 }

@@ -30,7 +30,7 @@ export async function run(context: CommandContext): Promise<number> {
   }
 }
 
-/** Loads commander and the code of the command, and runs it. */
+/** Lazily loads commander and the command, then runs the command. */
 async function loadAndRun(
   entry: CommandEntry,
   rest: readonly string[],
@@ -53,7 +53,7 @@ async function withPaths(entry: CommandEntry, { folder }: CommandContext): Promi
   return inFolder(entry);
 }
 
-/** Only a line that could not be parsed pays for loading what other tools call their commands. */
+/** Adds a hint for commands from other tools. The translation tables are loaded only after a parse error. */
 async function advised(context: CommandContext, error: MokvError): Promise<MokvError> {
   const { withAdvice } = await import('./other-tools/advice.ts');
   return withAdvice(context, error);
@@ -84,13 +84,16 @@ async function runWithoutCommand(
   }
   if (name !== undefined) throw await advised(context, await unknownCommand(context, name));
   if (first !== undefined) {
-    throw await advised(context, new MokvError('USAGE', 'there is no command', { hint: helpHint }));
+    throw await advised(
+      context,
+      new MokvError('USAGE', 'no command specified', { hint: helpHint }),
+    );
   }
   await writeRaw(stdout.isTTY ? stdout : stderr, await globalHelp(context));
   return stdout.isTTY ? 0 : exitCodeOf('USAGE', 'client');
 }
 
-const helpHint = "run 'mokv --help' for the commands";
+const helpHint = "run 'mokv --help' to list the commands";
 
 async function unknownCommand(context: CommandContext, name: string): Promise<MokvError> {
   const { nearestCommand } = await import('./arguments/subcommands.ts');
@@ -100,7 +103,7 @@ async function unknownCommand(context: CommandContext, name: string): Promise<Mo
   });
 }
 
-/** Whether the error only says that the user interrupted the command. Such an error is not printed. */
+/** Whether the error just reports a user interrupt, in which case it isn't printed. */
 function isInterruption(error: unknown): boolean {
   if (error instanceof MokvError) return error.code === 'CANCELLED';
   return error instanceof Error && error.name === 'AbortError';

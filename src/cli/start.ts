@@ -11,20 +11,20 @@ import { isUnderNohup } from './programs/nohup.ts';
 import { errorReport } from './report-error.ts';
 import { run } from './run.ts';
 
-/** Runs the command line of this process and exits with its exit code. */
+/** Runs the command in `process.argv` and exits with its exit code. */
 export async function start(): Promise<never> {
   const interruption = new AbortController();
   const context = processContext(interruption);
   endOnUncaughtError(context);
   endOnFailedOutput(context, interruption);
   const exit = await run(context);
-  // A write that has failed says so only after this turn.
+  // Wait one event loop tick, because a failed write to stdout is reported asynchronously.
   if (exit === 0) await setImmediate();
   process.exit(exit);
 }
 
 const limits = {
-  /** A terminal and npm both send a signal after one Ctrl-C. A second signal within this time does not count. */
+  /** Ignore a second signal within this window: after a single Ctrl-C, both the terminal and npm send one. */
   sameWishMs: 500,
 } as const;
 
@@ -58,39 +58,39 @@ function processContext(interruption: AbortController): CommandContext {
 
 function endOnFailedOutput(context: CommandContext, interruption: AbortController): void {
   const { stdout, stderr } = context;
-  // A closed terminal counts as SIGHUP, which may come later: a node with a shell then stops in order.
+  // Treat a closed terminal as SIGHUP, which may arrive later, so that a node running a REPL shuts down gracefully.
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO') interruption.abort('SIGHUP');
     else if (error.code !== 'EPIPE') throw fileErrorOf(error, 'write', 'to stdout');
     else if (interruption.signal.reason !== 'SIGHUP') endOnClosedPipe(context);
   });
-  // A message that nobody can read is dropped. Whoever waits for it goes on, so that the exit code stays true.
+  // If stderr fails, drop the message and unblock any waiting writer, so that the exit code is still correct.
   stderr.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO') interruption.abort('SIGHUP');
     stderr.emit('drain');
   });
 }
 
-/** The reader has enough, as in `mokv list | head`. That is a success, unless changes remain to be made. */
+/** Handles a reader closing the pipe, as in `mokv list | head`. Exits with 0 unless writes may still be pending. */
 function endOnClosedPipe({ argv }: CommandContext): void {
   const { name } = splitCommandLine(argv);
-  // A shell knows whether commands remain.
+  // The REPL handles this itself, depending on whether commands remain.
   if (name === 'repl' || ((name === 'serve' || name === 'dev') && argv.includes('--repl'))) return;
   if (name !== 'batch') process.exit(0);
   throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, and the batch may not be complete', {
-    hint: 'write the results to a file, or leave them out with -q',
+    hint: 'redirect the results to a file, or suppress them with -q',
   });
 }
 
-/** Node itself would print the source around the error. */
+/** Reports uncaught errors in mokv's format. Node's default handler would print the surrounding source code. */
 function endOnUncaughtError({ argv, commands, environment, stderr }: CommandContext): void {
   process.on('uncaughtException', (error) => {
-    // A running node listens, too, and stops in order.
+    // A running node has its own handler, which shuts it down gracefully.
     if (process.listenerCount('uncaughtException') > 1) return;
     const { kind = 'client' } = findCommand({ commands }, splitCommandLine(argv).name ?? '') ?? {};
     const json = wantsJson(argv, environment);
     const { text, exit } = errorReport(error, environment, { kind, json });
-    // The dashboard leaves its screen on exit, and would take an earlier message with it.
+    // Run the exit handlers first: the dashboard leaves the alternate screen on exit, which would erase the message.
     process.emit('exit', exit);
     process.removeAllListeners('exit');
     stderr.write(text);

@@ -10,7 +10,7 @@ import { topicNames, topics } from '../help-topics.ts';
 import { colorLevel, paintFor } from '../output/color.ts';
 import { type Row, twoColumns, wrappedColumns } from './layout.ts';
 
-/** The commands that people use every day, as they are typed. */
+/** Usage lines for the most common commands. */
 const daily = [
   'dev [--top]',
   'serve [--top]',
@@ -27,7 +27,7 @@ const daily = [
 
 const groups = ['Keys', 'Cluster', 'Node', 'Command line'] as const;
 
-/** `mokv help`. It fits on a screen of 80 by 24, so that the daily commands do not scroll away. */
+/** Renders `mokv help`. It must fit an 80x24 terminal, so that the common commands don't scroll out of view. */
 export async function globalHelp(context: CommandContext): Promise<string> {
   const { argv, environment, stdout } = context;
   const color = sortArguments(argv, ['--color=']).flags.get('--color');
@@ -50,7 +50,7 @@ export function allCommandsHelp({ commands }: CommandContext): string {
       .map(({ name, summary }): Row => [name, summary]);
     return `${group}:\n${twoColumns(rows, '  ')}\n`;
   });
-  return `${sections.join('')}Topics of mokv help:\n${twoColumns(Object.entries(topics), '  ')}`;
+  return `${sections.join('')}Help topics:\n${twoColumns(Object.entries(topics), '  ')}`;
 }
 
 export function namesByGroup(entries: readonly CommandEntry[]): Row[] {

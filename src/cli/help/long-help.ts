@@ -4,14 +4,16 @@ import { type ExitCode, exitCodeMeanings } from '../exit-codes.ts';
 
 const limits = { wrapColumns: 20, descriptionColumns: 30 } as const;
 
-/** `--help` describes these connection flags. It only lists the others, which `mokv help connection` describes. */
+/**
+ * Connection flags that `--help` describes in full. The rest are only named, and described in `mokv help connection`.
+ */
 const describedFlags: readonly (string | undefined)[] = ['--context', '--endpoints', '--timeout'];
 
 function isOnlyListed({ helpGroupHeading, long, hidden }: Option): boolean {
   return helpGroupHeading === 'Connection:' && !hidden && !describedFlags.includes(long);
 }
 
-/** How commander lays out the help of `command`. */
+/** Returns commander's help layout configuration for `command`. */
 export function helpLayout(command: Command): HelpConfiguration {
   return {
     minWidthToWrap: limits.wrapColumns,
@@ -24,7 +26,7 @@ export function helpLayout(command: Command): HelpConfiguration {
   };
 }
 
-/** Puts the description beside the flag or, if the terminal is too narrow, below it. */
+/** Puts the description next to the flag, or below it if the terminal is too narrow. */
 function formatItem(term: string, termWidth: number, description: string, helper: Help): string {
   const columns = helper.helpWidth ?? 80;
   const isNarrow = columns - termWidth - 4 < limits.descriptionColumns;
@@ -43,9 +45,9 @@ function listConnectionFlags({ options }: Command, helper: Help): string {
   return helper.boxWrap(text, (helper.helpWidth ?? 80) - 2).replace(/^/gm, '  ');
 }
 
-/** What `--help` prints after the flags: the exit codes by their short names, and the notes. */
+/** Renders the end of `--help`: the exit codes with their short names, followed by the notes. */
 export function helpFooter(declaration: Declaration | GroupDeclaration, helper: Help): string {
-  // Underscores keep each code on one line with its name.
+  // Use underscores as non-breaking spaces, so that wrapping keeps each code with its name.
   const codes = exitCodesOf(declaration).map((code) =>
     `${code} ${exitCodeMeanings[code].replace(/:.*/, '')}`.replaceAll(' ', '_'),
   );

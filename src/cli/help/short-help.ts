@@ -50,10 +50,10 @@ function longestPrefix<Item>(
   return rejected < 0 ? items : items.slice(0, rejected);
 }
 
-/** Of the flags that most commands share, `-h` shows only these and those that an example uses. */
+/** Shared flags that `-h` includes. Other shared flags appear only if an example uses them. */
 const commonFlags: readonly (string | undefined)[] = ['--json', '--context', '--endpoints'];
 
-/** The flags that the examples use come first, then the command's own flags in their declared order. */
+/** Ranks flags for `-h`: those used in examples first, then the command's own flags in declaration order. */
 function rankFlags({ options }: Command, examples: readonly string[]): Option[] {
   const words = new Set<string | undefined>(examples.join(' ').split(/[ =]/));
   const visible = options.filter(({ hidden }) => !hidden);
@@ -65,7 +65,9 @@ function rankFlags({ options }: Command, examples: readonly string[]): Option[] 
   return [...new Set([...used, ...own, ...common])];
 }
 
-/** A flag's description that needs several lines loses its default, and then its details after a semicolon. */
+/**
+ * Formats the argument and flag table. To fit a flag on one line, drops its default, then any text after a semicolon.
+ */
 function table(operands: readonly Row[], flags: readonly Row[], helper: Help): string {
   const termWidth = Math.max(0, ...[...operands, ...flags].map(([term]) => term.length));
   const format = ([term, text]: Row): string => helper.formatItem(term, termWidth, text, helper);

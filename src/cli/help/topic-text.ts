@@ -12,7 +12,7 @@ export function topicText(name: TopicName): string {
   return `# ${name}: ${topics[name]}\n\n${bodies[name]}`;
 }
 
-/** Markdown leaves lines with this indent as they are. */
+/** Formats the rows as an indented Markdown code block. */
 function block(rows: readonly Row[]): string {
   return twoColumns(rows, '    ');
 }
@@ -23,7 +23,7 @@ function connectionFlags(): Row[] {
   return command.options.filter(({ hidden }) => !hidden).map((one) => [one.flags, one.description]);
 }
 
-const connection = `Every command that calls a cluster accepts these flags:
+const connection = `Every command that connects to a cluster accepts these flags:
 
 ${block(connectionFlags())}
 MOKV_CONTEXT, MOKV_ENDPOINTS, MOKV_CACERT and so on set the same values: see
@@ -52,93 +52,102 @@ including lists, watches and conditional writes.
 `;
 
 const exitCodes = `${block(Object.entries(exitCodeMeanings).map(([code, meaning]) => [code.padStart(3), meaning]))}
-129, 130 and 143 say that SIGHUP, SIGINT or SIGTERM ended the command. Codes from 69 on are those of 'mokv serve'.
+129, 130 and 143 mean that the command was terminated by SIGHUP, SIGINT or
+SIGTERM. Codes 69 to 78 are used only by 'mokv serve'.
 
-Only 7 leaves open whether a write happened; after 6 it did not. A list without results and the
-deletion of a key that is absent are successes. Where a command does several things, the code is that
-of the first that failed; what was done before stays.
+Only code 7 leaves the outcome of a write unknown; after code 6, the write was
+not applied. An empty list and deleting a missing key both count as success.
+A command that performs several operations exits with the code of the first
+failure. Earlier operations are not rolled back.
 `;
 
-/** Each meaning must make sense without the others, because it is also a row of docs/reference/configuration.md. */
+/** Each description must stand alone, because it also appears as a row in docs/reference/configuration.md. */
 export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   context: 'same as --context',
   endpoints: 'same as --endpoints',
   cacert: 'same as --cacert',
   cert: 'same as --cert',
   key: 'same as --key',
-  token: 'a token, in place of a certificate',
+  token: 'token to use instead of a certificate',
   tokenFile: 'same as --token-file',
-  access: 'text of an access file, in place of the current context',
+  access: 'access file contents; overrides the current context',
   serverName: 'same as --server-name',
-  insecure: 'true is the same as --insecure',
+  insecure: 'if true, same as --insecure',
   timeout: 'same as --timeout',
   consistency: 'same as --consistency',
-  completeKeys: 'off stops completion from asking the cluster for keys',
-  historyFile: 'history file of the shell; /dev/null keeps no history',
-  stateHome: 'directory of mokv/history (default: ~/.local/state)',
-  output: 'same as --output, for the commands that have the format',
-  configHome: 'directory of mokv/config.yaml (default: ~/.config)',
-  mokvNoColor: 'any value turns off colours in mokv',
-  noColor: 'any value turns off colours in mokv and other programs',
-  forceColor: 'any value but 0 turns on colours without a terminal',
-  term: 'dumb turns off colours and progress',
-  colorTerm: 'truecolor turns on 24-bit colours',
-  program: 'what hints call mokv; bin/mokv sets it if mokv is not on PATH',
-  debug: 'any value shows the stack trace of an error',
-  screenReader: "true makes 'mokv top' print each change as a line",
-  lcAll: "locale; 'mokv top' draws in ASCII unless it names UTF-8",
+  completeKeys: 'set to off to disable key completion from the cluster',
+  historyFile: 'REPL history file; /dev/null disables history',
+  stateHome: 'base directory for mokv/history (default: ~/.local/state)',
+  output: 'same as --output, for commands that support the format',
+  configHome: 'base directory for mokv/config.yaml (default: ~/.config)',
+  mokvNoColor: 'any value disables colors in mokv',
+  noColor: 'any value disables colors in mokv and other programs',
+  forceColor: 'any value except 0 enables colors without a terminal',
+  term: 'set to dumb to disable colors and progress output',
+  colorTerm: 'set to truecolor to enable 24-bit colors',
+  program: 'command name in hints; set by bin/mokv if mokv is not on PATH',
+  debug: 'any value prints stack traces for errors',
+  screenReader: "if true, 'mokv top' prints each change as a line",
+  lcAll: "locale; 'mokv top' uses ASCII unless the locale is UTF-8",
   lcCtype: 'locale, if LC_ALL is not set',
   lang: 'locale, if neither LC_ALL nor LC_CTYPE is set',
   visual: "editor for 'mokv edit'",
   editor: "editor for 'mokv edit' if VISUAL is not set (default: vi)",
-  pager: 'shows long output in the shell (default: less)',
-  etcdEndpoints: "endpoints of etcd, for 'mokv from-etcd'",
-  etcdCacert: "--etcd-cacert, for 'mokv from-etcd'",
-  etcdCert: "--etcd-cert, for 'mokv from-etcd'",
-  etcdKey: "--etcd-key, for 'mokv from-etcd'",
-  etcdUser: "--etcd-user, for 'mokv from-etcd'",
-  etcdPassword: "password of that user, for 'mokv from-etcd'",
+  pager: 'pager for long output in the REPL (default: less)',
+  etcdEndpoints: "etcd endpoints for 'mokv from-etcd'",
+  etcdCacert: "same as --etcd-cacert in 'mokv from-etcd'",
+  etcdCert: "same as --etcd-cert in 'mokv from-etcd'",
+  etcdKey: "same as --etcd-key in 'mokv from-etcd'",
+  etcdUser: "same as --etcd-user in 'mokv from-etcd'",
+  etcdPassword: "etcd password for 'mokv from-etcd'",
 };
 
 const variables = `${block(keysOf(variableMeanings).map((key) => [variableNames[key], variableMeanings[key]]))}
-An empty variable counts as unset, except MOKV_TOKEN and MOKV_ACCESS. Variables that name two credentials
-are refused. A flag wins over a variable, a variable over the current context, the
-context over the defaults. A context that is named by --context is a flag: it wins over the variables.
-'mokv context show --resolved' tells what is used and who says so.
+Empty variables are treated as unset, except MOKV_TOKEN and MOKV_ACCESS.
+Setting variables for two different credentials is an error.
 
-The variables of 'mokv serve' are its configuration keys: MOKV_DATA_DIR is --data-dir.
+Precedence, from highest to lowest: flags, variables, the current context,
+defaults. A context selected with --context counts as a flag, so it overrides
+variables. Run 'mokv context show --resolved' to see the effective settings and
+their sources.
+
+'mokv serve' accepts each of its settings as a variable. For example,
+MOKV_DATA_DIR is the same as --data-dir.
 `;
 
 function keysOf<Key extends string>(record: Readonly<Record<Key, unknown>>): Key[] {
   return Object.keys(record) as Key[];
 }
 
-const contexts = `A context is a cluster and who you are there, under a name. They are in mokv/config.yaml under
-$XDG_CONFIG_HOME or ~/.config. The file must be readable by nobody else (mode 0600).
+const contexts = `A context is a named set of cluster endpoints and credentials. Contexts are
+stored in mokv/config.yaml under $XDG_CONFIG_HOME or ~/.config. The file must be
+readable only by its owner (mode 0600).
 
     current: dev
     contexts:
       dev: {}                            # the defaults
       prod:
         endpoints: [10.0.0.1:8400, 10.0.0.2:8400]
-        cacert: prod/ca.pem              # from the directory of this file, or ~/
+        cacert: prod/ca.pem              # relative to this file, or to ~/
         cert: prod/alice-client.pem
         key: prod/alice-client-key.pem
-        serverName: kv.example.com       # in the certificates, when it is not the host
+        serverName: kv.example.com       # certificate name, if not the host
         production: true
       ci:
         endpoints: [kv.example.com:443]
-        cacert: system                   # the public CAs, only with a token
-        tokenFile: ci.token              # goes to no other endpoints
+        cacert: system                   # public CAs; requires a token
+        tokenFile: ci.token              # sent only to these endpoints
       lab:
         endpoints: [10.0.9.1:8400]
-        insecure: true                   # no TLS, as these nodes run with --insecure
+        insecure: true                   # no TLS, for --insecure nodes
 
-production: true makes questions stricter: the answer is the name of the context, not y. It does not count
-when variables or flags give the endpoints and all three files in place of the current context.
+With production: true, confirmation prompts require the context name instead of
+y. This does not apply when flags or variables override the current context's
+endpoints, CA, certificate and key.
 
-'mokv context test prod --pin' notes the id of the cluster that answers, as cluster: 0123456789abcdef. Commands
-with that context refuse any other cluster that its addresses were given to, until it is tied to that one.
+'mokv context test prod --pin' saves the cluster's ID in the context, as
+cluster: 0123456789abcdef. If the endpoints later point to a different cluster,
+commands fail until you pin the context again.
 
     mokv context add prod -e 10.0.0.1:8400 --production
     mokv context import bob.mokv
@@ -147,58 +156,69 @@ with that context refuse any other cluster that its addresses were given to, unt
 `;
 
 const formatMeanings: Readonly<Record<(typeof outputFormats)[number], string>> = {
-  plain: 'text; lists have fields between tabs (etcdctl: simple)',
-  table: 'columns with a head; the default of lists on a terminal',
-  json: 'one document; streams such as list print one on each line',
-  ndjson: 'one document on each line',
-  name: 'the names of a list alone',
-  raw: 'the exact bytes of a value on a terminal too',
+  plain: 'text; lists are tab-separated (etcdctl: simple)',
+  table: 'columns with a header; the default for lists on a terminal',
+  json: 'one document; streaming commands such as list print one per line',
+  ndjson: 'one document per line',
+  name: 'only the name of each list item',
+  raw: 'the exact bytes of a value, even on a terminal',
 };
 
 const output = `${block(outputFormats.map((format) => [format, formatMeanings[format]]))}
-Data goes to stdout, all else to stderr. -j is -o json. A value that is piped or redirected is written byte
-for byte; a terminal gets a line end, and no control characters.
+Data goes to stdout and everything else to stderr. -j is short for -o json.
+A piped or redirected value is written byte for byte. On a terminal, control
+characters are escaped and a newline is appended.
 
-JSON is a contract: 'mokv schema COMMAND' prints its JSON Schema. Fields may be added, never changed or taken
-away. A value that is not UTF-8 is Base64 in value_b64 in place of value. Under -o json errors are JSON on stderr:
+JSON output is stable: fields may be added, but are never changed or removed.
+'mokv schema COMMAND' prints the JSON Schema. A value that is not valid UTF-8 is
+Base64-encoded in value_b64 instead of value. With -o json, errors are printed
+as JSON on stderr:
 
     {"error":{"code":"NOT_FOUND","exit":3,"message":"...","hint":"..."}}
 
-Streams (list, watch, history, export, get of several keys) print one document on each line, so that a million
-keys need no memory. Read them with 'jq .key', or with 'jq -s' as an array.
+Streaming commands (list, watch, history, export, and get with several keys)
+print one document per line, so large results are not buffered in memory.
+Process them with 'jq .key', or collect them into an array with 'jq -s'.
 
--q prints nothing but data and errors. --color auto|always|never decides on colours, then MOKV_NO_COLOR,
-NO_COLOR, CLICOLOR_FORCE and TERM. Progress is shown on stderr, and only on a terminal.
+-q prints only data and errors. Color is controlled by --color
+auto|always|never, then by MOKV_NO_COLOR, NO_COLOR, CLICOLOR_FORCE and TERM.
+Progress is shown on stderr, and only on a terminal.
 `;
 
-const consistency = `A write is done, and says OK, when a majority of the voters has it on disk. A read sees every write that was
-done before it began (linearizable), whichever server answers: it asks the leader first.
+const consistency = `A write returns OK once a majority of the voters has persisted it to disk.
+Reads are linearizable by default: a read sees every write that completed before
+it started, because the server checks with the leader first.
 
-'--consistency stale' reads what the server has in memory, without asking anybody: it works without a leader
-and may miss the latest writes. With -j, age_ms says how long ago the server last heard from a leader,
-or how old its last write is when it has heard of none since it started.
+'--consistency stale' reads the server's local copy without contacting other
+nodes. It works without a leader, but may miss recent writes. With -j, age_ms is
+the time since the server's last contact with a leader or, if there has been
+none since startup, the age of its last write.
 
-When the answer to a write is lost the command ends with 7: the write may have been applied. Reads go on to the
-next endpoint by themselves.
+If the response to a write is lost, the command exits with code 7: the write may
+have been applied. Reads automatically fail over to the next endpoint.
 `;
 
-const acl = `A certificate or a token names the user. What no rule allows is denied, with exit code 5.
+const acl = `Users are identified by a certificate or a token. Requests are denied (exit
+code 5) unless a rule allows them.
 
     mokv user add bob --read config/prod/ --write jobs/ --out bob.mokv
-    mokv context import bob.mokv         # where bob works; or its text in MOKV_ACCESS
-    mokv token create bob --ttl 30d      # for MOKV_TOKEN, if client-auth of the nodes has token
+    mokv context import bob.mokv         # on bob's machine; or set MOKV_ACCESS
+    mokv token create bob --ttl 30d      # for MOKV_TOKEN, if client-auth includes token
     mokv acl explain bob read config/a
     mokv user remove bob
 
-The cluster keeps these users and their roles. Each node adds the rules of its policy.csv, which has root, and
-works without a quorum. A line there is: user, object, action.
+These users and their roles are stored in the cluster. Each node also applies
+the rules in its policy.csv, which defines root and works without a quorum. Each
+line specifies a user, an object and an action:
 
     p, alice, cfg/*, read
     p, alice, cluster, observe
 
-The object is a key, or the beginning of keys followed by *; 'consume' and 'produce' mean 'read' and 'write'. The
-object 'cluster' has the actions 'observe', 'admin' and 'peer'. Changes of the file take effect within seconds; a
-broken one is refused and logged, and the rules before it stay. 'mokv cert client alice' makes her certificate.
+The object is a key, or a prefix followed by *. 'consume' and 'produce' are
+aliases for 'read' and 'write'. The object 'cluster' has the actions 'observe',
+'admin' and 'peer'. Changes to the file take effect within seconds. An invalid
+file is rejected and logged, and the previous rules stay in effect. To issue a
+certificate for alice, run 'mokv cert client alice'.
 `;
 
 const foreignLines = `KEYS a*; SCAN 0 MATCH a* COUNT 10; DBSIZE; MGET a b; MSET a 1 b 2
@@ -214,18 +234,19 @@ function translated(line: string): readonly [typed: string, meant: string] {
   return [`${translation.caveat === undefined ? ' ' : '!'} ${line}`, lineInShell(translation)];
 }
 
-const otherTools = `The shell ('mokv repl') runs a command of another tool that has the same
-meaning here, and shows what it ran. One that differs or destroys (!) is only
-answered with the command of mokv, and so is each outside of the shell.
+const otherTools = `The REPL ('mokv repl') accepts other tools' commands that have an exact mokv
+equivalent, and shows the command it ran. Commands marked ! are destructive or
+behave differently, so mokv only suggests the equivalent. Outside the REPL, it
+always suggests the equivalent instead of running it.
 
 ${block(foreignLines.map(translated))}
-GET, SET, DEL, EXISTS, TTL, COPY, RENAME, WATCH and put are commands of mokv:
-an absent key is an error, RENAME replaces a key only with --overwrite, COPY
-keeps a time to live only with --keep-ttl, WATCH prints changes, and 'del a b'
-deletes two keys and no range.
+GET, SET, DEL, EXISTS, TTL, COPY, RENAME, WATCH and put are mokv's own commands:
+a missing key is an error, RENAME replaces a key only with --overwrite, COPY
+preserves the TTL only with --keep-ttl, WATCH prints changes, and 'del a b'
+deletes two keys, not a range.
 
-Flags such as -h HOST, -p PORT, -http-addr and -ca-file are answered in the
-same way. --endpoints, --cacert, --cert, --key and -w are as in etcdctl.
+mokv also suggests equivalents for flags such as -h HOST, -p PORT, -http-addr
+and -ca-file. --endpoints, --cacert, --cert, --key and -w work as in etcdctl.
 `;
 
 const bodies: Readonly<Record<TopicName, string>> = {

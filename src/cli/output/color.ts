@@ -7,7 +7,7 @@ type ColorVariables = Pick<
   'noColor' | 'mokvNoColor' | 'forceColor' | 'term' | 'colorTerm'
 >;
 
-/** Decides on colour by the flag, then MOKV_NO_COLOR and NO_COLOR, then CLICOLOR_FORCE, then the terminal. */
+/** Picks the color level. Precedence: --color, MOKV_NO_COLOR and NO_COLOR, CLICOLOR_FORCE, then the terminal. */
 export function colorLevel(
   { color = 'auto' }: OutputOptions,
   environment: ColorVariables,
@@ -21,7 +21,7 @@ export function colorLevel(
   return isTTY && term !== 'dumb' ? depthOf(environment) : 0;
 }
 
-/** Returns chalk with a fixed level. The detection of chalk ignores NO_COLOR. */
+/** Returns a chalk instance with a fixed level, because chalk's own detection ignores NO_COLOR. */
 export async function paintFor(level: ColorSupportLevel): Promise<ChalkInstance> {
   const { Chalk } = await import('chalk');
   return new Chalk({ level });

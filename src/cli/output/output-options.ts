@@ -1,25 +1,25 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { OutputFormat } from '../command-context.ts';
 
-/**
- * Adds `-o/--output`, `-j`, `-q/--quiet` and `--color`, the flags of OutputOptions. `formats` are the formats that
- * the command supports.
- */
+/** Registers `-o/--output`, `-j`, `-q/--quiet` and `--color`. `formats` lists the formats that the command supports. */
 export function addOutputOptions(command: Command, formats: readonly OutputFormat[]): Command {
   const parse = formatParser(formats);
-  const writeOut = new Option('-w, --write-out <format>', "etcdctl's name for -o").argParser(parse);
+  const writeOut = new Option(
+    '-w, --write-out <format>',
+    'etcdctl-compatible alias for -o',
+  ).argParser(parse);
   return command
     .optionsGroup('Output:')
     .addOption(
-      new Option('-o, --output <format>', 'how to print').choices(formats).argParser(parse),
+      new Option('-o, --output <format>', 'output format').choices(formats).argParser(parse),
     )
     .addOption(new Option('-j, --json', 'print JSON, same as -o json').conflicts('output'))
     .addOption(writeOut.hideHelp().conflicts(['output', 'json']))
-    .option('-q, --quiet', 'print nothing but data and errors')
-    .addOption(new Option('--color <when>', 'colours').choices(['auto', 'always', 'never']));
+    .option('-q, --quiet', 'print only data and errors')
+    .addOption(new Option('--color <when>', 'use colors').choices(['auto', 'always', 'never']));
 }
 
-/** Parses a format. etcdctl calls `plain` `simple`. */
+/** Creates the parser for `-o`. Accepts etcdctl's `simple` as an alias for `plain`. */
 function formatParser(formats: readonly OutputFormat[]): (text: string) => OutputFormat {
   return (text) => {
     const format = formats.find((one) => one === (text === 'simple' ? 'plain' : text));

@@ -12,24 +12,24 @@ export function write(stream: OutputStream, chunk: string | Uint8Array): Promise
 }
 
 /**
- * Writes without escaping: for `-o raw`, and for colors and cursor movements around text that is already escaped.
- * Resolves when the stream accepts more data, so that a slow reader slows the command down.
+ * Writes without escaping. Use it for `-o raw`, or for ANSI sequences around text that is already escaped. Waits for
+ * the stream to drain, so that a slow reader applies backpressure.
  */
 export async function writeRaw(stream: OutputStream, chunk: string | Uint8Array): Promise<void> {
   if (chunk.length > 0 && !stream.write(chunk)) await once(stream, 'drain');
 }
 
-/** Writes lines that may hold what came from outside. */
+/** Writes lines of untrusted text, escaping control characters. */
 export function writeLines(stream: OutputStream, lines: readonly string[]): Promise<void> {
   return write(stream, lines.map((line) => `${escapeLine(line)}\n`).join(''));
 }
 
-/** An answer for people, and the same for programs. `text` is escaped on a terminal, and `lines` everywhere. */
+/** A result in human-readable and JSON form. `text` is escaped only on a terminal; `lines` are always escaped. */
 export type Result =
   | { readonly text: string; readonly record: object }
   | { readonly lines: readonly string[]; readonly record: object };
 
-/** Makes lines of "name: value" with the values in one column. A list gives a line for each of its values. */
+/** Formats "name: value" lines with the values aligned. An array produces one line per element. */
 export function fieldLines(fields: Readonly<Record<string, string | readonly string[]>>): string[] {
   const width = Math.max(...Object.keys(fields).map((name) => `${name}: `.length));
   return Object.entries(fields).flatMap(([name, values]) =>
@@ -37,12 +37,12 @@ export function fieldLines(fields: Readonly<Record<string, string | readonly str
   );
 }
 
-/** Prints what a command did. --quiet hides the text, but not the JSON. */
+/** Prints a command's result. --quiet suppresses text output, but not JSON. */
 export async function printResult(run: LocalRun, result: Result): Promise<void> {
   if (!run.options.quiet || isJson(run.options.output)) await printData(run, result);
 }
 
-/** Prints what a command was asked for, which --quiet does not hide. */
+/** Prints requested data, even with --quiet. */
 export function printData(run: LocalRun, result: Result): Promise<void> {
   if (isJson(run.options.output)) return printJson(run, [result.record]);
   return 'lines' in result
@@ -55,7 +55,7 @@ export function printJson({ stdout }: CommandContext, records: readonly object[]
   return write(stdout, records.map((record) => `${jsonText(record)}\n`).join(''));
 }
 
-/** Prints records as one document that has them under this name, or under `-o ndjson` as a line each. */
+/** Prints the records as an array under `name` in one JSON document, or one per line with `-o ndjson`. */
 export function printJsonList(
   run: LocalRun,
   name: string,
@@ -64,18 +64,20 @@ export function printJsonList(
   return printJson(run, run.options.output === 'json' ? [{ [name]: records }] : records);
 }
 
-/** Tells a person on stderr what the result does not. There are no notes under --quiet, and none beside JSON. */
+/** Prints an informational note on stderr. Suppressed by --quiet and by JSON output. */
 export async function printNote(run: LocalRun, note: string, hint?: string): Promise<void> {
   if (!isJson(run.options.output)) await printWarning(run, note, hint);
 }
 
-/** Prints a note that a script with JSON on stdout must hear, too. */
+/** Like printNote, but also prints when the output is JSON. */
 export async function printWarning(run: LocalRun, warning: string, hint?: string): Promise<void> {
   if (!run.options.quiet)
     await write(run.stderr, messageLines(warning, hint, run.environment.program));
 }
 
-/** An error or a note as stderr shows it. `program` makes the hint runnable for a user who has no mokv on PATH. */
+/**
+ * Formats an error or note for stderr. Substitutes `program` in the hint, so that it works when mokv is not on PATH.
+ */
 export function messageLines(message: string, hint?: string, program = 'mokv'): string {
   const runnable = hint?.replaceAll(/(?<='|: )mokv(?= [a-z-])/g, () => shellWord(program));
   const hintLine = runnable === undefined ? '' : `hint: ${escapeLine(runnable)}\n`;
@@ -90,7 +92,7 @@ export function isOutputFormat(text: string): text is OutputFormat {
   return outputFormats.some((format) => format === text);
 }
 
-/** The formats of commands that print a list. */
+/** The output formats supported by list commands. */
 export const listFormats = ['plain', 'table', 'json', 'ndjson', 'name'] as const;
 
 /** Describes a list so that it can be printed in every format. */
@@ -99,17 +101,17 @@ interface Listing<Item> {
   readonly columns: readonly string[];
   /** The cells of a row. printListing escapes control characters. */
   readonly cells: (item: Item) => readonly string[];
-  /** The line of `-o name`; by default the first cell. */
+  /** The line printed by `-o name`. Defaults to the first cell. */
   readonly name?: (item: Item) => string;
-  /** The line of `-o ndjson`. */
+  /** The record printed by `-o ndjson`. */
   readonly record: (item: Item) => object;
-  /** The document of `-o json`, around the records. */
+  /** Wraps the records in the document printed by `-o json`. */
   readonly document: (records: readonly object[]) => object;
   /** A line under the table. */
   readonly footer?: string;
 }
 
-/** Prints the list in the format of `-o`. The default is a table on a terminal and tab-separated lines elsewhere. */
+/** Prints a list in the `-o` format. Defaults to a table on a terminal and tab-separated lines otherwise. */
 export async function printListing<Item>(
   { stdout, options }: LocalRun,
   listing: Listing<Item>,
@@ -137,7 +139,7 @@ async function render<Item>(listing: Listing<Item>, format: OutputFormat): Promi
   }
 }
 
-/** BufferedOutput writes when it has so much. */
+/** The size at which BufferedOutput flushes. */
 const pieceBytes = 32 * 1024;
 
 /** Collects small pieces of output and writes them together, because a system call for each key is slow. */
@@ -145,7 +147,7 @@ export class BufferedOutput {
   readonly #stream: OutputStream;
   readonly #write: typeof write;
   #pieces: Uint8Array[] = [];
-  /** What follows the pieces. To encode each line on its own would take longer than to make it. */
+  /** Pending text that follows `#pieces`. It is encoded in bulk, because encoding each line is slow. */
   #text = '';
   #sizeBytes = 0;
 
@@ -161,7 +163,7 @@ export class BufferedOutput {
     if (this.#sizeBytes >= pieceBytes) await this.flush();
   }
 
-  /** Call it in `finally`, so that the output before a failure is printed, too. */
+  /** Writes the buffered output. Call it in `finally`, so that output produced before a failure isn't lost. */
   async flush(): Promise<void> {
     const bytes = Buffer.concat(this.#allPieces());
     this.#pieces = [];

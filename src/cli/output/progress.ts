@@ -19,7 +19,7 @@ export interface ProgressTask {
   readonly total?: number | undefined;
 }
 
-/** The progress line of a long command on stderr. */
+/** A progress line on stderr for a long-running command. */
 export interface Progress {
   /** Reports progress since the last call. */
   add(amount: number): void;
@@ -64,7 +64,7 @@ export function createProgress(
   };
 }
 
-/** "exporting 512 keys of 1024, 50 %, 256/s, 2s left" */
+/** Formats a progress line, e.g. "exporting 512 keys of 1024, 50 %, 256/s, 2s left". */
 export function progressText(
   { label, unit, total }: ProgressTask,
   { done, elapsedMs }: { readonly done: number; readonly elapsedMs: number },
@@ -81,7 +81,7 @@ export function progressText(
   return `${head}, ${formatAge((Math.max(total - done, 0) / perSecond) * 1000)} left`;
 }
 
-/** Shows what is going on while `work` runs, if stderr is a terminal. */
+/** Shows a status line while `work` runs, if stderr is a terminal. */
 export async function withStatusLine<Result>(
   screen: ProgressScreen & { readonly options: OutputOptions },
   text: string,

@@ -1,6 +1,6 @@
 import * as zod from 'zod';
 
-/** The part of zod that schemas use. The bundler leaves the rest out. */
+/** The subset of zod that the schemas use, so that the bundler can tree-shake the rest. */
 const z = {
   array: zod.array,
   boolean: zod.boolean,
@@ -18,19 +18,19 @@ const z = {
 
 const quorumSchema = z.object({
   voters: z.int().describe('voters in the configuration'),
-  needed: z.int().describe('voters that must agree'),
-  can_lose: z.int().describe('voters that may fail without stopping the cluster'),
+  needed: z.int().describe('voters required for a quorum'),
+  can_lose: z.int().describe('number of voter failures that the cluster can tolerate'),
 });
 
 const addressedSchema = z.object({ id: z.string(), addr: z.string() });
 
 const unixMs = z.number().describe('Unix time in milliseconds');
 
-const commitSchema = z.string().nullable().describe('that the program was built from, if it tells');
+const commitSchema = z.string().nullable().describe('Git commit of the build; null if unknown');
 
 const alarmSchema = z.object({
   kind: z.string(),
-  subject: z.string().nullable().describe('a peer or a file'),
+  subject: z.string().nullable().describe('the affected peer or file'),
   severity: z.enum(['warning', 'critical']),
   message: z.string(),
   remedy: z.string(),
@@ -44,95 +44,103 @@ const findingsSchema = z
       what: z.string(),
       evidence: z.string(),
       remedy: z.string(),
-      code: z.string().describe('stable, unlike the texts; later releases may add codes'),
-      subjects: z.array(z.string()).describe('the nodes at fault; empty for the whole cluster'),
+      code: z
+        .string()
+        .describe('stable identifier, unlike the text fields; later releases may add codes'),
+      subjects: z
+        .array(z.string())
+        .describe('the affected nodes; empty for a cluster-wide finding'),
     }),
   )
-  .describe('worst first');
+  .describe('most severe first');
 
-const stateSchema = z.string().describe('such as "healthy", "replaying" or "unreachable"');
+const stateSchema = z
+  .string()
+  .describe('member state, such as "healthy", "replaying" or "unreachable"');
 
 const keySchema = z.string();
 
 const errorSchema = z.object({ code: z.string(), message: z.string() });
 
-/** A value: `value` if it is UTF-8, else `value_b64`. */
+/** The fields for a value: `value` if it is valid UTF-8, otherwise `value_b64`. */
 const valueShape = {
-  value: z.string().optional().describe('the value, when it is UTF-8'),
-  value_b64: z.string().optional().describe('else the value in Base64'),
+  value: z.string().optional().describe('the value, if valid UTF-8'),
+  value_b64: z.string().optional().describe('Base64-encoded value, if not valid UTF-8'),
 };
 
-const revisionSchema = z.number().describe('of the cluster, counted up by each change');
+const revisionSchema = z.number().describe('cluster revision, incremented by each change');
 
 /** The metadata of a key. */
 const metaShape = {
-  rev: z.number().optional().describe('the revision of its last change'),
-  create_rev: z.number().optional().describe('the revision at which it was created'),
-  version: z.number().optional().describe('changes since then, from 1'),
+  rev: z.number().optional().describe('revision at which the key was last modified'),
+  create_rev: z.number().optional().describe('revision at which the key was created'),
+  version: z.number().optional().describe('per-key version, starting at 1 on creation'),
   expires_at_ms: unixMs.optional(),
-  lease_id: z.string().optional().describe('the lease that it ends with'),
-  ttl_ms: z.number().optional().describe('how long it had left to live when it was read'),
-  user: z.string().optional().describe('who changed it, if that is known; empty for an expiry'),
+  lease_id: z.string().optional().describe('the lease that the key is attached to'),
+  ttl_ms: z.number().optional().describe('remaining TTL at the time of the read'),
+  user: z.string().optional().describe('user who made the change, if known; empty for an expiry'),
   time_ms: unixMs.optional(),
-  note: z.string().optional().describe('why it was changed'),
+  note: z.string().optional().describe('reason for the change'),
 };
 
 /** A key as `mokv export` prints it and `mokv import` reads it. */
 const exportedKeySchema = z.object({ key: keySchema, ...valueShape, ...metaShape });
 
 const rawKeyShape = {
-  key_b64: z.string().optional().describe('the bytes of a key that is not UTF-8'),
+  key_b64: z.string().optional().describe('Base64-encoded key, if not valid UTF-8'),
 };
 
-/** A key with its value and, under --meta, its metadata. */
+/** A key, its value and, with --meta, its metadata. */
 const keyValueSchema = exportedKeySchema.extend({
   age_ms: z
     .number()
     .optional()
-    .describe('of a stale read: milliseconds since the server last heard from a leader'),
+    .describe("for a stale read: milliseconds since the server's last leader contact"),
 });
 
-/** A change of a key. */
+/** A change to a key. */
 const changeSchema = z.object({
   type: z.enum(['set', 'delete']),
   key: keySchema,
   ...rawKeyShape,
   ...valueShape,
   ...metaShape,
-  initial: z.literal(true).optional().describe('under --initial: it was so when the watch began'),
-  expired: z.literal(true).optional().describe('deleted because its time or its lease ended'),
+  initial: z.literal(true).optional().describe('with --initial: the state when the watch started'),
+  expired: z.literal(true).optional().describe('deleted because its TTL or lease ran out'),
 });
 
-/** The result of an operation of a transaction or a batch. */
+/** The result of one operation in a transaction or batch. */
 const operationResultShape = {
   op: z.enum(['get', 'set', 'delete', 'delete_range', 'touch', 'incr']).optional(),
   key: keySchema.optional(),
   ...valueShape,
   ...metaShape,
-  created: z.boolean().optional().describe('of a set: the key did not exist before'),
-  deleted: z.number().optional().describe('of a deletion: how many keys there were'),
-  error: errorSchema.optional().describe('why it was not done; the codes are those of errors'),
+  created: z.boolean().optional().describe('for set: whether the key was created'),
+  deleted: z.number().optional().describe('for delete: the number of keys deleted'),
+  error: errorSchema
+    .optional()
+    .describe('why the operation failed, using the standard error codes'),
 };
 
 /**
- * Answers of several nodes: one document with `nodes`, or a line for each node. Nodes that fail have none of the
- * fields of `shape`.
+ * Schemas for per-node results: one document with `nodes`, or one line per node. The fields in `shape` are omitted for
+ * nodes that failed.
  */
 function nodesSchemas(shape: zod.ZodRawShape) {
   const node = z.object({
     id: z.string(),
-    error: errorSchema.nullable().describe('null: it answered'),
+    error: errorSchema.nullable().describe('null on success'),
     ...shape,
   });
   return listSchemas('nodes', node);
 }
 
-/** A list: one document that has the items under this name after the `head` fields, or a line for each item. */
+/** Schemas for a list: one document with the `head` fields and the items under `name`, or one line per item. */
 function listSchemas(name: string, item: zod.ZodType, head: zod.ZodRawShape = {}) {
   return { json: z.object({ ...head, [name]: z.array(item) }), ndjson: item };
 }
 
-/** What the `schema` of a command receives. */
+/** The building blocks passed to a command's `schema` function. */
 export const schemaParts = {
   z,
   quorumSchema,

@@ -8,12 +8,12 @@ import { decodedText, previewText, type ValuePreview } from '../../terminal/valu
 import type { OutputStream } from '../command-context.ts';
 
 const limits = {
-  /** So many rows are read before any is laid out, which would use up the time of the call. */
+  /** Rows to buffer before rendering. Rendering while still reading would count against the request's timeout. */
   heldRows: 500_000,
-  /** The keyboard is read between two such pieces. */
+  /** Rows rendered per batch. Keyboard input is handled between batches. */
   shownRows: 500,
   previewBytes: 512,
-  /** What one long key leaves to the values of the other rows. */
+  /** Minimum width reserved for values, so that one long key doesn't squeeze out the other rows' values. */
   valueCells: 16,
 } as const;
 
@@ -22,11 +22,11 @@ export interface ShellScreen {
   readonly columns: number;
 }
 
-/** Long lines are left to the terminal, so that a token can be copied in one piece. */
+/** Shows a formatted value. Lets the terminal wrap long lines, so that a token can be copied in one piece. */
 export function showValue({ show, columns }: ShellScreen, bytes: Uint8Array): Promise<void> {
   const value = { head: bytes, sizeBytes: bytes.length };
   const format = formatOf(value, 'auto');
-  // A stray line end after a password stays visible.
+  // Don't trim text, so that a stray trailing newline, e.g. in a password, stays visible.
   const lines =
     format === 'text'
       ? Buffer.from(bytes)
@@ -41,7 +41,7 @@ export function showValue({ show, columns }: ShellScreen, bytes: Uint8Array): Pr
   );
 }
 
-/** Rows in aligned columns. A value is put on one line and cut at the edge of the window; a key is never cut. */
+/** Prints rows in aligned columns. Values are collapsed to one line and truncated to the window; keys never are. */
 export class AlignedRows {
   readonly #screen: ShellScreen;
   readonly #widths: number[] = [];
@@ -53,7 +53,7 @@ export class AlignedRows {
     this.#screen = screen;
   }
 
-  /** Each span of `texts` has a column. */
+  /** Adds a row. Each span in `texts` becomes a column. */
   async add(texts: Line, last: string | Uint8Array): Promise<void> {
     const cells = texts.map(({ text, tone }) => ({ text: printable(text, 'unicode'), tone }));
     for (const [column, { text }] of cells.entries()) {
@@ -90,7 +90,7 @@ export class AlignedRows {
   }
 }
 
-/** Copies from a large value, so that the rest of it can be freed. */
+/** Copies the start of a large value, so that the full buffer can be freed. */
 function headOf(bytes: Uint8Array): ValuePreview {
   const head =
     bytes.length > limits.previewBytes

@@ -6,7 +6,7 @@ import { colorLevel, paintFor } from './color.ts';
 import { writeRaw } from './output.ts';
 import { screenOf } from './value-output.ts';
 
-/** Escapes the lines, and prints them in their tones where stdout has colors. */
+/** Escapes and prints the lines, with styles if stdout supports color. */
 export async function writeStyledLines(
   { stdout, options, environment }: LocalRun,
   lines: readonly Line[],

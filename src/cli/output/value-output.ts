@@ -12,7 +12,7 @@ export interface ValueOutputOptions extends OutputOptions {
   readonly hex?: boolean | undefined;
 }
 
-/** The screen of a shell, if a person reads stdout there and has asked for no format. */
+/** Returns the interactive screen, or undefined if stdout is not one or the user requested a specific format. */
 export function screenOf(
   { show, columns = 80 }: OutputStream,
   { output, base64, hex, color }: ValueOutputOptions,
@@ -22,7 +22,7 @@ export function screenOf(
   return { show: (lines) => show(lines.map((line) => plain(textOf(line)))), columns };
 }
 
-/** Prints a value that stands alone. Only a shell loads the code that formats it. */
+/** Prints a single value. The pretty-printer is loaded only in interactive sessions. */
 export async function printValue(
   value: Uint8Array,
   options: ValueOutputOptions,
@@ -48,7 +48,7 @@ export function renderValue(
   return isTTY && options.output !== 'raw' ? escapeBytes(value) : value;
 }
 
-/** A line that ends with a value, after `head`. */
+/** Builds an output line from `head` followed by the value. */
 export function valueLine(head: string, value: string | Uint8Array, end = '\n'): Buffer {
   if (typeof value === 'string') return Buffer.from(head + value + end);
   return Buffer.concat([Buffer.from(head), value, Buffer.from(end)]);
