@@ -3,14 +3,14 @@ import { count } from '../shared/text/quantity.ts';
 
 const limits = { previewCharacters: 256 } as const;
 
-/** A value on one line, not escaped yet. */
+/** Returns a one-line preview of a value. The result is not escaped. */
 export function previewText(value: ValuePreview): string {
   const text = decodedText(value);
-  if (text === undefined) return `${count(value.sizeBytes, 'byte')} of no text`;
+  if (text === undefined) return `${count(value.sizeBytes, 'byte')} (binary)`;
   return text.slice(0, limits.previewCharacters).replace(/\s*[\n\t]\s*/g, ' ');
 }
 
-/** Undefined when the value is not UTF-8. The end may cut a character in two. */
+/** Decodes a value as UTF-8, or returns undefined if it is invalid. Tolerates a final character split by truncation. */
 export function decodedText({ head, sizeBytes }: ValuePreview): string | undefined {
   const cuts = head.length < sizeBytes ? [0, 1, 2, 3] : [0];
   const cut = cuts.find((bytes) => isUtf8(head.subarray(0, head.length - bytes)));

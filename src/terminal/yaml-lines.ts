@@ -1,18 +1,18 @@
 import { type Line, plain } from './styled-text.ts';
 
-/** Indentation with the dashes of lists, the name of a field, and the rest. It matches every line. */
+/** Splits any line into its indentation (including list dashes), field name, and remainder. */
 const parts = /^( *(?:-(?: +|$))*)(?:([\w$./@<][\w$./@<:-]*|"[^"]*"|'[^']*'):(?= |$))?(.*)$/s;
 const literal = /^(?:[-+]?\d[\d_]*(?:\.\d+)?(?:e[-+]?\d+)?|true|false|null|~)$/i;
 
 /**
- * Colours the lines of a YAML document, and changes none. Nearly any text is valid YAML, so this
- * asks for more: a field, a second field or item, and nothing else at the left margin.
- * @returns undefined for other text.
+ * Highlights a YAML document without changing it. Nearly any text is valid YAML, so detection is stricter: it requires
+ * a field, a second field or list item, and no other unindented text.
+ * @returns undefined if the text does not look like YAML.
  */
 export function yamlLines(texts: readonly string[]): readonly Line[] | undefined {
   const lines: Line[] = [];
   let entries = 0;
-  // What is indented further continues a string.
+  // Lines indented deeper than this continue a block scalar.
   let stringIndent = Number.POSITIVE_INFINITY;
   for (const text of texts) {
     const [, lead = '', name, rest = ''] = parts.exec(text) ?? [];

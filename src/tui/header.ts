@@ -18,13 +18,11 @@ import type { DashboardState } from './state/state.ts';
 const limits = { loadSeconds: 60, clusterIdDigits: 8 } as const;
 
 interface Segment extends Span {
-  /**
-   * When there is no room, the segments with the lowest number are hidden first; 0 is never hidden.
-   */
+  /** Segments with lower values are hidden first when space runs out. 0 means never hide. */
   readonly hideOrder: number;
 }
 
-/** The context or else the short cluster ID. An endpoint would name a node, which may be down. */
+/** Returns the context name or the short cluster ID. An endpoint would identify only one node, which may be down. */
 export function clusterLabel({ setup, cluster }: DashboardState): string {
   return (
     setup.clusterName ||
@@ -33,7 +31,7 @@ export function clusterLabel({ setup, cluster }: DashboardState): string {
   );
 }
 
-/** The first line of a page of text. */
+/** Formats the header line for plain-text output. */
 export function pageHeader(state: DashboardState, width: number): string {
   const { charset } = state.setup;
   const cluster = shownCluster(state);
@@ -55,7 +53,7 @@ export function pageHeader(state: DashboardState, width: number): string {
   );
 }
 
-/** The whole state on one line, for a very small terminal: "leader n1 t7 3/3 lag 0 412w/s". */
+/** Summarizes the cluster on one line for a very small terminal: "leader n1 t7 3/3 lag 0 412w/s". */
 export function oneLine(state: DashboardState, width: number): string {
   const { charset } = state.setup;
   const cluster = shownCluster(state);
@@ -81,7 +79,7 @@ export function quorumText({ voters, healthy, needed, canLose, isKnown }: Quorum
   return `quorum ${healthy}/${voters}, can lose ${canLose}`;
 }
 
-/** Why a pane gets no more data, escaped; undefined when it does. */
+/** Returns an escaped message explaining why a pane has stopped updating, or undefined if nothing failed. */
 export function failureText(
   { failure, latest }: Resource<unknown>,
   { nowMs, setup }: DashboardState,
@@ -90,18 +88,21 @@ export function failureText(
   const message = printable(failure.message, setup.charset);
   if (failure.type === 'denied') return `denied: ${message}`;
   const age = latest === undefined ? '' : `, ${formatAge(Math.max(nowMs - latest.atMs, 0))} old`;
-  return `no answer${age}: ${message}`;
+  return `no response${age}: ${message}`;
 }
 
-/** What a pane says about its data. */
+/** The staleness and error status of a pane's data. */
 export interface PaneStatus {
   /** The age of data that may be out of date. */
   readonly staleMs: number | undefined;
-  /** Why no data arrives, escaped. During an outage the header says so, and the last known data keeps its room. */
+  /**
+   * The escaped error message. Omitted during an outage, which the header reports, to leave space for the last known
+   * data.
+   */
   readonly failure: string | undefined;
 }
 
-/** `hasData` is false while the part still holds another folder or key than the pane is about. */
+/** `hasData` is false while the loaded data is still for a different folder or key than the pane shows. */
 export function paneStatus(
   state: DashboardState,
   part: Part,
@@ -125,10 +126,10 @@ function behindText(state: DashboardState, part: Part): string | undefined {
   return read < revision ? `node is behind: rev ${read}, last seen ${revision}` : undefined;
 }
 
-/** The reason for a lost connection lists addresses, which the screen shows in a pane instead. */
+/** The dashboard uses `brief`, because a connection error lists addresses, which it shows in a pane instead. */
 type Detail = 'brief' | 'withReason';
 
-/** What the header says on the screen and on a page. */
+/** Returns the header segments shared by the dashboard and plain-text output. */
 export function stateSegments(state: DashboardState, detail: Detail): readonly Segment[] {
   const cluster = shownCluster(state);
   const { connection, ui } = state;
@@ -146,7 +147,10 @@ export function stateSegments(state: DashboardState, detail: Detail): readonly S
   ];
 }
 
-/** Nobody knows the leader or the quorum while no node answers, and a node that is behind does not set the term back. */
+/**
+ * Returns the live cluster segments. Omits the leader and quorum while no node is reachable, and uses the highest term
+ * seen so that a lagging node cannot lower it.
+ */
 function presentSegments(state: DashboardState, cluster: ClusterState): readonly Segment[] {
   const outage = outageOf(state);
   if (outage === undefined) return clusterSegments(cluster);
@@ -176,7 +180,7 @@ function connectionText(
       const retry = Math.max(Math.ceil((retryAtMs - nowMs) / 1000), 0);
       if (detail === 'brief' && cluster.latest === undefined && keys.latest === undefined)
         return `cannot connect, retry in ${retry}s`;
-      return `STALE ${formatAge(Math.max(nowMs - sinceMs, 0))}, retry in ${retry}s (${detail === 'brief' ? 'no node answers' : reason})`;
+      return `STALE ${formatAge(Math.max(nowMs - sinceMs, 0))}, retry in ${retry}s (${detail === 'brief' ? 'unreachable' : reason})`;
     }
   }
 }

@@ -15,12 +15,12 @@ import { TypedWords } from './input/typed-words.ts';
 import { Dashboard } from './screen/dashboard.tsx';
 
 /**
- * Shows the dashboard in the alternate screen until the user quits or `signal` is aborted. Both
- * streams must be terminals. The terminal is restored in any case.
+ * Shows the dashboard on the alternate screen until the user quits or `signal` is aborted. Both streams must be TTYs.
+ * The terminal is always restored on exit.
  */
 export async function runScreen(options: ScreenOptions): Promise<void> {
   const { store, stdin, stdout, signal } = options;
-  // Ink styles with this chalk, which would guess. The theme leaves colours out where they are not wanted.
+  // Override color detection in the chalk instance that Ink uses. The theme omits colors when they are disabled.
   const { level } = chalk;
   chalk.level = 1;
   const resize = (): void =>
@@ -34,9 +34,9 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
     alternateScreen: true,
     incrementalRendering: true,
     maxFps: 60,
-    // Nothing in mokv writes to the console.
+    // mokv never calls `console`, so there is nothing to patch.
     patchConsole: false,
-    // Ink would otherwise not be interactive where the environment says CI.
+    // Ink would otherwise disable interactive mode when the CI environment variable is set.
     interactive: true,
   });
   using _ = addAbortListener(signal, () => screen.unmount());
@@ -53,17 +53,17 @@ function Screen({ options }: { readonly options: ScreenOptions }): ReactNode {
   const state = useSyncExternalStore(store.subscribe, store.getState);
   const { repaint } = useKeyboard(options, state.ui.mouse);
   useEffect(() => {
-    // A job that is stopped is not told of a new size.
+    // A suspended job misses SIGWINCH, so check the size on resume.
     const measure = (): void => void process.kill(process.pid, 'SIGWINCH');
-    // Terminals differ in what they keep of a frame when their size changes. The stream has no `resize` for a
-    // window that is back at its old size by the time that Node looks.
+    // Repaint on resize, because terminals differ in how they reflow a frame. Use SIGWINCH, since the stream emits no
+    // `resize` if the window is back to its old size by the time Node checks.
     process.on('SIGWINCH', repaint).on('SIGCONT', measure);
     return () => void process.off('SIGWINCH', repaint).off('SIGCONT', measure);
   }, [repaint]);
   return <Dashboard state={state} colors={colors} />;
 }
 
-/** Connects the keys and the mouse with what they do. */
+/** Wires keyboard and mouse input to their actions. */
 function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalControl {
   const { exit, suspendTerminal, waitUntilRenderFlush } = useApp();
   const { write } = useStdout();
@@ -113,7 +113,7 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
           return await use();
         } finally {
           if (!options.signal.aborted) keyboard.start();
-          // Ink draws where the other program has left the cursor.
+          // Repaint, or Ink would draw from wherever the other program left the cursor.
           control.repaint();
         }
       },
@@ -122,7 +122,7 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
     const killGuard = new KillGuard(carryOut);
     return { control, keyboard };
   }, [options, exit, suspendTerminal, waitUntilRenderFlush, write]);
-  // A layout effect starts before the first frame, so that no key is echoed, and stops at once when Ink ends.
+  // A layout effect runs before the first frame, so no keystroke is echoed, and cleans up synchronously when Ink exits.
   useLayoutEffect(() => {
     keyboard.start();
     return () => keyboard.stop();

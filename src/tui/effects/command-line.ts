@@ -18,22 +18,22 @@ import { Route } from './route.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 
 const limits = {
-  /** A command may print thousands of lines, so the screen receives them ten times a second. */
+  /** Output is batched at this interval, because a command may print thousands of lines. */
   flushMs: 100,
 } as const;
 
-/** Runs the lines of the console in the shell, one at a time, and helps to type them. */
+/** Runs console commands in the REPL one at a time, and provides hints, completion and history. */
 export class CommandLine {
   readonly #options: ScreenOptions;
   readonly #control: TerminalControl;
   readonly #carryOut: (actions: readonly KeyAction[]) => void;
   readonly #enqueue = serialQueue();
   #running: AbortController | undefined;
-  /** Cancels the command that finds out what a change would cost. */
+  /** Cancels the command that previews a change's impact. */
   #costing: AbortController | undefined;
-  /** Takes the next line while the running command asks. */
+  /** Receives the next line while the running command is prompting. */
   #answer: ((line: string) => void) | undefined;
-  /** `typed` is what the user had typed before going back to the entry at `index`. */
+  /** History navigation state. `typed` is the input from before the user recalled the entry at `index`. */
   #recalled: { readonly typed: string; readonly index: number; readonly text: string } | undefined;
 
   constructor(
@@ -60,12 +60,14 @@ export class CommandLine {
       return remembered;
     }
     if (this.#running !== undefined) {
-      store.dispatch(noticed('info', 'it waits for the command before it, which Ctrl-C stops'));
+      store.dispatch(
+        noticed('info', 'queued behind the running command (Ctrl-C stops that command)'),
+      );
     }
     await Promise.all([this.#inTurn(() => this.#runInShell(line)), remembered]);
   }
 
-  /** Asks whether to make a change, and finds out meanwhile what it would cost. */
+  /** Opens the confirmation dialog for a change and loads a preview of its impact. */
   async propose(change: Change): Promise<void> {
     const { store, shell } = this.#options;
     if (this.#refuses()) return;
@@ -99,7 +101,7 @@ export class CommandLine {
     this.#answer?.('');
   }
 
-  /** Shows what may follow the typed text. */
+  /** Shows the argument hint for the current input. */
   async advise(): Promise<void> {
     const { store, shell } = this.#options;
     const { text, cursor } = this.#prompt() ?? {};
@@ -108,7 +110,7 @@ export class CommandLine {
     store.dispatch({ type: 'promptAdvised', text, hint });
   }
 
-  /** Completes the word before the cursor as far as all candidates agree, and shows them. */
+  /** Completes the word before the cursor to the candidates' common prefix, and lists the candidates. */
   async complete(): Promise<void> {
     const prompt = this.#prompt();
     if (prompt === undefined) return;
@@ -132,7 +134,7 @@ export class CommandLine {
     ]);
   }
 
-  /** Goes through the earlier lines that begin with what was typed or, for Ctrl-R, contain it. */
+  /** Steps through history entries that start with the input or, for Ctrl-R, contain it. */
   recall(which: 'older' | 'newer' | 'containing'): void {
     const shown = this.#prompt()?.text;
     if (shown === undefined) return;
@@ -159,17 +161,17 @@ export class CommandLine {
   #refuses(): boolean {
     const { store, shell } = this.#options;
     const refusal = shell.isInTransaction()
-      ? 'the console is in a transaction: exec or discard ends it'
+      ? 'the console has an open transaction: run exec or discard'
       : refusalOfChanges(store.getState());
     if (refusal === undefined) return false;
-    // An open prompt keeps its text, and covers a notice.
+    // An open prompt would hide a notice, so show the error in the prompt and keep its text.
     const { prompt } = store.getState().ui;
     store.dispatch(prompt ? refusedText(prompt, refusal) : noticed('warning', refusal));
     return true;
   }
 
   #inTurn(run: () => Promise<number>): Promise<number> {
-    // The dialog that asked for the cost is closed. Without a leader, its command would hold up this line.
+    // Cancel any impact preview. Its dialog has closed, and without a leader it would block the queue.
     this.#costing?.abort('SIGINT');
     return this.#enqueue(run);
   }
@@ -220,7 +222,7 @@ export class CommandLine {
     store.dispatch({ type: 'commandStarted', line, folder: hasFullKeys ? '' : shell.folder() });
 
     try {
-      // Ink draws the line first, which is no part of the time that the command takes.
+      // Wait for Ink to render first, so that rendering does not count toward the command's duration.
       await this.#control.drawn();
       return await shell.run(line, {
         ...this.#terminal(waiting, signal),

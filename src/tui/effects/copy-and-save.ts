@@ -7,11 +7,11 @@ import { shownCluster } from '../state/selectors.ts';
 import type { ScreenOptions } from './screen-options.ts';
 
 const limits = {
-  /** Terminals and multiplexers ignore a longer escape code. */
+  /** Terminals and multiplexers ignore escape sequences longer than this. */
   escapeBytes: 74_000,
 } as const;
 
-/** Saves the screen as text and the state of the cluster as JSON. Returns the path of the text. */
+/** Saves the screen as text and the cluster state as JSON. Returns the text file's path. */
 export async function saveFrame({ store, saveDirectory }: ScreenOptions): Promise<string> {
   const state = store.getState();
   const moment = new Date();
@@ -22,8 +22,8 @@ export async function saveFrame({ store, saveDirectory }: ScreenOptions): Promis
 }
 
 /**
- * Copies by the escape code OSC 52, which also works through ssh. Text that is too long for it is saved as a file.
- * Returns a message for the user.
+ * Copies text using OSC 52, which also works over SSH. Text that is too long is saved to a file instead. Returns a
+ * message for the user.
  */
 export async function copyToClipboard(
   { stdout, saveDirectory }: ScreenOptions,
@@ -32,20 +32,20 @@ export async function copyToClipboard(
 ): Promise<string> {
   const encoded = Buffer.from(text).toString('base64');
   if (encoded.length > limits.escapeBytes) {
-    return `too long to copy: ${what} is in ${await saveFile(saveDirectory, 'copy.txt', text)}`;
+    return `too long to copy: saved ${what} to ${await saveFile(saveDirectory, 'copy.txt', text)}`;
   }
   stdout.write(`\x1b]52;c;${encoded}\x07`);
   return `copied ${what}`;
 }
 
-/** Copies a value as it is now. One that is not text would not survive a clipboard, so it is saved as a file. */
+/** Copies a key's current value. A binary value is saved to a file, because the clipboard would corrupt it. */
 export async function copyValue(options: ScreenOptions, key: string): Promise<string> {
   const { value } = await options.source.readValue(key);
   if (isUtf8(value)) return copyToClipboard(options, Buffer.from(value).toString(), 'the value');
-  return `not text: the value is in ${await saveFile(options.saveDirectory, 'copy.bin', value)}`;
+  return `binary value saved to ${await saveFile(options.saveDirectory, 'copy.bin', value)}`;
 }
 
-/** Writes a file that only its owner can read, with the time in its name. Returns its path. */
+/** Writes a timestamped file that only its owner can read, and returns its path. */
 async function saveFile(
   directory: string,
   ending: string,

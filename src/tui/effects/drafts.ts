@@ -11,7 +11,7 @@ const limits = { previewBytes: 256 } as const;
 type Options = Pick<ScreenOptions, 'store' | 'source'>;
 type ValuePurpose = Extract<Purpose, { type: 'value' }>;
 
-/** Reports a failed change, and returns the user to the text that was typed for it. */
+/** Reports a failed change and reopens the prompt with the user's draft. */
 export async function reportFailure(
   options: Options,
   draft: Prompt | undefined,
@@ -23,21 +23,21 @@ export async function reportFailure(
       ? await afterFailure(options, draft.purpose, reason)
       : draft?.purpose;
   const { prompt, dialog } = store.getState().ui;
-  // After a slow answer the user may be typing something else.
+  // If the response was slow, the user may already be typing something else.
   if (
     draft === undefined ||
     purpose === undefined ||
     prompt !== undefined ||
     dialog !== undefined
   ) {
-    const way = purpose?.type === 'value' ? ' (Up in the console has your text)' : '';
+    const way = purpose?.type === 'value' ? ' (Up in the console recalls it)' : '';
     return store.dispatch(noticed('warning', `failed${way}: ${reason}`));
   }
   store.dispatch({ type: 'promptOpened', purpose, text: draft.text });
   if (purpose.type !== 'value') store.dispatch(refusedText(draft, reason));
 }
 
-/** After a conflict, the next confirmation applies to the revision that the user is shown here. */
+/** Explains a failed save. After a conflict, also updates the expected revision to the one shown to the user. */
 async function afterFailure(
   { store, source }: Options,
   purpose: ValuePurpose,
@@ -54,7 +54,7 @@ async function afterFailure(
       : '(hidden)';
     const notes = [
       `Not saved: the key ${what}. Confirm again to overwrite revision ${revision}.`,
-      `Its value is now: ${shown}`,
+      `Current value: ${shown}`,
     ];
     return { ...purpose, revision, notes };
   } catch (error) {
@@ -65,7 +65,7 @@ async function afterFailure(
   }
 }
 
-/** Returns to the name of a new key if it is taken, unless the user has already typed a value. */
+/** Warns if a new key already exists, and returns to the name prompt unless the user has started typing a value. */
 export async function checkNewName({ store, source }: Options, key: string): Promise<void> {
   if (!(await source.exists(key))) return;
   const { prompt, dialog } = store.getState().ui;

@@ -11,7 +11,9 @@ import { checkNewName } from './drafts.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 
 const limits = {
-  /** The kernel does not stop a process that nobody could continue; then no SIGCONT arrives. */
+  /**
+   * How long to wait for SIGCONT. The kernel ignores SIGTSTP in an orphaned process group, so SIGCONT may never arrive.
+   */
   notStoppedMs: 300,
   lineBytesMax: 4096,
 } as const;
@@ -24,7 +26,7 @@ interface Parts {
   readonly typeAhead: TypeAhead;
 }
 
-/** Runs the actions of a key. A failure becomes a notice. */
+/** Creates the function that runs a key press's actions. Failures are shown as notices. */
 export function createEffects(
   options: ScreenOptions,
   control: TerminalControl,
@@ -41,7 +43,7 @@ export function createEffects(
     }
   };
   const commandLine = new CommandLine(options, control, carryOut);
-  // A question that nobody will answer must not keep the process alive.
+  // Cancel the command on shutdown, so that an unanswered prompt does not keep the process alive.
   options.signal.addEventListener('abort', () => commandLine.stop(), { once: true });
   const parts = { options, control, commandLine, typeAhead };
   return carryOut;
@@ -61,7 +63,7 @@ async function runEffect(
       return control.repaint();
     case 'reconnect':
       options.source.refresh();
-      return notify('connecting anew');
+      return notify('reconnecting');
     case 'saveFrame':
       return notify(`saved as ${await saveFrame(options)}`);
     case 'copy':
@@ -97,14 +99,14 @@ async function editInLine({ store, source }: ScreenOptions, key: string): Promis
     throw new MokvError('USAGE', 'values are hidden: v shows them');
   const { value, revision } = await source.readValue(key);
   if (!isUtf8(value) || value.length > limits.lineBytesMax)
-    throw new MokvError('USAGE', 'the value does not fit this line: e opens it in the editor');
-  // After a slow answer the user may be typing something else.
+    throw new MokvError('USAGE', 'cannot edit this value inline: press e to open the editor');
+  // If the response was slow, the user may already be typing something else.
   if (store.getState().ui.prompt !== undefined) return;
   const text = Buffer.from(value).toString();
   store.dispatch({ type: 'promptOpened', purpose: { type: 'value', key, revision }, text });
 }
 
-/** Stops the job as Ctrl-Z does, and resolves when it continues. */
+/** Suspends the job like Ctrl-Z, and resolves when it is resumed. */
 async function stopProcess(): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   process.once('SIGCONT', resolve);

@@ -3,7 +3,7 @@ import { formatMicros } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { ScreenOptions } from './screen-options.ts';
 
-/** With any other failure, such as NOT_FOUND, the node has answered. */
+/** Error codes that mean a node did not serve the request. Any other error, such as NOT_FOUND, counts as a response. */
 const noAnswers = new Set([
   'UNAVAILABLE',
   'NO_LEADER',
@@ -12,11 +12,11 @@ const noAnswers = new Set([
   'OUTCOME_UNKNOWN',
 ]);
 
-/** The way that the picker has found for one command. */
+/** Records which nodes a command's requests were routed to. */
 export class Route {
   readonly #passed = new Set<string>();
   #last: AttemptTrace | undefined;
-  /** From the start of the first attempt to the end of the last. */
+  /** Elapsed time from the start of the first attempt to the end of the last. */
   #ms = 0;
   #endedAtMs: number | undefined;
 
@@ -29,13 +29,16 @@ export class Route {
     this.#last = hasAnswered ? attempt : undefined;
   }
 
-  /** Counts only the last call and those that follow: the user has taken time for a question or an editor. */
+  /** Resets the elapsed time to the last call's duration, to exclude time spent in a prompt or editor. */
   restart(): void {
     this.#ms = this.#last?.ms ?? 0;
     this.#endedAtMs = undefined;
   }
 
-  /** For example "tried n1  n2 leader  312ms". The node is asked for its role: after an election the screen may not know it yet. */
+  /**
+   * Formats the route, e.g. "tried n1  n2 leader  312ms". Fetches the role from the node, because the dashboard's state
+   * may be stale after an election.
+   */
   async line(source: ScreenOptions['source']): Promise<Line> {
     const time = formatMicros(1000 * this.#ms);
     const last = this.#last;

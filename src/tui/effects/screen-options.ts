@@ -5,7 +5,7 @@ import type { DashboardStore } from '../state/store.ts';
 
 export interface ScreenOptions {
   readonly store: DashboardStore;
-  /** Streams and polls follow from the state, so the screen asks for little itself. */
+  /** The few calls that the UI makes directly. Streams and polling are driven by the state. */
   readonly source: Pick<LiveSource, 'refresh' | 'nodeAt' | 'readValue' | 'exists'>;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
@@ -14,18 +14,18 @@ export interface ScreenOptions {
   readonly signal: AbortSignal;
   readonly shell: CommandShell;
   readonly host?: DashboardHost | undefined;
-  /** The directory for the files of Ctrl-S. */
+  /** The directory where Ctrl-S saves files. */
   readonly saveDirectory: string;
 }
 
-/** What the screen can do with its terminal besides drawing. */
+/** Terminal operations other than rendering. */
 export interface TerminalControl {
-  /** Ends the screen. */
+  /** Closes the dashboard. */
   exit(): void;
-  /** Resolves when the terminal has the present state. */
+  /** Resolves once the current state has been rendered. */
   drawn(): Promise<void>;
-  /** Draws everything again. */
+  /** Forces a full redraw. */
   repaint(): void;
-  /** Gives the terminal to `use` in its original mode, and takes it back afterwards. */
+  /** Restores the terminal's original mode while `use` runs. */
   lend<Result>(use: () => Promise<Result>): Promise<Result>;
 }

@@ -4,14 +4,14 @@ import type { DashboardState } from '../state/state.ts';
 import { effect, type KeyAction } from './key-action.ts';
 import { selectedNode } from './selection.ts';
 
-/** K and U, which exist only under `mokv dev --top`. */
+/** Handles K (kill) and U (start), which are available only in `mokv dev --top`. */
 export function devKeyActions(state: DashboardState, key: string): KeyAction[] | undefined {
   if (state.setup.host !== 'dev') return undefined;
   if (key === 'U') return [controlAction(state, 'start', undefined)];
   return key === 'K' ? [controlAction(state, 'kill', selectedNode(state)?.id)] : undefined;
 }
 
-/** Without a name, `start` means every node that is down, and the other verbs mean the leader. */
+/** Without a name, `start` applies to all stopped nodes and the other verbs apply to the leader. */
 export function controlAction(
   state: DashboardState,
   verb: NodeVerb,
@@ -20,6 +20,6 @@ export function controlAction(
   if (name !== undefined || verb === 'start') return effect({ type: 'controlNode', verb, name });
   const leader = state.cluster.latest?.value.leaderId;
   return leader === undefined
-    ? noticed('warning', `there is no leader to ${verb}: U starts the nodes that are down`)
+    ? noticed('warning', `no leader to ${verb}: press U to start the stopped nodes`)
     : effect({ type: 'controlNode', verb, name: leader });
 }

@@ -22,7 +22,7 @@ export function interruptAction(state: DashboardState): KeyAction {
   }
 }
 
-/** Where quitting stops nodes, the first Ctrl-C only shows a warning. */
+/** If quitting would stop nodes, the first Ctrl-C only shows a warning. */
 export function quitAction({ setup, ui }: DashboardState): KeyAction {
   const text = setup.host && quitWarnings[setup.host];
   return text === undefined || ui.notice?.armsQuit

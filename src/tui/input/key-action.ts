@@ -3,7 +3,7 @@ import type { UiAction } from '../state/actions.ts';
 import type { Change } from '../state/changes.ts';
 import type { Prompt } from '../state/state.ts';
 
-/** What a key does: it changes the state, or has an effect outside of it. */
+/** The result of a key press: a state change or a side effect. */
 export type KeyAction = UiAction | { readonly type: 'effect'; readonly effect: Effect };
 
 /** Effects are run by effects.ts, not by the reducer. */

@@ -10,14 +10,14 @@ import { listActions } from './list-keys.ts';
 import { promptActions } from './prompt-keys.ts';
 import { scrolledAction } from './scrolling.ts';
 
-/** These work whatever is open. */
+/** Global shortcuts, which work in every view, prompt and dialog. */
 const screenKeys: ReadonlyMap<string, KeyAction> = new Map([
   ['ctrl-z', effect({ type: 'suspend' })],
   ['ctrl-l', effect({ type: 'redraw' })],
   ['ctrl-s', effect({ type: 'saveFrame' })],
 ]);
 
-/** Returns the actions of a key. The topmost of dialog, prompt, detail and list decides. */
+/** Maps a key press to actions. The topmost layer handles it: dialog, prompt, detail, then list. */
 export function keyActions(state: DashboardState, key: KeyPress): readonly KeyAction[] {
   const { prompt, dialog } = state.ui;
   const always = screenKeys.get(key);
@@ -44,7 +44,10 @@ function dialogActions(state: DashboardState, dialog: Dialog, key: KeyPress): re
     : [{ type: 'dismissed' }, propose(choice)];
 }
 
-/** Only an arrow chooses to confirm. So no text that was meant for the console does, not even with Tab and Enter. */
+/**
+ * Only the right arrow selects Confirm, so stray text meant for the console cannot confirm a change, even if it
+ * includes Tab and Enter.
+ */
 function confirmActions(
   state: DashboardState,
   dialog: Confirmation,
@@ -53,7 +56,7 @@ function confirmActions(
   if (key === 'enter') return answerActions(state, dialog);
   const { setup } = state;
   const { typed } = dialog;
-  // Otherwise the next line of a slow paste would close the dialog, and be missing from the text unnoticed.
+  // Require an explicit choice. Otherwise the next line of a slow paste would dismiss the dialog and be silently lost.
   if (!setup.isProduction && isCharacter(key) && state.ui.prompt !== undefined)
     return [{ type: 'answerChosen', choice: 'required' }];
   if (!setup.isProduction || (!isCharacter(key) && key !== 'backspace'))
@@ -73,7 +76,7 @@ function answerActions(
       return [{ type: 'answerChosen', choice: 'required' }];
     case 'cancel':
       if (ui.prompt !== undefined) return [{ type: 'dismissed' }];
-      return [{ type: 'dismissed' }, noticed('warning', 'cancelled: nothing was changed')];
+      return [{ type: 'dismissed' }, noticed('warning', 'canceled: nothing was changed')];
     case 'confirm':
       if (setup.isProduction && typed !== setup.clusterName) return [];
       return [
@@ -84,7 +87,7 @@ function answerActions(
   }
 }
 
-/** In a detail `/` searches its text, and `n` and `N` then step through the matches. */
+/** In a detail pane, `/` searches the text, and `n` and `N` step through the matches. */
 function findActions(
   { ui: { detail } }: DashboardState,
   key: KeyPress,
@@ -102,7 +105,7 @@ function findActions(
   return [{ type: 'matchStepped', by: key === 'n' ? 1 : -1 }];
 }
 
-/** Up and Down go through the versions of a key, once the pane has scrolled to them. */
+/** Up and Down select among a key's versions once the version list is scrolled into view. */
 function versionAction(state: DashboardState, key: KeyPress): KeyAction | undefined {
   const { detail } = state.ui;
   const to = movementOf(key);
@@ -122,7 +125,7 @@ function versionAction(state: DashboardState, key: KeyPress): KeyAction | undefi
   return { type: 'versionSelected', selected, scroll };
 }
 
-/** Undefined when the key moves the selection instead. */
+/** Returns a scroll action for the help or detail pane, or undefined if the key does not scroll either. */
 function scrollAction(state: DashboardState, key: KeyPress): KeyAction | undefined {
   const { dialog, detail } = state.ui;
   const to = movementOf(key);

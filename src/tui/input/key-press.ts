@@ -1,6 +1,6 @@
 import type { Movement } from '../state/actions.ts';
 
-/** The keys of xterm and its relatives, by what follows `ESC [` or `ESC O`. */
+/** Key names for xterm-compatible terminals, indexed by the text after `ESC [` or `ESC O`. */
 const sequences = {
   A: 'up',
   B: 'down',
@@ -38,7 +38,7 @@ const names: ReadonlyMap<string, KeyPress> = new Map([
 /** A character, or a name such as `enter` or `ctrl-d`. */
 export type KeyPress = string;
 
-/** A left click or a step of the wheel, at a cell counted from 0. */
+/** A left click or wheel step, with zero-based cell coordinates. */
 export interface MouseEvent {
   readonly type: 'click' | 'wheelUp' | 'wheelDown';
   readonly column: number;
@@ -46,19 +46,19 @@ export interface MouseEvent {
 }
 
 /**
- * The forms of ECMA-48: a control sequence, SS3 with one character, and a control string, which is
- * how a terminal says its colours or its version. The Linux console sends F1 as `ESC [ [ A`. A
- * terminal without SGR mouse reports sends `ESC [ M` and three raw bytes.
+ * Matches one character or ECMA-48 sequence: CSI, SS3 plus one character, or a control string (used to report terminal
+ * colors or versions). Also matches the Linux console's F1 (`ESC [ [ A`) and legacy mouse reports (`ESC [ M` plus three
+ * raw bytes).
  */
 const token =
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: this is what it looks for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: matches terminal escape sequences
   /\x1b\[M[^\x1b]{0,3}|\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|\r\n|./gsu;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: as above
+// biome-ignore lint/suspicious/noControlCharactersInRegex: matches terminal escape sequences
 const unfinished = /\x1b(?:\[M[^\x1b]{0,2}|\[\[?[0-?]*[ -/]*|O|[\]P^_X][^\x07\x1b]*\x1b?)?$/;
 
 /**
- * The keys and mouse events in what a terminal has sent. A sequence that is neither, such as the answer
- * to a question of an editor, is left out as a whole. `rest` is a sequence that has not ended yet.
+ * Parses terminal input into key presses and mouse events. Other sequences, such as the reply to an editor's terminal
+ * query, are dropped. `rest` is an incomplete trailing sequence.
  */
 export function parseKeys(text: string): {
   readonly presses: readonly (KeyPress | MouseEvent)[];
@@ -80,7 +80,7 @@ const mouseButtons: ReadonlyMap<number, MouseEvent['type']> = new Map([
   [65, 'wheelDown'],
 ]);
 
-/** Undefined for a release, another button, or one with a modifier key. */
+/** Parses a mouse report. Returns undefined for releases, unsupported buttons, and events with a modifier key. */
 function mouseEventOf(text: string): MouseEvent | undefined {
   if (!isMouseReport(text)) return undefined;
   const fields = text.slice(3);
@@ -103,7 +103,7 @@ export function isCharacter(key: KeyPress): boolean {
   return [...key].length === 1;
 }
 
-/** The movement of a key such as an arrow; undefined for other keys. */
+/** Maps a navigation key to its movement. Returns undefined for other keys. */
 export function movementOf(key: KeyPress): Movement | undefined {
   return movementKeys.get(key);
 }

@@ -3,13 +3,13 @@ import { isMouseReport, type KeyPress, type MouseEvent, parseKeys } from './key-
 import { type Burst, burstsOf } from './raw-paste.ts';
 
 const limits = {
-  /** Esc is also how a sequence begins, so it is a key only when nothing follows in this time. */
+  /** Esc also starts escape sequences, so it counts as a key press only if nothing follows within this time. */
   escapeMs: 50,
-  /** A sequence that has begun may take this long on a slow line. */
+  /** How long to wait for the rest of an escape sequence on a slow connection. */
   sequenceMs: 500,
 } as const;
 
-/** Reports of buttons and the wheel (DEC mode 1000), in the SGR format (1006). */
+/** Toggles button and wheel reporting (DEC mode 1000) in SGR format (1006). */
 const mouseReports = { on: '\x1b[?1000h\x1b[?1006h', off: '\x1b[?1000l\x1b[?1006l' } as const;
 
 interface KeyboardEvents {
@@ -18,7 +18,7 @@ interface KeyboardEvents {
   paste(text: string): void;
 }
 
-/** Reads the terminal between `start` and `stop`, and leaves its input modes as they were at any other time. */
+/** Reads terminal input between `start` and `stop`. Stopping restores the terminal's input modes. */
 export class Keyboard {
   readonly #stdin: NodeJS.ReadStream;
   readonly #stdout: NodeJS.WriteStream;
@@ -53,19 +53,19 @@ export class Keyboard {
     this.#mouse = mouse;
   }
 
-  /** Leaves the terminal to others: to an editor, the keys and the answers to its questions. */
+  /** Releases the terminal, so that an editor can receive keystrokes and replies to its terminal queries. */
   stop(): void {
     if (!this.#isOn) return;
     this.#isOn = false;
     process.off('SIGTSTP', this.#suspend);
-    // While the terminal is still raw, because it would echo a report.
+    // Disable reporting before leaving raw mode, or the terminal could echo a mouse report.
     this.#stdout.write(bracketedPaste.off + (this.#mouse === 'on' ? mouseReports.off : ''));
     this.#stopWaiting();
     this.#rest = '';
     this.#expired = '';
     this.#pastes = new PasteFilter();
     this.#stdin.off('data', this.#take).pause();
-    // After a hangup the mode cannot be set, and Node reports that as an event.
+    // After a hangup, setRawMode fails and Node emits an error event.
     const ignore = (): void => undefined;
     this.#stdin.on('error', ignore).setRawMode(false).off('error', ignore);
   }
@@ -78,10 +78,10 @@ export class Keyboard {
       if (type === 'paste') this.#events.paste(text);
       else this.#takeKeys(text);
     }
-    // Nobody types the start of a mouse report, so its rest may take any time.
+    // A partial mouse report cannot be typed input, so wait for the rest without a timeout.
     if (this.#rest === '' || isMouseReport(this.#rest)) return;
     const waiting = setTimeout(
-      // After a slow frame, timers run before input that has long arrived is read.
+      // Read pending input first: after a slow frame, timers fire before I/O callbacks.
       () => setImmediate(() => this.#waiting === waiting && this.#expire()),
       this.#rest === '\x1b' ? limits.escapeMs : limits.sequenceMs,
     );
@@ -103,7 +103,7 @@ export class Keyboard {
 
   #takeKeys(text: string): void {
     const input = this.#rest + text;
-    // After Esc this is a key or the second byte of a report, which only the next one decides.
+    // After Esc, `[` is either a key press or the second byte of a mouse report. Wait for the next byte.
     if (this.#expired === '\x1b' && input === '[') {
       this.#rest = input;
       return;

@@ -3,13 +3,13 @@ import type { KeyAction } from './key-action.ts';
 import type { KeyPress } from './key-press.ts';
 
 const limits = {
-  /** A letter that follows `K` within this time makes it the start of a word. */
+  /** If a letter follows `K` within this time, the `K` is treated as the start of a word. */
   holdMs: 400,
 } as const;
 
 const ignored = noticed('warning', 'K ignored: it was part of typed text');
 
-/** `K` kills a node without confirmation, so it counts only when it is not part of a word. */
+/** Ignores `K` when it is typed as part of a word, because it kills a node without confirmation. */
 export class KillGuard {
   readonly #carryOut: (actions: readonly KeyAction[]) => void;
   #pending: NodeJS.Timeout | undefined;
@@ -18,7 +18,7 @@ export class KillGuard {
     this.#carryOut = carryOut;
   }
 
-  /** Runs the actions of a key, and delays or drops a kill. */
+  /** Runs a key's actions. A kill is delayed, or dropped if the key is part of a word. */
   run(key: KeyPress, actions: readonly KeyAction[], continuesWord: boolean): void {
     if (this.#pending !== undefined && /^\p{L}$/u.test(key)) {
       clearTimeout(this.#pending);

@@ -15,7 +15,7 @@ import { type KeyPress, movementOf } from './key-press.ts';
 import { selectedKey, selectedName, selectedNode, selectFirst } from './selection.ts';
 import { writeActions } from './write-keys.ts';
 
-/** The actions of a key in a view. Also used in a detail for keys that it does not handle itself. */
+/** Maps a key press to actions in a list view. Also the fallback for keys that a detail pane does not handle. */
 export function listActions(state: DashboardState, key: KeyPress): readonly KeyAction[] {
   const to = movementOf(key);
   if (to !== undefined) return [{ type: 'selectionMoved', to, page: listPageOf(state) }];
@@ -27,10 +27,10 @@ export function listActions(state: DashboardState, key: KeyPress): readonly KeyA
     actionsByKey.get(key)?.(state) ?? devKeyActions(state, key) ?? writeActions(state, key);
   if (!namingKeys.has(key) || actions.length === 0 || !mayBeInexact(selectedName(state) ?? ''))
     return actions;
-  return [noticed('warning', "this name is not UTF-8, so only etcd's API reaches the key")];
+  return [noticed('warning', 'this key is not valid UTF-8: use the etcd API to access it')];
 }
 
-/** These send the selected name to the cluster, where it must be exact. */
+/** Shortcuts that send the selected key name to the cluster, and so need its exact bytes. */
 const namingKeys = new Set(['enter', 'right', 'ctrl-d', 'delete', ...'wyeiCRTdu']);
 
 const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
@@ -109,7 +109,7 @@ function backActions({ ui }: DashboardState): readonly KeyAction[] {
   return ui.view === 'keys' ? [{ type: 'prefixLeft' }] : [];
 }
 
-/** The console has room for what the nodes have reported. */
+/** Prints the raw events behind a timeline entry to the console, which has more space. */
 function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
   const entry = shownTimeline(state).find((one) => one.id === id);
   if (entry === undefined) return [];
@@ -126,7 +126,7 @@ function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
   ];
 }
 
-/** The few nodes need no filter, so there `/` searches the keys below them. */
+/** The node list is too short to need a filter, so `/` in the nodes and load views filters the keys. */
 function filterActions({ ui }: DashboardState): readonly KeyAction[] {
   const view = ui.view === 'nodes' || ui.view === 'load' ? 'keys' : ui.view;
   const before = ui.lists[view].filter;
@@ -149,7 +149,7 @@ function formatActions({ ui }: DashboardState): readonly KeyAction[] {
   return ui.view === 'keys' ? [{ type: 'keysLayoutToggled' }] : [];
 }
 
-/** Watches the selected group, or else the level of the tree that is shown. */
+/** Toggles a watch on the selected folder, or on the current prefix if no folder is selected. */
 function watchActions(state: DashboardState): readonly KeyAction[] {
   const { view, watch } = state.ui;
   if (watch?.isPinned) return [{ type: 'watchEnded' }];

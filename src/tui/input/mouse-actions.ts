@@ -59,7 +59,7 @@ function clickActions(
   }
 }
 
-/** The tabs have a line below the header, or else stand in the bottom border of the console. */
+/** Finds the clicked tab. Tabs are either on their own row below the header or in the console's bottom border. */
 function clickedTab(
   state: DashboardState,
   pane: PlacedPane | undefined,
@@ -96,7 +96,7 @@ function focusActions(view: View): readonly UiAction[] {
   return [{ type: 'promptAccepted' }, { type: 'viewChosen', view }];
 }
 
-/** Adds what Enter would do after these actions, except running a command. */
+/** Appends the actions that pressing Enter would trigger next, excluding side effects. */
 function opening(state: DashboardState, actions: readonly UiAction[]): readonly UiAction[] {
   const entering = listActions(actions.reduce(reduce, state), 'enter');
   return [...actions, ...entering.filter((action) => action.type !== 'effect')];

@@ -22,7 +22,7 @@ const commandKeys: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
   ['ctrl-r', effect({ type: 'recall', which: 'containing' })],
 ]);
 
-/** The actions of a key while the user types into a prompt. */
+/** Maps a key press to actions while a prompt is open. */
 export function promptActions(
   state: DashboardState,
   prompt: Prompt,
@@ -53,27 +53,30 @@ function movementActions(
   return type === 'value' ? [editAction([...prompt.text], cursorInNextLine(prompt, to))] : [];
 }
 
-/** Undefined for a key that means the same in every prompt. */
+/** Handles console-specific keys. Returns undefined for keys common to all prompts. */
 function consoleActions(
   state: DashboardState,
   { text }: Prompt,
   key: string,
 ): readonly KeyAction[] | undefined {
   if (key === 'pageUp' || key === 'pageDown') return [scrolledAction(state, 'console', key)];
-  // So `:get` works wherever the focus is.
+  // Ignore a leading colon so that `:get` also works when the console already has focus.
   if (key === ':' && text === '') return [];
   const action = commandKeys.get(key);
   return action && [action];
 }
 
-/** Pasted text is never taken for keys. A value keeps its line ends, and so does a command, where they may be in quotes. */
+/**
+ * Inserts pasted text without interpreting it as shortcuts. Newlines are preserved in values, and in commands because
+ * they may be quoted.
+ */
 export function pasteActions(
   { ui: { prompt, dialog } }: DashboardState,
   text: string,
 ): readonly KeyAction[] {
   if (dialog?.type === 'confirm') return [];
   if (prompt === undefined) return [noticed('info', 'nothing was pasted: press : or / first')];
-  // Terminals paste a line end as CR.
+  // Terminals send pasted newlines as CR.
   const lines = text.replace(/\r\n?/g, '\n');
   const { type } = prompt.purpose;
   if (type === 'value') return insertActions(prompt, lines);
@@ -85,13 +88,16 @@ function insertActions(prompt: Prompt, inserted: string): readonly KeyAction[] {
   const characters = [...prompt.text];
   const added = [...inserted];
   if (characters.length + added.length > limits.charactersMax)
-    return [refusedText(prompt, 'too long for a line')];
+    return [refusedText(prompt, 'input too long')];
   return [
     editAction(characters.toSpliced(prompt.cursor, 0, ...added), prompt.cursor + added.length),
   ];
 }
 
-/** A prompt for a change stays open until that is confirmed, so that its text is never lost on the way. */
+/**
+ * Handles Enter in a prompt. A prompt for a change stays open until the change is confirmed, so that its text is not
+ * lost.
+ */
 function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyAction[] {
   const { purpose, text } = prompt;
   switch (purpose.type) {
@@ -106,7 +112,7 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
       return [accepted, { type: 'changesShown', prefix: state.ui.watch?.prefix ?? '', since }];
     }
     case 'newKey':
-      if (text === '') return [refusedText(prompt, 'a key needs a name')];
+      if (text === '') return [refusedText(prompt, 'name is required')];
       return [
         {
           type: 'promptOpened',
@@ -117,14 +123,13 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
       ];
     case 'value': {
       const { key, revision } = purpose;
-      // An empty value must be meant: it is set in the editor, or with `set KEY ''`.
+      // Empty input opens the editor. An empty value must be set explicitly, in the editor or with `set KEY ''`.
       if (text === '') return [propose({ ...editKey(key), made: key })];
       return [propose(setKey(key, text, revision))];
     }
     case 'copy':
     case 'rename':
-      if (text === '' || text === purpose.key)
-        return [refusedText(prompt, 'it needs another name')];
+      if (text === '' || text === purpose.key) return [refusedText(prompt, 'enter a new name')];
       return [propose(moveKey(purpose.type, purpose.key, text))];
     case 'ttl': {
       const ttl = text.trim();
@@ -175,7 +180,7 @@ function edited(characters: readonly string[], cursor: number, key: string): Edi
   }
 }
 
-/** The same column in the line above or below, as far as that line reaches. */
+/** Returns the cursor position one line up or down, in the same column or at the end of a shorter line. */
 function cursorInNextLine({ text, cursor }: Prompt, to: 'up' | 'down'): number {
   const characters = [...text];
   const starts = [0, ...characters.flatMap((one, at) => (one === '\n' ? at + 1 : []))];

@@ -1,11 +1,11 @@
 import type { DashboardState } from '../state/state.ts';
 import { isCharacter, type KeyPress, type MouseEvent } from './key-press.ts';
 
-/** Where a key stands among those that one read of the terminal has returned. */
+/** A key's position within a batch of keys returned by a single terminal read. */
 export interface Burst {
-  /** The same for all keys of the read. */
+  /** Shared by all keys in the batch. */
   readonly id: object;
-  /** Whether characters follow the key, and no arrow or other special key does. */
+  /** Whether the key is followed by text only, with no arrows or other special keys. */
   readonly isBeforeText: boolean;
 }
 
@@ -23,11 +23,11 @@ export function burstsOf(presses: readonly (KeyPress | MouseEvent)[]): (index: n
   return (index) => ({ id: presses, isBeforeText: index > lastSpecial && index < lastCharacter });
 }
 
-/** Recognizes a paste into a value from a terminal that does not bracket it. */
+/** Detects a paste into a value prompt on terminals without bracketed paste. */
 export class RawPaste {
   #pasting: Burst['id'] | undefined;
 
-  /** The text that Enter or Tab stands for within a paste; undefined if it is a key. */
+  /** Returns the literal text for an Enter or Tab inside a paste, or undefined for a real key press. */
   textOf({ ui }: DashboardState, key: KeyPress, burst: Burst | undefined): string | undefined {
     const text = whitespace.get(key);
     if (text === undefined || burst === undefined) return undefined;

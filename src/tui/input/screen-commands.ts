@@ -7,13 +7,13 @@ import { type DashboardState, views } from '../state/state.ts';
 import { controlAction } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
 
-/** The commands that mean something else in the dashboard than in the shell, or only exist here. */
+/** Commands that exist only in the dashboard or behave differently than in the REPL. */
 
 export function screenCommandNames({ setup }: DashboardState): readonly string[] {
   return [...views, 'clear', 'quit', ...(setup.host === 'dev' ? nodeVerbs : [])];
 }
 
-/** Undefined for a line that is the shell's. With a flag, `watch` prints as it does there. */
+/** Returns undefined if the REPL should run the line. That includes `watch` with any flag other than --prefix. */
 export function screenCommandActions(
   state: DashboardState,
   line: string,
@@ -39,7 +39,7 @@ export function screenCommandActions(
   return undefined;
 }
 
-/** What may follow; undefined for a line that the shell has the hint for. */
+/** Returns the argument hint for a dashboard command, or undefined to use the REPL's hint. */
 export function screenCommandHint(line: string): string | undefined {
   return line === 'changes ' ? `[since, ${momentHint}] [prefix]` : undefined;
 }
@@ -56,7 +56,7 @@ function wordActions(name: string): readonly KeyAction[] | undefined {
 
 function watchActions(prefix: string): readonly KeyAction[] {
   if (prefix.includes('*'))
-    return [noticed('warning', `watch takes a prefix, no pattern: watch ${prefix.split('*')[0]}`)];
+    return [noticed('warning', `patterns are not supported; try: watch ${prefix.split('*')[0]}`)];
   return [{ type: 'watchPinned', prefix }];
 }
 
@@ -67,6 +67,6 @@ function changesActions(
 ): readonly KeyAction[] {
   const since = parseMoment(moment, state.nowMs);
   if (since === undefined)
-    return [noticed('warning', `changes takes a moment first, ${momentHint}`)];
+    return [noticed('warning', `changes requires a start time, ${momentHint}`)];
   return [{ type: 'changesShown', prefix, since }];
 }

@@ -7,7 +7,7 @@ import type { DashboardState } from '../state/state.ts';
 
 type Scrolled = Extract<UiAction, { type: 'scrolled' }>;
 
-/** Scrolls a pane of text from where it is on the screen, for keys and for the wheel. */
+/** Creates the action that scrolls a text pane from its current position. Used for both keys and the mouse wheel. */
 export function scrolledAction(
   state: DashboardState,
   pane: Scrolled['pane'],

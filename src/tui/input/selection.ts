@@ -6,7 +6,7 @@ import { selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 
-/** What a key is about: the open detail, or else the selected row. */
+/** Finds the target of a shortcut: the open detail pane, or else the selected row. */
 
 export function selectedNode(state: DashboardState): NodeRow | undefined {
   const { detail, view } = state.ui;
@@ -15,7 +15,7 @@ export function selectedNode(state: DashboardState): NodeRow | undefined {
   return shownCluster(state)?.nodes.find((node) => node.id === id);
 }
 
-/** Undefined for a group of keys. */
+/** Returns the selected key, or undefined if a folder is selected. */
 export function selectedKey(state: DashboardState): string | undefined {
   const { detail, view } = state.ui;
   if (detail !== undefined) return detail.type === 'key' ? detail.key : undefined;
@@ -28,7 +28,7 @@ export function selectedKey(state: DashboardState): string | undefined {
   return entry?.type === 'key' ? entry.key : undefined;
 }
 
-/** The name of the selected key or group of keys. */
+/** Returns the name of the selected key or folder. */
 export function selectedName(state: DashboardState): string | undefined {
   const entry = state.ui.view === 'keys' ? selectedEntry(state) : undefined;
   return selectedKey(state) ?? (entry && nameOf(entry));

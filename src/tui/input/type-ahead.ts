@@ -3,13 +3,13 @@ import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 
 const limits = {
-  /** After this time the keys count as they are, so that a silent server does not lock the user out. */
+  /** Buffered keys are released after this time, so that an unresponsive server cannot block input. */
   holdMs: 1500,
 } as const;
 
 /**
- * Holds keys back while the screen waits for what they are meant for: the hit of a search, or the line
- * that `i` opens. Without that, the letters of a fast typist would run as commands.
+ * Buffers keystrokes while their target is loading, such as search results or the inline editor that `i` opens.
+ * Otherwise, fast typing would trigger shortcuts.
  */
 export class TypeAhead {
   readonly #store: DashboardStore;
@@ -19,7 +19,7 @@ export class TypeAhead {
 
   constructor(store: DashboardStore) {
     this.#store = store;
-    // Not within the dispatch, because the rest of its step comes first.
+    // Defer the release until the remaining actions of the current step have been dispatched.
     store.subscribe(() => this.#held.length > 0 && queueMicrotask(() => this.#release()));
   }
 
@@ -28,7 +28,7 @@ export class TypeAhead {
     this.#release();
   }
 
-  /** Keys wait for this step, unless it opens a prompt or a dialog. */
+  /** Buffers keys until `step` settles or opens a prompt or dialog. */
   async during(step: Promise<void>): Promise<void> {
     this.#steps += 1;
     try {

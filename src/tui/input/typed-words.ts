@@ -6,26 +6,34 @@ import { screenCommandNames } from './screen-commands.ts';
 
 const limits = { pauseMs: 1000, textLetters: 3 } as const;
 
-/** These commands are known by two letters. Others are known at the blank or Enter after them. */
+/**
+ * These commands are recognized from their first two letters. Others are recognized at the following space or Enter.
+ */
 const common =
   'get set delete list edit events exists ls put rm watch status help history lease member version';
 const beginnings = new Set(`${common} ${common.toUpperCase()}`.match(/\b\w\w/g));
 
-/** Only these shortcuts may come right before a command. Any other start is part of the word: `undelete` is no `delete`. */
+/**
+ * Shortcuts that may directly precede a command. Any other prefix is part of the word, so `undelete` does not match
+ * `delete`.
+ */
 const leadingKeys = /^[jkW\d]$/;
 
 interface Word {
   readonly text: string;
-  /** The screen before its first letter. */
+  /** The UI state before the word's first letter was typed. */
   readonly before: DashboardState['ui'];
 }
 
-/** Notices text that is typed while a pane has the focus, as a new user will do. */
+/** Detects commands typed while a pane has focus instead of the console, a common mistake for new users. */
 export class TypedWords {
   readonly #commands: readonly string[];
-  /** What was typed since a pause, without its leading keys. If the last of those may begin a word, also with it. */
+  /**
+   * Candidate words typed since the last pause: the text without its leading shortcuts, and also with the last shortcut
+   * if that could start a word.
+   */
   #words: readonly Word[] = [];
-  /** One of its characters is no shortcut. */
+  /** Whether the input contains a character that is not a shortcut. */
   #isText = false;
   #atMs = 0;
 
@@ -33,7 +41,7 @@ export class TypedWords {
     this.#commands = shellCommands;
   }
 
-  /** @returns the action that moves what was typed before this key to the console. */
+  /** @returns an action that moves the text typed before this key to the console, if it looks like a command. */
   take(state: DashboardState, key: KeyPress, atMs: number): UiAction | undefined {
     const { ui } = state;
     if (atMs - this.#atMs > limits.pauseMs) this.forget();
@@ -69,7 +77,7 @@ export class TypedWords {
     return command ?? (isText ? this.#words[0] : undefined);
   }
 
-  /** Whether the last key was not the first letter of its word. */
+  /** Whether the last key continued a word rather than starting one. */
   continuesWord(): boolean {
     return (this.#words.at(-1)?.text.length ?? 0) > 1;
   }

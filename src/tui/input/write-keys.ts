@@ -37,10 +37,11 @@ const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
   ['t', transferAction],
 ]);
 
-/** The keys that change something. They refuse before the user types anything, not afterwards. */
+/** Handles shortcuts that make changes. If writes are disabled, they fail before prompting for input. */
 export function writeActions(state: DashboardState, key: string): readonly KeyAction[] {
   const actionOf = actionByKey.get(key);
-  // Outside of an open key, u is one of the few letters by which typed text is recognised.
+  // Leave `u` unbound outside the key detail pane, because `TypedWords` relies on the few unbound letters to detect
+  // typed text.
   if (actionOf === undefined || (key === 'u' && state.ui.detail?.type !== 'key')) return [];
   const refusal = refusalOfChanges(state);
   return [refusal === undefined ? actionOf(state) : noticed('warning', refusal)];
@@ -57,7 +58,7 @@ function revertAction(key: string, state: DashboardState): KeyAction {
   const { detail } = state.ui;
   const selected = detail?.type === 'key' ? detail.selected : undefined;
   const [last] = listedVersions(state);
-  if (last === undefined) return noticed('info', 'no earlier version is known');
+  if (last === undefined) return noticed('info', 'no earlier version found');
   if (selected === undefined || selected === last.revision)
     return selectFirst('an earlier version with Down');
   return propose(revertKey(key, selected, last.revision, showsValues(state)));
@@ -68,7 +69,9 @@ function deleteAction(state: DashboardState): KeyAction {
   return change === undefined ? selectFirst('a key, a folder or a lease') : propose(change);
 }
 
-/** A lock is broken by revoking its lease: only that tells its holder. */
+/**
+ * Builds the deletion for the selected item. A lock is broken by revoking its lease, the only way to notify its holder.
+ */
 function deletionOf(state: DashboardState): Change | undefined {
   const { view, detail } = state.ui;
   const key = selectedKey(state);
@@ -82,7 +85,7 @@ function deletionOf(state: DashboardState): Change | undefined {
   return entry?.type === 'group' ? deleteFolder(entry.prefix) : undefined;
 }
 
-/** The revision of the key on the screen. */
+/** Returns the key's revision as currently displayed. */
 function knownRevision(state: DashboardState, key: string): number | undefined {
   const detail = state.keyDetail.latest?.value;
   if (detail?.key === key && state.ui.detail !== undefined) return detail.item?.revision;
@@ -94,5 +97,5 @@ function knownRevision(state: DashboardState, key: string): number | undefined {
 function transferAction(state: DashboardState): KeyAction {
   const node = selectedNode(state);
   if (node !== undefined) return propose(transferLeadership(node));
-  return noticed('info', 't transfers leadership to the selected node; T sets a time to live');
+  return noticed('info', 't transfers leadership to the selected node; T sets a TTL');
 }

@@ -6,12 +6,12 @@ import type { Tone } from '../../terminal/styled-text.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
 
-/** An event that one or several nodes reported. */
+/** An event reported by one or more nodes. */
 export interface EventRow extends WireEvent {
-  /** A unique id: the node that reported the event first, and its cursor there. */
+  /** A unique ID based on the first reporting node and that node's event cursor. */
   readonly id: string;
   readonly timeMs: number;
-  /** All nodes that reported the same event within some seconds. */
+  /** All nodes that reported this event within a few seconds of each other. */
   readonly seenBy: readonly string[];
 }
 
@@ -21,7 +21,7 @@ export function eventOf(event: mokv.v1.ClusterEvent): EventRow {
   return { id, timeMs, seenBy: [nodeId], type, text, cause: cause || undefined, fields };
 }
 
-/** A pipe gets the node's own text, which is stable across versions. */
+/** Piped output uses the event's wire text, which is stable across versions. */
 export function eventColumns(isTerminal: boolean): readonly Column<EventRow>[] {
   const stableText = ({ text, cause }: EventRow): string => withDetails(text, [cause]);
   return [
@@ -32,7 +32,7 @@ export function eventColumns(isTerminal: boolean): readonly Column<EventRow>[] {
   ];
 }
 
-/** A duration within a sentence, as in "0.3 s", "12 s" or "3m". */
+/** Formats a duration for use in a sentence, e.g. "0.3 s", "12 s" or "3m". */
 export function spanText(ms: number): string {
   if (ms >= 60_000) return formatAge(ms);
   return `${ms < 10_000 ? Math.max(Math.round(ms / 100), 1) / 10 : Math.floor(ms / 1000)} s`;

@@ -7,23 +7,26 @@ import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
 
 const limits = {
-  /** How long a row is marked after a change. */
+  /** How long a row stays highlighted after a change. */
   litMs: 4000,
-  /** A longer value is left to the preview. */
+  /** In a narrow pane, values longer than this appear only in the preview. */
   shortValueBytes: 16,
-  /** What a row shows of a value from the text that was found, in characters. */
+  /** Number of value characters that a row shows, starting at the search match. */
   fromHit: 60,
 } as const;
 
-/** A folder ends at either. One that ends at ":" and has a single key is listed as that key. */
+/** Both characters delimit folders, but a ":" folder with a single key is listed as that key. */
 export const delimiters = { delimiter: '/', softDelimiter: ':' } as const;
 
-/** What the keys pane requests. */
+/** The query for the keys pane. */
 export interface KeysQuery {
   readonly prefix: string;
-  /** Folders and keys, or every key. */
+  /** `tree` groups keys into folders, and `flat` lists every key. */
   readonly layout: 'tree' | 'flat';
-  /** A part of the name in any case, in which `*` and `?` stand for anything, or `=` and a part of the value. Empty: all keys. */
+  /**
+   * A case-insensitive name substring with `*` and `?` wildcards, or `=` followed by a value substring. Empty matches
+   * all keys.
+   */
   readonly search: string;
   readonly anchor: KeysAnchor;
   /** Number of visible rows; a page has twice as many. */
@@ -32,7 +35,9 @@ export interface KeysQuery {
   readonly values: 'hidden' | 'shown';
 }
 
-/** Where the page begins. For `before` and `last`, where it ends; for `around`, its middle. */
+/**
+ * The page's position: its start for `first` and `from`, its end for `before` and `last`, and its middle for `around`.
+ */
 export type KeysAnchor =
   | { readonly type: 'first' }
   | { readonly type: 'from'; readonly key: string }
@@ -41,13 +46,13 @@ export type KeysAnchor =
   | { readonly type: 'last' };
 
 export interface KeysPage {
-  /** The query that this page answers. */
+  /** The query that produced this page. */
   readonly query: KeysQuery;
   readonly entries: readonly KeyEntry[];
   /** Whether there are keys after the last entry, and before the first. */
   readonly more: boolean;
   readonly earlier: boolean;
-  /** Number of keys with the prefix, or of hits; undefined until they are counted. */
+  /** Number of keys under the prefix, or of search matches. Undefined until counted. */
   readonly total: number | undefined;
 }
 
@@ -57,7 +62,7 @@ export type KeyEntry =
       /** The whole prefix, with its delimiter. */
       readonly prefix: string;
       readonly keys: number;
-      /** When the dashboard last saw one of its keys change. */
+      /** When the dashboard last saw a key in this folder change. */
       readonly changedAtMs?: number | undefined;
     }
   | {
@@ -65,7 +70,7 @@ export type KeyEntry =
       readonly key: string;
       readonly revision: number;
 
-      /** When the key expires, by the clock of this machine. */
+      /** When the key expires, according to the local clock. */
       readonly expiresAtMs: number | undefined;
       readonly leaseId: number;
       /** Undefined while values are hidden. */
@@ -74,7 +79,10 @@ export type KeyEntry =
       readonly changedAtMs: number | undefined;
     };
 
-/** Keys are shown without the prefix. A narrow pane has one column for a short value, or else its size. */
+/**
+ * Returns the columns for the keys pane. Names omit the prefix. A narrow pane uses one column that shows short values,
+ * or the size of longer values.
+ */
 export function keyColumns(
   { prefix, search }: KeysQuery,
   nowMs: number,
@@ -97,7 +105,7 @@ export function keyColumns(
     contentOf(entry, sought) ??
     (entry.type === 'key' && entry.value ? previewText(entry.value) : '');
   const value = textColumn('VALUE', 5, valueText, {
-    // A search must show its match.
+    // Never hide this column during a value search, because it shows the match.
     hideOrder: sought ? 0 : 5,
     flexible: { min: sought ? 20 : 12 },
     sought: inValue,
@@ -111,7 +119,7 @@ export function keyColumns(
       tone: (entry) => toneOf(entry, entry.type === 'group' ? 'leader' : 'normal'),
       sortKey: nameOf,
     }),
-    // The blank keeps the room of the sign, so that the other columns do not jump.
+    // Reserve a space for the change marker so that the other columns do not shift.
     textColumn('', 0, (entry) => (isLit(entry) ? '*' : ' '), {
       tone: (entry) => toneOf(entry, 'normal'),
     }),
@@ -141,12 +149,12 @@ export function nameOf(entry: KeyEntry): string {
   return entry.type === 'group' ? entry.prefix : entry.key;
 }
 
-/** What the user typed: a search that begins with `=` looks in values. */
+/** Parses search input. A leading `=` searches values instead of names. */
 export function searchOf(text: string): { readonly in: 'names' | 'values'; readonly text: string } {
   return text.startsWith('=') ? { in: 'values', text: text.slice(1) } : { in: 'names', text };
 }
 
-/** The folders that a name is in, from the outermost. A folder counts as in itself. */
+/** Returns the folders that contain `name`, outermost first, including `name` itself if it is a folder. */
 export function foldersOf(name: string): readonly string[] {
   const folders: string[] = [];
   for (let at = 0; at < name.length; at += 1) {
@@ -156,7 +164,10 @@ export function foldersOf(name: string): readonly string[] {
   return folders;
 }
 
-/** Whether an entry has this name, is the folder of it, or is listed in place of the folder with this name. */
+/**
+ * Whether an entry represents `name`: it has that name, is a folder containing it, or is the key listed in place of
+ * that folder.
+ */
 export function standsFor(entry: KeyEntry, name: string): boolean {
   const own = nameOf(entry);
   if (entry.type === 'group' && name.startsWith(own)) return true;
@@ -177,7 +188,7 @@ function keyColumn(
   return { name, align: 'right', hideOrder, text, tone: () => 'dim', sortKey };
 }
 
-/** A short value, or the part of a longer one that was searched for. */
+/** Returns a short value in full, or the matching excerpt of a longer value. */
 function contentOf(entry: KeyEntry, sought: string): string | undefined {
   if (entry.type === 'group' || entry.value === undefined) return undefined;
   const short = entry.value.sizeBytes <= limits.shortValueBytes && decodedText(entry.value)?.trim();
@@ -189,7 +200,7 @@ function contentOf(entry: KeyEntry, sought: string): string | undefined {
   if (at < 0) return head.length < sizeBytes ? `(after ${formatBytes(head.length)})` : undefined;
 
   const to = at + limits.fromHit;
-  // The cut may leave half of a surrogate pair.
+  // Truncation may leave an unpaired surrogate.
   const part = text.slice(at, to).replace(/[\s\p{Cs}]+/gu, ' ');
   return `${at > 0 ? '..' : ''}${part}${to < text.length ? '..' : ''}`;
 }

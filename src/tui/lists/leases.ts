@@ -3,13 +3,13 @@ import { formatAge } from '../../shared/text/quantity.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 
-/** What clients hold in the cluster: leases, the locks that rest on them, and sessions. */
+/** Rows and columns for client-held resources: leases, lease-backed locks, and sessions. */
 
 export interface Leases {
   readonly leases: readonly LeaseRow[];
-  /** By name, each holder before those who wait for it. */
+  /** Sorted by name, with each lock's holder before its waiters. */
   readonly locks: readonly LockRow[];
-  /** Whether there may be more leases than these, and whether there are too many to find all locks. */
+  /** Whether the lease list and the lock list may be incomplete because there are too many leases. */
   readonly hasMoreLeases: boolean;
   readonly hasMoreLocks: boolean;
 }
@@ -18,24 +18,24 @@ export interface LeaseRow {
   readonly id: number;
   readonly owner: string;
   readonly ttlMs: number;
-  /** When the lease expires, by the clock of this machine. */
+  /** When the lease expires, according to the local clock. */
   readonly expiresAtMs: number;
   readonly keysCount: number;
-  /** Empty when they were not looked at. */
+  /** Empty if the lease's keys were not fetched. */
   readonly keys: readonly string[];
 }
 
-/** A place in the queue of a lock or an election. */
+/** An entry in a lock or election queue. */
 export interface LockRow {
   readonly name: string;
   readonly key: string;
-  /** 0 holds the lock. */
+  /** Position in the queue. Position 0 holds the lock. */
   readonly place: number;
   readonly fencingToken: number;
   readonly leaseId: number;
-  /** Undefined for a lease that the user may not see. */
+  /** Undefined if the user is not allowed to see the lease. */
   readonly lease: LeaseRow | undefined;
-  /** What a candidate of an election says of itself. */
+  /** The value published by an election candidate. */
   readonly value: ValuePreview;
 }
 

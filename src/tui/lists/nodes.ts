@@ -18,24 +18,24 @@ import { type Column, numberColumn, textColumn } from './table.ts';
 
 type Status = mokv.v1.StatusResponse;
 
-/** One node, as Raft, gossip and the node itself report it. */
+/** A node's state, combined from Raft, gossip and the node's own status. */
 export interface NodeRow {
   readonly id: string;
-  /** host:port of its RPC port; undefined when unknown. */
+  /** The node's RPC address (host:port), if known. */
   readonly addr: string | undefined;
-  /** Undefined: not in the Raft configuration. */
+  /** Undefined if the node is not in the Raft configuration. */
   readonly raft: 'leader' | 'voter' | 'non-voter' | undefined;
   /** The node is only in the gossip pool, or only in the Raft configuration. */
   readonly ghost: 'gossip-only' | 'raft-only' | undefined;
   /**
-   * "alive", "suspect", "failed", "leaving" or "left". Undefined: not in the pool, or the pool does
-   * not answer.
+   * "alive", "suspect", "failed", "leaving" or "left". Undefined if the node is not in the gossip pool or the pool
+   * could not be queried.
    */
   readonly gossip: string | undefined;
   readonly role: 'leader' | 'follower' | 'candidate' | undefined;
   readonly appliedIndex: number | undefined;
   readonly lag: number | undefined;
-  /** Milliseconds since its last answer to the leader. */
+  /** Milliseconds since the node last responded to the leader. */
   readonly contactMs: number | undefined;
   readonly rtt: Rtt;
   readonly operationsPerSecond: number | undefined;
@@ -46,15 +46,15 @@ export interface NodeRow {
   readonly version: string | undefined;
   readonly ready: boolean | undefined;
   readonly drained: boolean | undefined;
-  /** When it last answered this client. Fields that only the node reports are as old. */
+  /** When the node last responded to this client. Self-reported fields date from that time. */
   readonly seenAtMs: number | undefined;
-  /** What Raft and gossip disagree on, or why the node counts as lost. */
+  /** Describes a mismatch between Raft and gossip, or why the node is considered lost. */
   readonly problem: string | undefined;
   readonly state: MemberState;
   readonly condition: Condition;
 }
 
-/** How a node is doing. A lost one answers neither this client nor a leader. */
+/** A node's health. `lost` means that neither this client nor the leader can reach it. */
 export type Condition =
   | { readonly type: 'lost'; readonly heardAtMs: number | undefined }
   | { readonly type: 'well' | 'trouble'; readonly remark: string };
@@ -73,7 +73,7 @@ export interface Answer<Value> {
 
 export interface NodeAnswers {
   readonly last: Answer<Status> | undefined;
-  /** `rttMs` is undefined for the first answer of a connection, whose time includes making the connection. */
+  /** `rttMs` is undefined for the first response on a connection, because its latency includes connection setup. */
   readonly attempt:
     | { readonly type: 'answered'; readonly rttMs: number | undefined }
     | { readonly type: 'failed'; readonly error?: MokvError | undefined }
@@ -95,7 +95,7 @@ export function nodeRowOf(
     ghost: ghostOf(member, view),
     gossip: gossip ?? undefined,
     role: roleOf(status?.role),
-    // A healthy member applies what it has stored. Of any other, the leader knows only the latter.
+    // The leader tracks only the match index, which is a safe estimate of the applied index only for a healthy member.
     appliedIndex:
       member.applied_index ?? (state === 'healthy' ? member.match_index : null) ?? undefined,
     lag: lagOf(member, view, status),
@@ -125,10 +125,7 @@ function roleOf(role: string | undefined): NodeRow['role'] {
   return role === 'leader' || role === 'follower' || role === 'candidate' ? role : undefined;
 }
 
-/**
- * Committed entries that the node has not applied. If the node does not answer: entries that it
- * does not have.
- */
+/** Counts the committed entries that the node has not applied or, if it is unreachable, has not replicated. */
 function lagOf(
   { raft, lag }: ReportedMember,
   { status }: ClusterView,
@@ -136,7 +133,8 @@ function lagOf(
 ): number | undefined {
   if (raft === null) return undefined;
   if (own === undefined) return lag ?? undefined;
-  // The two have answered at different moments, so one's index less the other's would count the writes in between.
+  // The leader and the node responded at different times, so subtracting their indexes would count the writes in
+  // between as lag.
   const { commitIndex } = lag === null ? status : own;
   return (lag ?? 0) + Math.max(commitIndex - own.appliedIndex, 0);
 }
@@ -155,7 +153,7 @@ function rttOf(answers: NodeAnswers | undefined): NodeRow['rtt'] {
   }
 }
 
-/** The columns of `top --once`. The node `connectedId` gets a second star. */
+/** Returns the columns for `top --once`. The connected node's name is marked with an asterisk. */
 export function nodeColumns({
   connectedId,
   nowMs,
@@ -180,7 +178,7 @@ export function nodeColumns({
   ];
 }
 
-/** The columns of the screen, which show nothing of a lost node that may have changed since. */
+/** Returns the columns for the nodes pane. Values that may be stale are hidden for lost nodes. */
 export function paneColumns({
   cluster,
   nowMs,
@@ -198,9 +196,9 @@ export function paneColumns({
     { ...always, name: '', text: mark },
     { ...always, name: 'NODE', text: ({ id }) => id },
     unlessLost({ ...always, name: 'ROLE', text: paneRoleText }),
-    // Only another node can say what gossip thinks of a lost one.
+    // A lost node's gossip state is reported by other nodes, so hide it only when all nodes are lost.
     { ...(cluster?.nodes.every(isLost) ? unlessLost(gossipColumn) : gossipColumn), hideOrder: 12 },
-    // The remark tells of a long silence, so CONTACT gives way to the round trip.
+    // Hide CONTACT before RTT, because REMARK already reports a long loss of contact.
     ...factColumns(nowMs)
       .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
       .map((column) => (column.wideOnly ? column : unlessLost(column))),
@@ -260,16 +258,16 @@ function unlessLost(column: Column<NodeRow>): Column<NodeRow> {
   };
 }
 
-/** A voter that answers the leader follows it, even if this client cannot ask it. */
+/** Shows a voter in contact with the leader as a follower, even if this client cannot reach it. */
 function paneRoleText(row: NodeRow): string {
   return row.raft === 'voter' && (row.role ?? row.contactMs) === undefined ? '-' : roleText(row);
 }
 
 function remarkText({ condition }: NodeRow, nowMs: number): string {
   if (condition.type !== 'lost') return condition.remark;
-  if (condition.heardAtMs === undefined) return 'does not answer';
+  if (condition.heardAtMs === undefined) return 'not responding';
   const seconds = Math.max(Math.round((nowMs - condition.heardAtMs) / 1000), 1);
-  return `last heard ${spanText(seconds * 1000)} ago`;
+  return `last seen ${spanText(seconds * 1000)} ago`;
 }
 
 function conditionTone({ condition, raft }: NodeRow): Tone {

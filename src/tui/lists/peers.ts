@@ -3,7 +3,7 @@ import type { MemberRecord } from '../../client/health/members.ts';
 import { formatContact, formatShare, formatSize } from '../../shared/text/quantity.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 
-/** A follower and the progress of its replication, as the leader reports it. */
+/** A follower's replication progress, as reported by the leader. */
 export interface PeerRow {
   readonly id: string;
   readonly voter: boolean;
@@ -13,7 +13,7 @@ export interface PeerRow {
   readonly inFlight: number | undefined;
   readonly lag: number | undefined;
   readonly contactMs: number | undefined;
-  /** The share of committed entries that it has, from 0 to 1. */
+  /** The fraction of committed entries replicated to the follower, from 0 to 1. */
   readonly progress: number | undefined;
 }
 
@@ -41,7 +41,7 @@ export function peerRowOf(
   leader: mokv.v1.StatusResponse,
 ): PeerRow {
   const peer = leader.peers.find((one) => one.id === id);
-  // A new leader begins with 0 for each follower, until that answers.
+  // Treat 0 as unknown: a new leader's match index is 0 until the follower responds.
   const matchIndex = peer?.matchIndex || undefined;
   return {
     id,

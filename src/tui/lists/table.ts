@@ -14,24 +14,22 @@ import { clipAround, type Stretch, searchPattern } from '../../terminal/text-sea
 export interface Column<Row> {
   readonly name: string;
   readonly align: 'left' | 'right';
-  /**
-   * When there is no room, the columns with the lowest number are hidden first; 0 is never hidden.
-   */
+  /** Columns with lower values are hidden first when space runs out. 0 means never hide. */
   readonly hideOrder: number;
   /**
-   * The column takes the remaining width, but at least so many cells. Undefined: it is as wide as
-   * its widest cell.
+   * Makes the column use the remaining width, but at least `min` cells. By default, a column is as wide as its widest
+   * cell.
    */
   readonly flexible?: { readonly min: number };
-  /** Where text that is too long loses characters; by default at its end. */
+  /** Where to truncate long text. Defaults to the end. */
   readonly shorten?: 'middle';
-  /** What the user searches for in this column. A shortened cell keeps its first match. */
+  /** The search pattern for this column. Truncation keeps the first match visible. */
   readonly sought?: RegExp | undefined;
-  /** Shown only after Ctrl-W. */
+  /** Shown only in wide mode (Ctrl-W). */
   readonly wideOnly?: boolean;
   readonly text: (row: Row) => string;
   readonly tone?: (row: Row) => Tone;
-  /** Undefined keys come last. Without this function, the text is the key. */
+  /** Defaults to the cell text. Rows with an undefined sort key come last. */
   readonly sortKey?: (row: Row) => number | string | undefined;
 }
 
@@ -44,7 +42,7 @@ export function textColumn<Row>(
   return { name, align: 'left', hideOrder, text, ...rest };
 }
 
-/** A column of numbers, with "-" for unknown ones. */
+/** Creates a numeric column that shows "-" for unknown values. */
 export function numberColumn<Row>(
   name: string,
   hideOrder: number,
@@ -68,7 +66,7 @@ export function numberColumn<Row>(
 export interface Table {
   readonly header: readonly string[];
   readonly rows: readonly (readonly Span[])[];
-  /** For each row, where the search matches are once its cells are joined. */
+  /** Each row's search matches, as offsets into its joined cells. */
   readonly matches: readonly (readonly Stretch[])[];
 }
 
@@ -128,7 +126,7 @@ function fitted<Row>(
   });
 }
 
-/** Names often differ only at their end, so half of the room beside the match goes to it. */
+/** Truncates around a match, using half of the remaining width for the end of the name, where names often differ. */
 function clipKeepingEnd(text: string, match: Stretch, width: number, charset: Charset): string {
   const ellipses = 2;
   const kept = Math.floor((width - widthOf(text.slice(match.start, match.end)) - ellipses) / 2);
@@ -156,7 +154,7 @@ function stretchesOf(text: string, pattern: RegExp | undefined, offset = 0): rea
   }));
 }
 
-/** Names that would look the same show where they begin to differ. */
+/** Truncates names in the middle. If that makes names identical, shows the part where they first differ instead. */
 function shortened(names: readonly string[], width: number, charset: Charset): readonly string[] {
   const short = names.map((name) => shortenMiddle(name, width, charset));
   return names.map((name, at) => {
@@ -169,7 +167,7 @@ function shortened(names: readonly string[], width: number, charset: Charset): r
   });
 }
 
-/** Sorts by a column, or keeps the order. */
+/** Sorts rows by a column. Keeps the original order if no sort is set. */
 export function sortRows<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
@@ -182,10 +180,7 @@ export function sortRows<Row>(
   return rows.toSorted((left, right) => compareKeys(keyOf(left), keyOf(right), sign));
 }
 
-/**
- * A filter is `text`, `!text` or `column:text`, in any case. A filter that is only `!` or `column:`
- * hides nothing.
- */
+/** Filters rows by `text`, `!text` or `column:text`, ignoring case. A bare `!` or `column:` matches all rows. */
 export function filterRows<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
@@ -199,7 +194,7 @@ export function filterRows<Row>(
   );
 }
 
-/** Makes the columns that a filter looks in show its matches. */
+/** Enables match highlighting in the columns that the filter searches. */
 export function withFilterShown<Row>(
   columns: readonly Column<Row>[],
   filter: string,
@@ -212,7 +207,7 @@ export function withFilterShown<Row>(
 
 interface Filter<Row> {
   readonly isInverted: boolean;
-  /** In lower case. */
+  /** The search text, lowercased. */
   readonly text: string;
   readonly searched: readonly Column<Row>[];
 }
@@ -257,10 +252,7 @@ function minimalWidth<Row>(drawn: readonly Drawn<Row>[]): number {
   return cells + cellGap.length * Math.max(drawn.length - 1, 0);
 }
 
-/**
- * Flexible columns share the remaining width from the left; what still does not fit is cut off at
- * the end.
- */
+/** Assigns spare width to flexible columns from left to right. Any overflow is truncated on the right. */
 function withWidths<Row>(
   drawn: readonly Drawn<Row>[],
   width: number,
@@ -289,7 +281,7 @@ function compareKeys(left: Key, right: Key, sign: 1 | -1): number {
   return sign * (`${left}` < `${right}` ? -1 : Number(`${left}` > `${right}`));
 }
 
-/** Joins cells to a line with few spans, and without blanks at its end: Ink spends time on each. */
+/** Joins cells into a line. Merges spans and trims trailing spaces to reduce Ink's rendering time. */
 export function joinCells(cells: readonly Span[]): Line {
   const line: Span[] = [];
   const shown = cells.slice(0, cells.findLastIndex(({ text }) => text.trim() !== '') + 1);

@@ -8,24 +8,24 @@ import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
 
 const limits = {
-  /** The steps of one change, such as a restart, follow each other within this time. */
+  /** Maximum gap between the steps of one operation, such as a restart. */
   stepMs: 10_000,
-  /** Nodes find each other after a start, and gossip notices a failure, within this time. */
+  /** Time allowed for nodes to discover each other after startup, and for gossip to detect a failure. */
   settleMs: 30_000,
-  /** After a longer pause, a repeated event begins a new line. */
+  /** A repeated event starts a new entry after a gap longer than this. */
   repeatMs: 20 * 60_000,
-  /** A follower that misses its leader for less has only made a new connection. */
+  /** A shorter loss of leader contact is treated as a reconnect and not reported. */
   blinkMs: 1000,
 } as const;
 
-/** One line of the timeline: something that happened, of which the nodes may have reported many events. */
+/** A timeline entry, which may summarize many events reported by different nodes. */
 export interface TimelineEntry {
-  /** The id of the first event, which stays the same while more events come. */
+  /** The first event's ID, so it stays stable as more events are added. */
   readonly id: string;
   readonly timeMs: number;
   readonly text: string;
   readonly tone: Tone;
-  /** Set if the text has the time of an election: `alone` if it says nothing else. */
+  /** Set if the text includes an election time. `alone` means that the text reports only the election. */
   readonly electionTime?: 'alone' | 'included' | undefined;
   /** Newest first. */
   readonly events: readonly EventRow[];
@@ -39,7 +39,7 @@ export const timelineColumns: readonly Column<TimelineEntry>[] = [
   textColumn('EVENT', 0, ({ text }) => text, { flexible: { min: 30 }, tone: ({ tone }) => tone }),
 ];
 
-/** Both lists have the newest first. Each event belongs to exactly one line. */
+/** Groups events into timeline entries, each event in exactly one. Input and output are both newest first. */
 export function buildTimeline(events: readonly EventRow[]): readonly TimelineEntry[] {
   const timeline: Timeline = {
     lines: new Set(),
@@ -68,24 +68,26 @@ interface Line {
   /** The node that took over from a stopped leader. */
   successor?: string;
   isRemoval?: boolean;
-  /** The user whom the text names as having asked for the change. */
+  /** The user shown in the text as having requested the change. */
   requester?: string | undefined;
   readonly events: Report[];
 }
 
-/** What the events have shown so far. */
+/** State accumulated while replaying the events. */
 interface Timeline {
   readonly lines: Set<Line>;
   /** The last line about each topic, such as "start n1". */
   readonly latest: Map<string, Line>;
-  /** For each node that is gone, the line that says so. */
+  /** The entry that reports each absent node as down, keyed by node. */
   readonly absent: Map<string, Line>;
-  /** The index of the newest configuration. The one at 1 founds the cluster, and is part of its start. */
+  /**
+   * The latest configuration's log index. Index 1 is the bootstrap configuration, which is shown as part of startup.
+   */
   index: number;
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
-  /** Some node has lost that leader, and has not found one since. */
+  /** The entry for an ongoing leader loss. Set until a leader is found. */
   search?: Line | undefined;
-  /** Reports of nodes that may have been paused, and have woken to old heartbeats. */
+  /** Reports with unreliable timing, from nodes that may have been paused and then processed stale heartbeats. */
   readonly doubtful: Set<Report>;
 }
 
@@ -134,19 +136,21 @@ function leaderLost(timeline: Timeline, event: Report, term: number): Line {
   const [node = ''] = event.seenBy;
   const removal = removalOf(timeline, node);
   if (removal !== undefined && event.seenBy.length === 1) return removal;
-  // A former leader wakes up, and learns of its successor.
+  // A former leader has resumed and discovered its successor.
   const isLate = term === leader?.term && node !== leader.id;
   if (event.type === 'step-down' && isLate) return appeared(timeline, event, node);
   const line = searchFor(timeline, event);
   timeline.search = line;
-  if (event.type === 'step-down')
-    return rewrite(line, `${stepDownText(event)}; no leader is known`, 'bad');
+  if (event.type === 'step-down') return rewrite(line, `${stepDownText(event)}; no leader`, 'bad');
   if (line.tone === 'bad' || (event.type === 'election' && line.text !== '')) return line;
-  const what = leader === undefined ? 'found no leader' : `lost touch with the leader ${leader.id}`;
+  const what = leader === undefined ? 'found no leader' : `lost contact with leader ${leader.id}`;
   return rewrite(line, `${reporters([...line.events, event])} ${what}`, 'warning');
 }
 
-/** If a node still heard the leader long after others had lost it, theirs was a separate incident. */
+/**
+ * Finds or starts the entry for a leader loss. If this node still received heartbeats long after others lost the
+ * leader, it is a separate incident.
+ */
 function searchFor(timeline: Timeline, event: Report): Line {
   const { search } = timeline;
   if (timeline.latest.get(`alarm ${event.seenBy[0]} behind `)?.tone === 'bad')
@@ -168,9 +172,9 @@ function leaderFound(timeline: Timeline, event: Report, id: string, term: number
     if (ms < limits.blinkMs) return absorb(timeline, leader.line, search);
     return rewrite(search, `${search.text} for ${spanText(ms)}`, 'warning');
   }
-  // Only the winner gives a cause. Another node may have learned of it much later.
-  const since = event.cause === undefined ? '' : ` since ${formatTimeOfDay(event.timeMs)}`;
-  const leads = `${id} leads${since}`;
+  // Only the winner's event has a cause and an accurate time. Other nodes may learn the result much later.
+  const since = event.cause === undefined ? '' : formatTimeOfDay(event.timeMs);
+  const leads = since ? `${id} elected at ${since}` : `${id} is the leader`;
   const handover = search && handedOver(timeline, event, search, id);
   const line =
     search === undefined
@@ -206,7 +210,7 @@ function elected(
 ): Line {
   const before = timeline.leader?.id;
   const stepDown = search.events.find(({ type }) => type === 'step-down');
-  // What a node hears of a leader that has stepped down is old.
+  // Ignore heartbeats received after the leader stepped down, since they are stale.
   const losses = search.events.filter(
     (one) =>
       one.type === 'leader' &&
@@ -214,7 +218,7 @@ function elected(
       heardAtMs(one) <= (stepDown ?? one).timeMs,
   );
   const ms = event.timeMs - Math.max(...losses.map(heardAtMs));
-  // Older nodes say only when they noticed the loss, which may be an election timeout later.
+  // Older nodes report only when they detected the loss, which may be up to an election timeout late.
   const isExact = losses.every((one) => 'silent_ms' in one);
   const isKnown =
     event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.blinkMs);
@@ -223,7 +227,7 @@ function elected(
     : leads;
 
   if (event.timeMs - search.timeMs > limits.stepMs) {
-    // The end of a long outage is news of its own, above what happened meanwhile.
+    // Give the end of a long outage its own entry, so that it appears above the events during the outage.
     if (stepDown !== undefined) search.text = stepDownText(stepDown);
     return begin(timeline, event, { text, tone: 'leader' });
   }
@@ -235,10 +239,10 @@ function elected(
     return rewrite(search, text, 'leader');
   }
   timeline.absent.set(before, search);
-  return rewrite(search, `${before} stopped answering; ${text}`, 'warning');
+  return rewrite(search, `${before} is unreachable; ${text}`, 'warning');
 }
 
-/** Whether no line says yet that the former leader is gone, or has started again. */
+/** Whether the timeline has not yet reported the former leader as down or restarted. */
 function isUntold({ absent, latest, leader }: Timeline, node: string): boolean {
   return (
     !absent.has(node) && (latest.get(`start ${node}`)?.timeMs ?? 0) <= (leader?.line.timeMs ?? 0)
@@ -249,7 +253,7 @@ function heardAtMs(event: Report): number {
   return event.timeMs - (event.code === 'leader-lost' ? (event.silent_ms ?? 0) : 0);
 }
 
-/** The higher term that deposed a leader is evident from its successor. */
+/** Omits the cause (a higher term) for a deposed leader, because the successor's election makes it obvious. */
 function stepDownText(event: Report): string {
   return formatEvent(event.code === 'deposed' ? { ...event, cause: undefined } : event);
 }
@@ -284,16 +288,19 @@ function gone(timeline: Timeline, event: Report, node: string): Line {
   if (known === undefined && type === 'stop')
     return rewrite(line, `${node} was stopped`, 'warning');
   if ((line.events[0] ?? event).type !== 'member-failed') return line;
-  // A single witness may itself be the one that is cut off.
+  // If only one node reports the failure, that node may be the one that is partitioned.
   const who = reporters([...line.events, event]);
   return rewrite(
     line,
-    who.includes(',') ? `${node} stopped answering` : `${who} no longer hears ${node}`,
+    who.includes(',') ? `${node} is unreachable` : `${who} cannot reach ${node}`,
     'bad',
   );
 }
 
-/** It is no news that a removed node hears no leader, or goes away. */
+/**
+ * Returns the node's removal entry, if any. Later leader loss or shutdown on that node is expected and is merged into
+ * the entry.
+ */
 function removalOf(timeline: Timeline, node: string): Line | undefined {
   const line = timeline.latest.get(`member ${node}`);
   return line?.isRemoval ? line : undefined;
@@ -302,11 +309,11 @@ function removalOf(timeline: Timeline, node: string): Line | undefined {
 function appeared(timeline: Timeline, event: Report, node: string): Line {
   const topic = `back ${node}`;
   if (timeline.absent.delete(node))
-    return begin(timeline, event, { text: `${node} answers again`, tone: 'good', topic });
+    return begin(timeline, event, { text: `${node} is back`, tone: 'good', topic });
   return (
     recent(timeline, event, topic) ??
     recent(timeline, event, `start ${node}`, limits.settleMs) ??
-    // A node that starts reports all others as new.
+    // A starting node reports every other node as newly joined.
     recent(timeline, event, `start ${event.seenBy[0]}`, limits.settleMs) ??
     begin(timeline, event, { text: formatEvent(event), topic })
   );
@@ -314,14 +321,14 @@ function appeared(timeline: Timeline, event: Report, node: string): Line {
 
 function configured(timeline: Timeline, event: Extract<Report, { code: `member${string}` }>): Line {
   const { code, seenBy, index } = event;
-  // A node that catches up reports the changes of the past.
+  // A node that is catching up reports old configuration changes as it replays them.
   const start = timeline.latest.get(`start ${seenBy[0]}`);
   const isPast =
     index < timeline.index || index === 1 || (index === timeline.index && seenBy.length === 1);
   if (isPast && start !== undefined) return start;
   timeline.index = Math.max(timeline.index, index);
   const text = formatEvent(event);
-  // At its first change after a start, a node lists the members and does not say what is new.
+  // For its first configuration change after startup, a node reports the full member list instead of the difference.
   if (code === 'members-listed') return begin(timeline, event, { text, topic: 'members' });
   const { node } = event;
   const joining =
@@ -334,13 +341,13 @@ function configured(timeline: Timeline, event: Extract<Report, { code: `member${
   return rewrite(line, text, 'good');
 }
 
-/** The record of a call joins the line about its effect, and adds who asked for it. */
+/** Merges an admin event into the entry that describes its effect, and adds the requesting user. */
 function administered(
   timeline: Timeline,
   event: Extract<Report, { code: 'admin' }>,
 ): Line | undefined {
   const { outcome, actor, origin, object, seenBy } = event;
-  // The client goes on to the leader, which records the call again.
+  // The client retries on the leader, which records the call again.
   if (outcome === 'NOT_LEADER') return timeline.leader?.line;
   if (outcome !== 'OK') return undefined;
   const method = methodName(event);
@@ -352,7 +359,7 @@ function administered(
   if (line.requester !== undefined) return undefined;
   line.requester = actor;
   line.electionTime &&= 'included';
-  return rewrite(line, `${line.text}, as ${actor} asked`, line.tone);
+  return rewrite(line, `${line.text} (requested by ${actor})`, line.tone);
 }
 
 function memberChanged(
@@ -374,7 +381,7 @@ function memberChanged(
   if (method !== 'AddMember') return line;
   if (list !== undefined && list !== line) absorb(timeline, line, list);
   const start = recent(timeline, event, `start ${node}`, limits.settleMs);
-  // Nodes that start together with their leader are the first start of a cluster.
+  // Nodes that start together with their leader are part of the cluster's bootstrap.
   if (start !== undefined && start === timeline.latest.get(`start ${timeline.leader?.id}`))
     return absorb(timeline, start, line);
   const [first] = line.events;
@@ -390,11 +397,11 @@ function alarmed(timeline: Timeline, event: Extract<Report, { kind: string }>): 
   if (code === 'alarm-raised') return begin(timeline, event, { text, tone: 'bad', topic });
   const line = timeline.latest.get(topic);
   if (line?.tone !== 'bad') return begin(timeline, event, { text });
-  const ended = `ended after ${spanText(event.timeMs - line.timeMs)}: ${line.text}`;
-  return rewrite(line, kind === 'behind' ? `${who} fell behind for a while` : ended, 'normal');
+  const ended = `cleared after ${spanText(event.timeMs - line.timeMs)}: ${line.text}`;
+  return rewrite(line, kind === 'behind' ? `${who} temporarily fell behind` : ended, 'normal');
 }
 
-/** Repeats share a line, which has their count, and the time and the words of the last. */
+/** Collapses repeated events into one entry with a count and the latest event's time and text. */
 function repeated(timeline: Timeline, event: Report): Line {
   const { type, code, seenBy } = event;
   const isOfNode = ['slow', 'alarm', 'restore', 'reload', 'snapshot'].includes(type);

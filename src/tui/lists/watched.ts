@@ -4,21 +4,21 @@ import type { Tone } from '../../terminal/styled-text.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 
-/** Which changes are wanted. */
+/** Selects the changes to watch. */
 export interface WatchQuery {
   readonly prefix: string;
-  /** Undefined: from the next change on. */
+  /** If undefined, the watch starts with the next change. */
   readonly fromRevision: number | undefined;
-  /** The start in words, such as "since 12:03:39". */
+  /** A label for the starting point, such as "since 12:03:39". */
   readonly since: string;
 }
 
 export interface WatchedChanges {
-  /** The last changes, newest first. */
+  /** The most recent changes, newest first. */
   readonly rows: readonly ChangeRow[];
-  /** The number of changes, including those that are no longer among the rows. */
+  /** The total number of changes, including those dropped from `rows`. */
   readonly total: number;
-  /** The cluster has forgotten changes up to this revision; undefined when none is missing. */
+  /** Changes up to this revision are missing because of compaction. Undefined if none are missing. */
   readonly forgottenUntil: number | undefined;
 }
 
@@ -26,9 +26,9 @@ export interface ChangeRow {
   readonly revision: number;
   readonly key: string;
   readonly type: 'created' | 'changed' | 'deleted' | 'expired';
-  /** Older nodes send none. */
+  /** Not sent by older nodes. */
   readonly author?: Author | undefined;
-  /** Undefined where there is no value. */
+  /** Undefined if the key had no value at that point. */
   readonly before: ValuePreview | undefined;
   readonly after: ValuePreview | undefined;
 }

@@ -1,11 +1,11 @@
 import type { Charset } from '../../terminal/terminal-text.ts';
 
 const limits = {
-  /** A single call on a quiet cluster must not look like a peak. */
+  /** Minimum chart scale, so that a single request on an idle cluster does not look like a spike. */
   scaleMin: 8,
 } as const;
 
-/** One value for each second or cell, oldest first; undefined without data. */
+/** One value per second or cell, oldest first. Undefined marks missing data. */
 export type Series = readonly (number | undefined)[];
 
 /** Combines neighbors, so that at most `cells` values remain. */
@@ -27,7 +27,9 @@ export function sparkline(values: Series, charset: Charset): string {
   return barChart(values, { width: values.length, height: 1 }, charset).lines.join('');
 }
 
-/** Draws the last `width` values as bars of `height` lines, top line first. `largest` reaches the top. */
+/**
+ * Draws the last `width` values as a bar chart `height` lines tall, top line first. `largest` is the full-scale value.
+ */
 export function barChart(
   values: Series,
   { width, height }: { readonly width: number; readonly height: number },
@@ -37,7 +39,7 @@ export function barChart(
   const levels = [' ', ...bars[charset]];
   const steps = levels.length - 1;
   const largest = Math.max(limits.scaleMin, ...shown.map((value) => value ?? 0));
-  // The lowest step stands for 0, so that a quiet second differs from one without data.
+  // Draw 0 as the lowest bar, to distinguish an idle second from missing data.
   const tops = shown.map((value) =>
     value === undefined ? 0 : 1 + Math.ceil((value / largest) * (steps * height - 1)),
   );

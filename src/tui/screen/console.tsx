@@ -20,7 +20,7 @@ interface ConsoleProps {
   readonly foot: ReactNode;
 }
 
-/** What was typed and answered, and the prompt. */
+/** The console pane: previous commands, their output, and the prompt. */
 export function Console({ area, console, prompt, foot }: ConsoleProps): ReactNode {
   const { width, height } = inside(area);
   const from = consoleTop(console, height - 1);
@@ -61,7 +61,7 @@ export function Console({ area, console, prompt, foot }: ConsoleProps): ReactNod
   );
 }
 
-/** A command, and at the right the node that answered it. */
+/** A command line, with the node that served it shown on the right. */
 function Command({
   line,
   route,

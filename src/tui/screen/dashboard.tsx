@@ -22,7 +22,7 @@ import { Preview, previewProps } from './preview.tsx';
 import { Row } from './row.tsx';
 import { ThemeContext } from './theme.ts';
 
-/** The whole screen. No other component sees the state: each gets only what it draws. */
+/** The root component. It alone receives the full state and passes each child only the props it renders. */
 export function Dashboard({
   state,
   colors,
@@ -66,7 +66,7 @@ export function Dashboard({
   );
 }
 
-/** What the screen shows, without styles. */
+/** Renders the screen as plain text. */
 export function screenText(state: DashboardState): string {
   const styled = renderToString(<Dashboard state={state} colors="off" />, state.ui.size);
   return stripVTControlCharacters(styled).replace(/ +$/gm, '');
@@ -118,7 +118,9 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
   }
 }
 
-/** Why no node answers, or else the last event where the events have no room. */
+/**
+ * Renders the nodes pane's footer: the connection error, or the latest event if the events pane is hidden or narrow.
+ */
 function nodesFoot(state: DashboardState): ReactNode {
   const { connection, cluster, ui } = state;
   const width = ui.size.columns - 3;

@@ -24,7 +24,7 @@ import type { TextPaneProps } from './pane.tsx';
 import { keyFacts } from './preview.tsx';
 import { shownValue } from './shown-value.ts';
 
-/** What Enter has opened: a node with its configuration and log, or a key with its last versions. */
+/** Builds the detail pane: a node with its configuration and log, or a key with its recent versions. */
 export function detailPaneProps(state: DashboardState, detail: Detail): TextPaneProps {
   const { lines, scroll, matches, current } = detailText(state, detail);
   const place =
@@ -40,7 +40,7 @@ export function detailPaneProps(state: DashboardState, detail: Detail): TextPane
   };
 }
 
-/** Only the loaded start of a long value is searched. */
+/** Only the loaded prefix of a long value is searched, so the message states that limit. */
 function noMatchText(state: DashboardState, detail: Detail): string {
   if (detail.type === 'node') return 'no match';
   const { value } = listedEntry(state, detail.key) ?? state.keyDetail.latest?.value.item ?? {};
@@ -50,7 +50,7 @@ function noMatchText(state: DashboardState, detail: Detail): string {
 
 interface DetailText {
   readonly lines: readonly Line[];
-  /** The number of lines above the pane, which follows the current match. */
+  /** The scroll offset in lines, which follows the current match. */
   readonly scroll: number;
   readonly matches: readonly Match[];
   /** An index into `matches`. */
@@ -80,7 +80,7 @@ function statusOf(state: DashboardState, detail: Detail): PaneStatus {
   return paneStatus(state, listedEntry(state, detail.key) ? 'keys' : 'keyDetail');
 }
 
-/** During an outage, the row of the key stands in for details that are missing or older. */
+/** During an outage, falls back to the key's list entry if its details are missing or older. */
 function listedEntry(
   state: DashboardState,
   key: string,
@@ -144,18 +144,18 @@ function keyLines(
       plain(keyFacts(entry, format, state.nowMs).join('  '), 'dim'),
       ...shownValue(state, entry.value, format, width),
     ];
-  if (detail?.key !== key) return [plain('waiting for an answer', 'dim')];
+  if (detail?.key !== key) return [plain('loading', 'dim')];
   const { item, history } = detail;
   const versions = listedVersions(state).flatMap((one) =>
     versionLines(state, one, one.revision === selected),
   );
-  const past = versions.length > 0 ? [[], plain('Last versions', 'strong'), ...versions] : [];
+  const past = versions.length > 0 ? [[], plain('Recent versions', 'strong'), ...versions] : [];
   if (item === undefined) return [plain('the key does not exist', 'warning'), ...past];
   const room = { width: width - 2, charset: state.setup.charset };
   const name = wrapSpans(plain(key, 'strong'), room);
   const facts = keyFacts(item, format, state.nowMs).join('  ');
   return [
-    // The title has cut a long name off.
+    // Repeat a long name in full, because the title truncates it.
     ...(name.length > 1 ? name : []),
     plain(`${facts}  version ${item.version}  created at ${item.createRevision}`, 'dim'),
     ...wrapSpans(authorLine(history[0]?.author), room),
@@ -164,7 +164,7 @@ function keyLines(
   ];
 }
 
-/** The versions are the last lines of the pane, and each has so many. */
+/** Lines per entry in the version list at the end of the pane. */
 export const linesOfVersion = 2;
 
 function versionLines(

@@ -14,18 +14,19 @@ interface DialogProps {
   readonly dialog: OpenDialog | undefined;
   readonly size: { readonly columns: number; readonly rows: number };
   readonly setup: Setup;
-  /** Whether cancelling returns to text that the user has typed. */
+  /** Whether canceling returns to the user's draft. */
   readonly hasDraft: boolean;
 }
 
-/** The open menu or question, in a box over the middle of the screen. */
+/** The open menu or confirmation dialog, centered over the screen. */
 export function Dialog({ dialog, size, setup, hasDraft }: DialogProps): ReactNode {
   const { focusBorder } = useGlyphs();
   const { color } = useStyle()('leader');
   if (dialog === undefined || dialog.type === 'help') return undefined;
   const width = Math.min(limits.widthMax, size.columns - 6);
 
-  // A box hides what is below it only with a background. Ink leaves a colour that it does not know to the terminal.
+  // A box needs a background to hide the content behind it. Ink ignores the unknown color "default", leaving the
+  // terminal's own background.
   return (
     <Box
       position="absolute"
@@ -59,8 +60,8 @@ function Menu({ type, choices, chosen, width, rows }: MenuProps): ReactNode {
   const from = Math.max(chosen + 1 - rows, 0);
   return (
     <>
-      <Row line={plain(type === 'sort' ? 'Sort by' : 'Change a node', 'strong')} width={width} />
-      {choices.length === 0 && <Text>nothing can be done with it</Text>}
+      <Row line={plain(type === 'sort' ? 'Sort by' : 'Node actions', 'strong')} width={width} />
+      {choices.length === 0 && <Text>no actions available</Text>}
       {choices.slice(from, from + rows).map((choice, at) => {
         const isChosen = from + at === chosen;
         const line = plain(
@@ -88,15 +89,13 @@ function Question(
     <>
       {sentence(`${change.title}?`, 'strong')}
       {sentence(`> ${change.command}`, 'name')}
-      {change.cost !== undefined &&
-        cost === undefined &&
-        sentence('asking what it would cost', 'dim')}
+      {change.cost !== undefined && cost === undefined && sentence('checking the impact', 'dim')}
       {cost
         ?.slice(0, limits.costLines)
         .map((line) => sentence(textOf(line), line[0]?.tone === 'bad' ? 'bad' : 'warning'))}
       {isProduction && (
         <Box flexDirection="column" marginTop={1}>
-          {sentence(`Production: type the name of the cluster, ${clusterName}`, 'bad')}
+          {sentence(`Production: type the cluster name, ${clusterName}`, 'bad')}
           <InputLine
             label="> "
             prompt={{ text: typed, cursor: [...typed].length, hint: '' }}
@@ -110,7 +109,7 @@ function Question(
         {choice === 'required'
           ? sentence('Not saved yet: press Right, then Enter', 'bad')
           : sentence(
-              isProduction ? '' : `${choice === 'confirm' ? '' : 'Right, then '}Enter does it`,
+              isProduction ? '' : `${choice === 'confirm' ? '' : 'Right, then '}Enter confirms`,
               'dim',
             )}
       </Box>

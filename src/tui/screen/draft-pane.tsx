@@ -8,15 +8,15 @@ import { ThemeContext } from './theme.ts';
 
 interface DraftPaneProps {
   readonly area: Area;
-  /** The key that is edited. */
+  /** The key being edited. */
   readonly name: string;
-  /** These stay above the text while it scrolls. */
+  /** Notes pinned above the scrolling text. */
   readonly notes: readonly string[];
   readonly prompt: Pick<Prompt, 'text' | 'cursor'>;
   readonly hasFocus: boolean;
 }
 
-/** A value that is edited inline, if it has several lines or could not be saved. */
+/** The inline editor pane, shown for a multiline value or after a failed save. */
 export function DraftPane({ area, name, notes, prompt, hasFocus }: DraftPaneProps): ReactNode {
   const { charset } = use(ThemeContext);
   const { width, height } = inside(area);

@@ -12,7 +12,7 @@ const newlineHint = 'Ctrl-O adds a line';
 interface FooterProps extends Pick<DashboardState['ui'], 'view' | 'prompt' | 'notice'> {
   readonly width: number;
   readonly hints: Hints;
-  /** The ways out, which always have room. */
+  /** Right-aligned hints, such as how to quit or go back, which are never hidden. */
   readonly ways: Hints;
 }
 
@@ -29,7 +29,7 @@ export function footerProps(state: DashboardState): FooterProps {
   };
 }
 
-/** The last line: what is typed for a pane, what Tab has found, a notice, or else the most useful keys. */
+/** The bottom line. Shows the active prompt, completion candidates, a notice, or the most useful shortcuts. */
 export function Footer({ view, prompt, notice, width, hints, ways }: FooterProps): ReactNode {
   if (prompt !== undefined && prompt.purpose.type !== 'command') {
     const [label, placeholder = ''] = wordsOf(prompt.purpose, view);
@@ -45,7 +45,7 @@ export function Footer({ view, prompt, notice, width, hints, ways }: FooterProps
     );
   }
   if (prompt?.candidates.length) {
-    // All of them begin with the same levels of a key.
+    // Strip the folder prefix that all candidates share.
     const names = prompt.candidates.map((word) => word.trim().replace(/^.*\/(?=.)/, ''));
     return (
       <Row
@@ -86,7 +86,7 @@ function wordsOf(
       return [
         '/',
         view === 'keys'
-          ? 'a part of a name, or = and a part of a value'
+          ? 'text to search names, =text to search values'
           : 'text, !text or column:text',
       ];
     case 'find':
@@ -105,7 +105,7 @@ function wordsOf(
   }
 }
 
-/** Each is a key and what it does, the most useful first. */
+/** Hints of the form "KEY action", most useful first. */
 type Hints = readonly string[];
 
 const keyWrites: Hints = ['e edit', 'd delete', 'C copy', 'R rename', 'T ttl', 'i edit here'];
@@ -128,7 +128,7 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
     return [[], [prompt ? 'Esc/Ctrl-C back to the text' : 'Esc/Ctrl-C cancel']];
   if (dialog !== undefined)
     return [
-      dialog.type === 'help' ? ['j/k scroll'] : ['arrows choose', 'Enter take'],
+      dialog.type === 'help' ? ['j/k scroll'] : ['arrows choose', 'Enter select'],
       ['Esc/Ctrl-C back'],
     ];
   const verb = interruptVerb(state);

@@ -16,12 +16,12 @@ const limits = { loadSeconds: 6 } as const;
 interface HeaderProps {
   readonly line: Line;
   readonly width: number;
-  /** What may be changed; empty in the usual case. */
+  /** The WRITES ON or READ-ONLY badge. Empty in the default mode. */
   readonly mode: string;
   readonly modeTone: Tone;
 }
 
-/** The first line: the cluster, its leader and quorum, its load, and what may be changed. */
+/** The top line: cluster name, leader, quorum, load and write mode. */
 export function Header({ line, width, mode, modeTone }: HeaderProps): ReactNode {
   const styleOf = useStyle();
   return (
@@ -54,7 +54,7 @@ export function headerProps(state: DashboardState): HeaderProps {
     segment(`every ${ui.intervalMs / 1000}s`, 'dim', 2),
   ];
   const alarms = shownCluster(state)?.alarms.length ?? 0;
-  // An alarm whose words have no room must still be seen.
+  // If the alarm text does not fit, show an alarm count instead.
   if (
     isLive &&
     alarms > 0 &&
@@ -65,7 +65,10 @@ export function headerProps(state: DashboardState): HeaderProps {
   return { line, width, mode, modeTone: ui.writes === 'on' ? 'warning' : 'normal' };
 }
 
-/** A transaction is one operation for many keys, and an import at the leader counts as none. */
+/**
+ * Also shows keys/s when it far exceeds ops/s: a transaction counts as one operation, and an import on the leader
+ * counts as none.
+ */
 function loadText({ all, keysWritten }: LoadSummary): string {
   const operations = `${formatRate(all.perSecond)} ops/s`;
   return keysWritten.perSecond > 2 * all.perSecond
@@ -78,7 +81,7 @@ interface TabsProps {
   readonly columns: number;
 }
 
-/** The views with their keys. */
+/** The tab bar, listing each view with its shortcut. */
 export function Tabs(props: TabsProps): ReactNode {
   return <Row line={[...tabSpans(props), ...plain(' ')]} width={props.columns - 3} />;
 }
@@ -89,7 +92,7 @@ export function tabAt(props: TabsProps, column: number): View | undefined {
   return views.find((_, at) => column < textOf(spans.slice(0, at + 1)).length);
 }
 
-/** One span for each view. Where they do not fit, the last ones have only their number. */
+/** Returns one span per view. If space is short, the last tabs show only their number. */
 function tabSpans({ view: chosen, columns }: TabsProps): Line {
   const width = columns - 3;
   const gap = width >= 90 ? '  ' : ' ';

@@ -7,12 +7,12 @@ import { ThemeContext, useStyle } from './theme.ts';
 interface InputLineProps {
   readonly label: string;
   readonly prompt: Pick<Prompt, 'text' | 'cursor' | 'hint' | 'isRefused'>;
-  /** Stands in place of the hint while nothing is typed. */
+  /** Shown instead of the hint while the input is empty. */
   readonly placeholder?: string;
   readonly width: number;
 }
 
-/** A line that is being typed. Of a long one it shows the part with the cursor. */
+/** A single-line text input. Long text scrolls to keep the cursor visible. */
 export function InputLine({
   label,
   prompt: { text, cursor, hint, isRefused },

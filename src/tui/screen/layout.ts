@@ -3,15 +3,15 @@ import { hasConsoleFocus, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { isRoomy } from '../state/subscriptions.ts';
 
-/** In cells of the terminal. */
+/** A size in terminal cells. */
 export interface Area {
   readonly width: number;
   readonly height: number;
 }
 
 /**
- * The height of each band of panes; 0 leaves it out. Ink could find the heights, but only after it has drawn a frame,
- * and a table must know its room before: it chooses its rows and columns by it.
+ * The height of each row of panes, or 0 to hide it. Computed here because Ink measures only after rendering, and tables
+ * need their size in advance to choose which rows and columns to show.
  */
 export type Bands = Readonly<Record<'tabs' | 'nodes' | 'strip' | 'view' | 'console', number>>;
 
@@ -33,7 +33,10 @@ export function bandsOf(state: DashboardState): Bands {
   return { tabs, nodes, strip, view: rest - strip - own, console: own };
 }
 
-/** The console grows with its rows up to two fifths of the room, and with the focus further for a long answer. */
+/**
+ * The console grows with its content up to about 40% of the space, or further when it has focus and the last output is
+ * long.
+ */
 function consoleHeight(state: DashboardState, room: number): number {
   const {
     console: { rows },
@@ -45,16 +48,16 @@ function consoleHeight(state: DashboardState, room: number): number {
   const usual = fitting(Math.max(rows.length, 2), 0.41);
   if (hasConsoleFocus(state))
     return Math.max(usual, fitting(rows.length - lastCommand(rows), 0.62));
-  // Charts and what is opened need the room more.
+  // Minimize the console to make space for charts and detail panes.
   return detail !== undefined || view === 'load' ? 3 : usual;
 }
 
-/** Such a terminal shows a single line. */
+/** Whether the terminal is so small that only a one-line summary is shown. */
 export function isTiny({ ui: { size } }: DashboardState): boolean {
   return size.columns < 40 || size.rows < 8;
 }
 
-/** What the border of a pane and a blank on each side leave. */
+/** Returns a pane's content area, excluding the border and one space of padding on each side. */
 export function inside({ width, height }: Area): Area {
   return { width: width - 4, height: height - 2 };
 }
@@ -68,19 +71,19 @@ export function split({ width, height }: Area): readonly [Area, Area] {
   ];
 }
 
-/** The area of what is opened. Where there is room, the keys stay beside it. */
+/** Returns the detail pane's area. On wide terminals, the key list stays visible next to it. */
 export function detailArea(state: DashboardState): Area {
   const { size, view, isZoomed } = state.ui;
   const whole = { width: size.columns, height: bandsOf(state).view };
   return view === 'keys' && size.columns >= 120 && !isZoomed ? split(whole)[1] : whole;
 }
 
-/** The rows by which PgUp and PgDn move in a list. */
+/** The number of rows that PgUp and PgDn move in a list. */
 export function listPageOf(state: DashboardState): number {
   return Math.max(bandsOf(state).view - 3, 1);
 }
 
-/** The first visible line of a text, so that its end does not scroll above the bottom of the pane. */
+/** Clamps a scroll offset so that the last line cannot scroll above the bottom of the pane. */
 export function clampScroll(scroll: number, lines: number, height: number): number {
   return Math.max(Math.min(scroll, lines - height), 0);
 }

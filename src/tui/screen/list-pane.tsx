@@ -8,9 +8,9 @@ import { Table, type TableProps } from './table.tsx';
 
 export interface ListPaneProps extends FrameProps {
   readonly table: TableProps;
-  /** Below the rows: a failure, or why there are none. */
+  /** Shown below the rows: an error, or the reason that the list is empty. */
   readonly notes: readonly Line[];
-  /** Where the cursor is in a list that does not fit. */
+  /** The cursor position label, shown when the list overflows the pane. */
   readonly place?: string | undefined;
 }
 
@@ -27,7 +27,7 @@ export function ListPane({ table, notes, place, foot, ...frame }: ListPaneProps)
   );
 }
 
-/** The newest line of the timeline, for a screen where the events have no room for a whole one. */
+/** The latest timeline entry, shown when the screen is too small for a full-width events pane. */
 export function LastEvent({
   last,
   width,
@@ -35,7 +35,7 @@ export function LastEvent({
   readonly last: TimelineEntry | undefined;
   readonly width: number;
 }): ReactNode {
-  // The row of the leader says since when it leads.
+  // Skip a plain election, because the leader's row already shows its time.
   if (last === undefined || last.electionTime === 'alone') return undefined;
   const line = [
     ...plain(last.electionTime ? '' : ` ${formatTimeOfDay(last.timeMs)}`, 'dim'),

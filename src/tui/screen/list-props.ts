@@ -11,7 +11,7 @@ import { type Area, clampScroll, inside } from './layout.ts';
 import type { ListPaneProps } from './list-pane.tsx';
 import { headingWidth } from './pane.tsx';
 
-/** The rows of a view around the selected one, or why it has none. */
+/** Builds a list pane: the rows around the selection, or a message explaining why the list is empty. */
 export function listPaneProps(state: DashboardState, view: ListView, area: Area): ListPaneProps {
   const { ui } = state;
   const list = listOf(state, view);
@@ -44,7 +44,7 @@ export function listPaneProps(state: DashboardState, view: ListView, area: Area)
   };
 }
 
-/** The last entries of the leader's log, newest first, without their contents. */
+/** Builds the log pane: the leader's latest Raft entries, newest first, without payloads. */
 export function logPaneProps(state: DashboardState, area: Area): ListPaneProps {
   const tail = state.raft.latest?.value;
   const list = logList(state);
@@ -56,14 +56,14 @@ export function logPaneProps(state: DashboardState, area: Area): ListPaneProps {
   return {
     area,
     title: 'Log',
-    remarks: tail ? [`of ${tail.nodeId}, from ${tail.firstIndex} on`] : [],
+    remarks: tail ? [`${tail.nodeId}, first index ${tail.firstIndex}`] : [],
     staleMs,
     table: { list, from, width, height, cursor: 'none', hasHeader: true },
     notes,
   };
 }
 
-/** A failure takes two lines below the rows at most. */
+/** Returns the error or empty-list message, limited to two lines if there are rows to show. */
 function notesOf(
   { ids }: List,
   area: Area,
@@ -77,7 +77,7 @@ function notesOf(
     .map((text) => plain(text, failure ? 'bad' : 'dim'));
 }
 
-/** Of many keys only a page is loaded, whose place among them is not known. */
+/** Formats the cursor position. Long key lists are paginated, so the absolute position may be unknown. */
 function placeText(state: DashboardState, view: ListView, { ids, selectedIndex }: List): string {
   const page = view === 'keys' ? shownPage(state) : undefined;
   if (page?.earlier)
@@ -85,14 +85,14 @@ function placeText(state: DashboardState, view: ListView, { ids, selectedIndex }
   return `${selectedIndex + 1} of ${page?.more ? 'many' : ids.length}`;
 }
 
-/** A low pane needs its lines for rows, and the events need no explaining. */
+/** Omits the header in short panes to fit more rows, and for events, whose columns are self-explanatory. */
 function hasHeader(view: ListView, { ids }: List, rows: number): boolean {
   if (view === 'nodes') return rows > ids.length;
   return view !== 'events' && rows > (view === 'keys' ? 9 : 4);
 }
 
 function partOf(state: DashboardState, view: ListView): Part {
-  // Only the nodes of the cluster are asked for events.
+  // Events cannot be fetched until the nodes are known, so use the cluster's status until then.
   if (view === 'nodes' || view === 'raft' || (view === 'events' && !state.cluster.latest))
     return 'cluster';
   return view === 'locks' ? 'leases' : view;
@@ -100,26 +100,24 @@ function partOf(state: DashboardState, view: ListView): Part {
 
 const emptyTexts: Readonly<Record<Exclude<ListView, 'keys'>, string>> = {
   nodes: 'no nodes',
-  events: 'nothing has happened',
-  raft: 'no followers are known',
-  changes: 'nothing has changed',
-  leases: 'no leases that this user may see',
-  locks: 'no locks or elections that this user may see',
-  sessions: 'no sessions that this user may see',
+  events: 'no events',
+  raft: 'no known followers',
+  changes: 'no changes',
+  leases: 'no leases visible to this user',
+  locks: 'no locks or elections visible to this user',
+  sessions: 'no sessions visible to this user',
 };
 
 function emptyText(state: DashboardState, view: ListView, { total }: List): string {
   if (view === 'keys') return noKeysText(state);
   if (total > 0) return `nothing matches ${state.ui.lists[view].filter}`;
-  return state[partOf(state, view)].latest === undefined
-    ? 'waiting for an answer'
-    : emptyTexts[view];
+  return state[partOf(state, view)].latest === undefined ? 'loading' : emptyTexts[view];
 }
 
 function noKeysText(state: DashboardState): string {
   const { prefix, search } = keysQuery(state);
-  if (shownPage(state) === undefined) return search === '' ? 'waiting for an answer' : 'searching';
-  if (search === '') return prefix === '' ? 'no keys yet' : `no keys below ${prefix}`;
+  if (shownPage(state) === undefined) return search === '' ? 'loading' : 'searching';
+  if (search === '') return prefix === '' ? 'no keys yet' : `no keys under ${prefix}`;
   const sought = searchOf(search);
   return sought.in === 'values'
     ? `no key has ${sought.text} in its value`
@@ -134,7 +132,7 @@ function orderRemarks(
   const { sort, filter } = ui.lists[view];
   return [
     filter !== '' && view !== 'keys' && `/${filter} ${list.ids.length} of ${list.total}`,
-    sort !== undefined && `by ${sort.column}, ${sort.direction === 'up' ? 'rising' : 'falling'}`,
+    sort !== undefined && `by ${sort.column}, ${sort.direction === 'up' ? 'asc' : 'desc'}`,
   ];
 }
 
@@ -153,7 +151,7 @@ function ownRemarks(
     case 'leases':
       return leases?.hasMoreLeases ? [`the first ${leases.leases.length}`] : [];
     case 'locks':
-      return leases?.hasMoreLocks ? ['not all: there are too many leases to look into'] : [];
+      return leases?.hasMoreLocks ? ['incomplete: too many leases to scan'] : [];
     case 'sessions':
       return [total > sessions.length && `the last ${sessions.length} of ${total}`];
     default:
@@ -177,7 +175,7 @@ function changesRemarks(state: DashboardState): readonly (string | false)[] {
   const { total = 0, rows = [], forgottenUntil } = state.changes.latest?.value ?? {};
   return [
     prefix || 'all keys',
-    forgottenUntil === undefined ? since : `not known up to revision ${forgottenUntil}`,
+    forgottenUntil === undefined ? since : `compacted up to revision ${forgottenUntil}`,
     total > rows.length ? `the last ${rows.length} of ${total}` : count(total, 'change'),
     !showsValues(state) && 'v shows values',
   ];

@@ -31,11 +31,11 @@ interface LoadPaneProps extends Pick<FrameProps, 'area' | 'hasFocus' | 'staleMs'
   readonly kinds: List | undefined;
   /** A node, or "all nodes". */
   readonly scope: string;
-  /** Why there is no summary. */
+  /** The error to show when there is no summary. */
   readonly failure: string | undefined;
 }
 
-/** The strip has a cell for each second. In the full pane a cell stands for a whole number of seconds. */
+/** The compact strip shows one second per cell. The full pane may combine several seconds per cell. */
 export function loadPaneProps(
   state: DashboardState,
   area: Area,
@@ -64,17 +64,12 @@ export function loadPaneProps(
   };
 }
 
-/** Rates and latencies of each kind of operation and, in the room that is left, charts. */
+/** Shows rates and latencies per operation kind, with charts in the remaining space. */
 export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPaneProps): ReactNode {
   const frame = { ...rest, title: viewTitle('load') };
   const { width, height } = inside(frame.area);
   if (summary === undefined)
-    return (
-      <TextPane
-        {...frame}
-        lines={[plain(failure ?? 'waiting for an answer', failure ? 'bad' : 'dim')]}
-      />
-    );
+    return <TextPane {...frame} lines={[plain(failure ?? 'loading', failure ? 'bad' : 'dim')]} />;
   const room = kinds ? Math.max(height - kinds.total - 1, 0) : height;
   const charts = chartsOf(summary).slice(0, kinds ? Math.floor(room / 2) : 2);
   const { p50Us, p99Us, errorShare } = summary.all;
@@ -100,7 +95,7 @@ export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPanePr
 
 function kindColumns(charset: Charset, width: number): readonly Column<KindSummary>[] {
   const cells = Math.max(width - limits.numbersCells, 1);
-  // How long a watch has lasted is no latency.
+  // Hide the timings for watches, whose duration is not a latency.
   const timeColumn = (name: string, hideOrder: number, field: 'p50Us' | 'p99Us' | 'maxUs') =>
     numberColumn<KindSummary>(
       name,
@@ -128,14 +123,14 @@ interface Chart {
   readonly name: string;
   readonly values: Series;
   readonly now: number;
-  /** What a column shows of its seconds. A mean would hide a latency spike. */
+  /** How to combine several seconds into one column. Latency uses the peak, because a mean would hide spikes. */
   readonly keep: 'mean' | 'peak';
   readonly format: (value: number) => string;
 }
 
 const chartTones: readonly Tone[] = ['name', 'string', 'literal'];
 
-/** The charts of written keys, of read requests, and of the p99 of all operations. */
+/** Builds the charts for keys written, read requests, and overall p99 latency. */
 function chartsOf({ keysWritten, reads, p99sUs, all }: LoadSummary): readonly Chart[] {
   return [
     rateChart('write/s', keysWritten),
@@ -148,7 +143,7 @@ function rateChart(name: string, { counts, perSecond }: Throughput): Chart {
   return { name, values: counts, now: perSecond, format: formatCount, keep: 'mean' };
 }
 
-/** The scale stands at the left below the name, the present value at the right. */
+/** Draws each chart with its name and scale on the left and the current value on the right. */
 function Charts({
   charts,
   width,

@@ -10,16 +10,16 @@ export interface FrameProps {
   /** Includes the border. */
   readonly area: Area;
   readonly title: string;
-  /** These follow the title. Those that are `false` or empty are left out. */
+  /** Labels shown after the title. `false` and empty entries are skipped. */
   readonly remarks?: readonly (string | false)[];
   /** The age of data that may be out of date. */
   readonly staleMs?: number | undefined;
-  /** Stands in the lower border. */
+  /** Rendered in the bottom border. */
   readonly foot?: ReactNode;
   readonly hasFocus?: boolean;
 }
 
-/** The cells for the title and its remarks. */
+/** Returns the width available for the title and its labels. */
 export function headingWidth(area: Area, staleMs: number | undefined): number {
   return inside(area).width - staleBadge(staleMs).length;
 }
@@ -74,7 +74,7 @@ export function Pane({
 export interface TextPaneProps extends FrameProps {
   readonly lines: readonly Line[];
   readonly scroll?: number;
-  /** Stands in the lower border, where a long title cannot hide it. */
+  /** A label rendered in the bottom border, where a long title cannot hide it. */
   readonly tag?: string | undefined;
 }
 

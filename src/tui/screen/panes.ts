@@ -18,12 +18,12 @@ interface SizedPane {
 }
 
 export interface PlacedPane extends SizedPane {
-  /** The cell of its top left corner, counted from 0. */
+  /** Zero-based position of the pane's top-left corner. */
   readonly left: number;
   readonly top: number;
 }
 
-/** The panes in their bands, from the top and from the left. Both drawing and the mouse use this. */
+/** Lays out the panes in rows, top to bottom and left to right. Used for both rendering and mouse hit testing. */
 export function paneBands(state: DashboardState): readonly (readonly PlacedPane[])[] {
   const { tabs, nodes, strip, view, console } = bandsOf(state);
   const band = (height: number): Area => ({ width: state.ui.size.columns, height });
@@ -53,7 +53,10 @@ export function paneAt(
     );
 }
 
-/** The load and the events. One that is the chosen view leaves its place to the keys, and so does the load to a watch. */
+/**
+ * Returns the compact load and events panes. If either is the main view, the keys pane takes its slot. A pinned watch
+ * replaces the load pane.
+ */
 function stripPanes(state: DashboardState, area: Area): readonly SizedPane[] {
   const [left, right] = split(area);
   const { view } = state.ui;
@@ -76,17 +79,17 @@ function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
   return view === 'load' || isZoomed ? [{ kind: view, area }] : listPanes(state, view, area);
 }
 
-/** A list and, where there is room, what belongs beside it. */
+/** Returns a list pane and, if there is space, its side pane. */
 function listPanes(state: DashboardState, view: ListView, area: Area): readonly SizedPane[] {
   const { lists, size } = state.ui;
   const [narrow, wide] = split(area);
   const { nodes, strip } = bandsOf(state);
-  // The nodes have a band of their own, so the keys stay while they are chosen.
+  // The nodes have their own pane at the top, so keep showing the keys here in the nodes view.
   const list = view === 'nodes' && nodes > 0 ? 'keys' : view;
   const hasWatch = isWatching(state) && strip === 0;
   if (!hasWatch && (area.width < 72 || (list !== 'keys' && list !== 'raft')))
     return [{ kind: list, area }];
-  // Search results have whole names, and need the room more than their preview.
+  // Search results show full key names, so they need the width more than the preview does.
   const isWide =
     list === 'raft' || (list === 'keys' && lists.keys.filter !== '' && size.columns < 120);
   const beside = list === 'raft' ? 'log' : 'preview';

@@ -17,13 +17,13 @@ import { shownValue } from './shown-value.ts';
 import { Table, type TableProps } from './table.tsx';
 
 interface PreviewProps extends Pick<FrameProps, 'area' | 'title' | 'staleMs'> {
-  /** Names what is shown, so that another entry starts unscrolled. */
+  /** Identifies the previewed entry, so that the scroll position resets when it changes. */
   readonly id: string;
   readonly body: TableProps | { readonly lines: readonly Line[]; readonly scroll: number };
   readonly facts: Line;
 }
 
-/** What the cursor of the keys is on: the value of a key, or the beginning of a folder. */
+/** Previews the selection in the keys pane: a key's value or a folder's first entries. */
 export function Preview({ id: _, body, facts, ...frame }: PreviewProps): ReactNode {
   const foot = facts.length > 0 && <Row line={facts} width={inside(frame.area).width} />;
   if ('lines' in body) return <TextPane {...frame} {...body} foot={foot} />;
@@ -97,7 +97,7 @@ export function keyFacts(
   return [
     ...(value ? [`${formatBytes(value.sizeBytes)} ${formatOf(value, format)}`] : []),
     `rev ${revision}`,
-    // A lease is kept alive without a change of its keys, so the time of the last change says nothing.
+    // Show the lease instead of a TTL. Keep-alives do not modify the key, so its last known expiry may be stale.
     ...(leaseId === 0 ? ttl : [`lease ${leaseId}`]),
   ];
 }

@@ -7,12 +7,12 @@ import { ThemeContext, useStyle } from './theme.ts';
 
 interface RowProps {
   readonly line: Line;
-  /** Where the line is cut off. Ink's own ellipsis is not ASCII. */
+  /** The width to truncate at. Truncation is done here because Ink's ellipsis is not ASCII. */
   readonly width: number;
   readonly inverse?: boolean;
 }
 
-/** One line of text, which it escapes. To Ink's layout it is a single node, however many tones it has. */
+/** Renders one escaped line as a single Ink layout node, regardless of how many styles it uses. */
 export const Row = memo(
   function Row({ line, width, inverse = false }: RowProps): ReactNode {
     const { charset } = use(ThemeContext);

@@ -4,10 +4,12 @@ import type { ValueFormat, ValuePreview } from '../../terminal/value-preview.ts'
 import { showsValues } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 
-/** A long value takes longer to break into lines than a frame may, and scrolling and searching need them, too. */
+/**
+ * Caches wrapped lines. Wrapping a long value exceeds the frame budget, and scrolling and search also need the lines.
+ */
 const laidOut = new WeakMap<ValuePreview, readonly [how: string, lines: readonly Line[]]>();
 
-/** The lines of a value in a pane of this width, unless values are hidden. */
+/** Renders a value at the given width, or a placeholder if values are hidden. */
 export function shownValue(
   state: DashboardState,
   value: ValuePreview | undefined,

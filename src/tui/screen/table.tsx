@@ -17,7 +17,7 @@ export interface TableProps extends Area {
   readonly hasHeader: boolean;
 }
 
-/** The rows that fit, in the columns that fit. */
+/** Renders as many rows and columns as fit in the area. */
 export function Table({ list, from, width, height, cursor, hasHeader }: TableProps): ReactNode {
   const mark = useGlyphs().cursor;
   const room = height - Number(hasHeader);
@@ -34,7 +34,8 @@ export function Table({ list, from, width, height, cursor, hasHeader }: TablePro
           const line = [...plain(isSelected ? mark : ' '), ...highlight(joined, found)];
           return <Row key={at} line={line} width={width} />;
         }
-        // The bar takes the colour of trouble, so that it does not hide a dead node.
+        // Use the row's error or warning color for the selection bar, so that selecting a failed node does not hide its
+        // state.
         const trouble = cells.find(({ tone }) => tone === 'bad' || tone === 'warning');
         const tone = trouble?.tone ?? 'name';
         const text = textOf(joined);

@@ -4,13 +4,13 @@ import type { Charset } from '../../terminal/terminal-text.ts';
 
 export interface Theme {
   readonly charset: Charset;
-  /** Without colours, bold, underlined and inverse text remain. `faded` is for data that are out of date. */
+  /** `off` still allows bold, underline and inverse. `faded` is for stale data. */
   readonly colors: 'on' | 'off' | 'faded';
 }
 
 export const ThemeContext = createContext<Theme>({ charset: 'unicode', colors: 'on' });
 
-/** The pane with the focus has a border of its own, so that it is plain without colours, too. */
+/** The focused pane has a distinct border, so that focus is visible without color. */
 const glyphs = {
   unicode: { cursor: '▸', border: 'round', focusBorder: 'bold' },
   ascii: {
@@ -33,7 +33,7 @@ export function useGlyphs(): (typeof glyphs)[Charset] {
   return glyphs[use(ThemeContext).charset];
 }
 
-/** Gives the properties of a `Text` in a tone. */
+/** Returns a function that maps a tone to `Text` props. */
 export function useStyle(): (tone: Tone) => Style {
   const { colors } = use(ThemeContext);
   return (tone) => {

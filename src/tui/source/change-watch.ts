@@ -8,13 +8,13 @@ import { afterFailure, type SourceContext, showFailure } from './source-context.
 const limits = {
   rowsMax: 1000,
   previewBytes: 256,
-  /** Rows are copied for the screen this often at most, however many changes there are. */
+  /** Minimum interval between publishing rows to the UI, regardless of the change rate. */
   publishMs: 100,
-  /** A frozen screen takes no rows; they are offered again with each progress message. */
+  /** A frozen dashboard ignores updates, so rows are republished on every progress message. */
   progressMs: 1000,
 } as const;
 
-/** Watches the keys with a prefix, and keeps the last of their changes. */
+/** Watches a key prefix and keeps the most recent changes. */
 export class ChangeWatch {
   readonly #context: SourceContext;
   readonly #query: WatchQuery;
@@ -25,7 +25,7 @@ export class ChangeWatch {
   #forgottenUntil: number | undefined;
   #publishing: NodeJS.Timeout | undefined;
   #failures = 0;
-  /** Rows would take the failure off the screen, so none are published while the watch is out of touch. */
+  /** Rows are not published while the watch is disconnected, because that would clear the pane's error. */
   #isInTouch = true;
 
   constructor(context: SourceContext, query: WatchQuery) {
@@ -59,7 +59,7 @@ export class ChangeWatch {
         this.#failures = 0;
         this.#nextRevision = Math.max(this.#nextRevision ?? 0, message.revision + 1);
         if (message.type === 'changes') this.#add(message.events);
-        // Changes of the past come oldest first, and would look like the newest until all have come.
+        // Don't publish until the replay has caught up, or old changes would appear to be the latest.
         isPresent ||= message.type === 'progress' || message.revision >= presentRevision;
         if (isPresent) this.#publishing ??= setTimeout(() => this.#publish(), limits.publishMs);
       }
@@ -76,7 +76,9 @@ export class ChangeWatch {
     }
   }
 
-  /** A busy cluster forgets more while it is asked again, so each further attempt skips further. */
+  /**
+   * Skips past compacted revisions. A busy cluster keeps compacting between retries, so each retry skips further ahead.
+   */
   #skipForgotten({ metadata }: MokvError): number {
     const present = Number(metadata.revision ?? 0);
     const compacted = Number(metadata.compacted_revision ?? present);
@@ -113,7 +115,7 @@ export class ChangeWatch {
     if (!this.#isInTouch) return;
     const rows = this.#rows.slice(-limits.rowsMax).reverse();
     const changes = { rows, total: this.#total, forgottenUntil: this.#forgottenUntil };
-    // A node without a leader still replays its history, which ends where it lost contact.
+    // A node without a leader still replays its history, but only up to when it lost contact, so mark the rows stale.
     const state = this.#context.stateOf();
     const staleSinceMs = outageOf(state) && state.cluster.latest?.value.leaderContactAtMs;
     this.#context.updates.add({ type: 'changes', value: changes, staleSinceMs }, 'soon');

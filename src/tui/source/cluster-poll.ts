@@ -8,14 +8,11 @@ import { clusterStateOf, type PollResults } from './cluster-state.ts';
 import { failureOf, retryMs, type SourceContext, untilRulesChange } from './source-context.ts';
 
 const limits = {
-  /** Time to find a node that answers; the client tries several within it. */
+  /** Timeout for finding a reachable node. The client may try several nodes within this time. */
   firstMs: 3000,
   nodeMs: 1000,
   poolMs: 2000,
-  /**
-   * The first answer of a connection takes longer, so the node is asked again soon to measure the
-   * round-trip time.
-   */
+  /** The first response includes connection setup, so poll again soon to measure the round-trip time. */
   secondPollMs: 50,
   /** Includes nodes that are only in the gossip pool. */
   nodesMax: 64,
@@ -23,12 +20,12 @@ const limits = {
 
 type Status = mokv.v1.StatusResponse;
 
-/** The address of the RPC port of each node, by the name of the node. */
+/** RPC addresses by node name. */
 export type Addresses = ReadonlyMap<string, string>;
 
 /**
- * Polls the connected node, the gossip pool and each node, in one loop each, so that a slow node
- * only delays its own row. Calls `onNodes` with all addresses after each answer.
+ * Polls the connected node, the gossip pool and each node in separate loops, so that a slow node delays only its own
+ * row. Calls `onNodes` with all addresses after each response.
  */
 export class ClusterPoll {
   readonly #context: SourceContext;
@@ -61,7 +58,7 @@ export class ClusterPoll {
     }
   }
 
-  /** The status of a leader that answers the connected node, but not this client. */
+  /** Fetches the leader's status through the connected node when this client cannot reach the leader directly. */
   async #forwardedLeader(signal: AbortSignal): Promise<Answer<Status> | undefined> {
     const { role, leaderId = '' } = this.#first?.value ?? {};
     if (role === 'leader' || this.#nodes.get(leaderId)?.attempt.type !== 'failed') return undefined;
@@ -82,7 +79,7 @@ export class ClusterPoll {
       this.#pool = { value: await client.gossip.members({ deadline, signal }), atMs: Date.now() };
       this.#publish();
     } catch (error) {
-      // Without an answer, the gossip columns stay empty or old.
+      // On failure, the gossip columns stay empty or keep their last values.
       if (!signal.aborted && failureOf(error).type === 'denied') {
         return untilRulesChange(this.#context, signal);
       }
@@ -127,7 +124,7 @@ export class ClusterPoll {
     this.#nodes.delete(id);
   }
 
-  /** A cluster with a longer election timeout has distant nodes. */
+  /** Scales the timeout with the cluster's election timeout, since a longer one implies distant nodes. */
   #deadline(ms: number): number {
     return Date.now() + (this.#first === undefined ? ms : scaled(ms, this.#first.value));
   }
@@ -141,7 +138,7 @@ export class ClusterPoll {
     return untilRulesChange(this.#context, signal, (next, ms) => this.#showContact(next, ms));
   }
 
-  /** A denial is an answer, too. */
+  /** Updates the connection state. A permission error still counts as connected. */
   #showContact(failure: Failure | undefined, waitMs: number): void {
     const { updates } = this.#context;
     if (failure?.type === 'failed') {
@@ -155,7 +152,7 @@ export class ClusterPoll {
     }
   }
 
-  /** A change of leader, members or alarms is shown at once; numbers wait for the next second. */
+  /** Publishes leader, membership and alarm changes promptly. Metrics wait for the next one-second flush. */
   #publish(): void {
     if (this.#first === undefined) return;
     const { events, load } = this.#context.stateOf();
@@ -191,7 +188,7 @@ export class ClusterPoll {
   }
 }
 
-/** Addresses from the configuration; for other nodes, those that they announce in the pool. */
+/** Returns addresses from the Raft configuration, falling back to those advertised through gossip. */
 function addressesOf({ first, nodes, pool }: PollResults): Addresses {
   const answers = [first.value, ...[...nodes.values()].flatMap(({ last }) => last?.value ?? [])];
   const newest = answers.reduce((best, one) =>

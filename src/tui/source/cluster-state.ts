@@ -11,30 +11,30 @@ import { isPeer, peerRowOf } from '../lists/peers.ts';
 import type { ClusterState, Parts } from '../state/model.ts';
 
 const limits = {
-  /** An event loop is busy if it was so late in most of the last seconds. */
+  /** A node is busy if its event loop delay reached this threshold in most of the last `busySeconds` seconds. */
   busyMs: 100,
   busySeconds: 5,
-  /** A round trip within one region is shorter. */
+  /** Round-trip time at which a node counts as remote. Round trips within a region are shorter. */
   farMs: 50,
 } as const;
 
 type Status = mokv.v1.StatusResponse;
 
-/** The last answers of all polls. */
+/** The latest response from each poll. */
 export interface PollResults {
   /** The status of the node that the client reached last. */
   readonly first: Answer<Status>;
-  /** The status of a leader that only that node reaches. */
+  /** The leader's status, fetched through the connected node if the leader is not directly reachable. */
   readonly leader?: Answer<Status> | undefined;
   readonly nodes: ReadonlyMap<string, NodeAnswers>;
   readonly pool: Answer<mokv.v1.MembersResponse> | undefined;
-  /** No node has answered the last poll, so `first` and `leader` are of the past. */
+  /** No node responded to the last poll, so `first` and `leader` are stale. */
   readonly isStale?: boolean;
   readonly events?: readonly EventRow[] | undefined;
   readonly load?: Parts['load'] | undefined;
 }
 
-/** Combines the answers, which arrived at different moments. */
+/** Builds the cluster state from responses that arrived at different times. */
 export function clusterStateOf(results: PollResults, nowMs: number): ClusterState {
   const view = assess(viewOf(results, nowMs));
   const { status, quorum } = view;
@@ -54,7 +54,8 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
     keys: status.keys,
     quorum: {
       voters: quorum.voters,
-      // A leader steps down without a quorum, so an unreachable leader has at least that many voters.
+      // A leader steps down when it loses quorum, so assume a quorum is healthy even if this client cannot reach the
+      // leader.
       healthy: isKnown ? quorum.healthy : Math.max(quorum.healthy, quorum.needed),
       needed: quorum.needed,
       canLose: isKnown ? quorum.failureTolerance : Math.max(quorum.failureTolerance, 0),
@@ -115,17 +116,20 @@ function conditionOf(member: ReportedMember, view: Assessment, results: PollResu
   }
   const trouble = troubleOf(member, view, results);
   if (trouble !== undefined) return { type: 'trouble', remark: trouble };
-  if (hasFailed) return { type: 'trouble', remark: 'does not answer here' };
+  if (hasFailed) return { type: 'trouble', remark: 'unreachable from here' };
   if (raft !== 'leader') return { type: 'well', remark: distanceOf(member, view, results) ?? '' };
-  // Other nodes may have learned of the election much later than its winner.
+  // Use the winner's own event, because other nodes may learn of the election much later.
   const won = results.events?.find(
     ({ fields, seenBy }) =>
       fields?.leader === id && fields.term === `${view.status.term}` && seenBy.includes(id),
   );
-  return { type: 'well', remark: won ? `leads since ${formatTimeOfDay(won.timeMs)}` : '' };
+  return { type: 'well', remark: won ? `elected at ${formatTimeOfDay(won.timeMs)}` : '' };
 }
 
-/** The assessed cause. Only the dashboard measures load and round trips, which can explain a member that is behind. */
+/**
+ * Describes a member's problem from the health assessment. Adds the dashboard's own load and round-trip measurements,
+ * which can explain lag.
+ */
 function troubleOf(
   member: ReportedMember,
   view: Assessment,
@@ -139,13 +143,16 @@ function troubleOf(
     .map(({ loopDelayUs }) => loopDelayUs / 1000)
     .filter((ms) => ms >= limits.busyMs);
   if (delaysMs.length > limits.busySeconds / 2)
-    return `busy: its event loop is ${formatRtt(Math.max(...delaysMs))} late`;
+    return `busy: event loop delay ${formatRtt(Math.max(...delaysMs))}`;
   if (state !== 'behind') return problem ?? undefined;
   const amount = lag ? `${entriesText(lag)} behind` : 'behind';
   return [amount, distanceOf(member, view, results)].filter(Boolean).join(', ');
 }
 
-/** Seen from a distant node all others are far away, so this client has to agree. */
+/**
+ * Reports a node as remote only if this client's round trip is also slow, because every node looks remote from a
+ * distant node.
+ */
 function distanceOf(
   { id, rtt_ms }: ReportedMember,
   { pool }: ClusterView,
@@ -154,5 +161,5 @@ function distanceOf(
   const attempt = nodes.get(id)?.attempt;
   const ownMs = attempt?.type === 'answered' ? (attempt.rttMs ?? 0) : 0;
   if (rtt_ms === null || Math.min(rtt_ms, ownMs) < limits.farMs) return undefined;
-  return `far away: ${formatRtt(rtt_ms)} from ${pool?.nodeId}`;
+  return `high RTT: ${formatRtt(rtt_ms)} from ${pool?.nodeId}`;
 }

@@ -14,17 +14,20 @@ import {
 
 const limits = {
   historyMax: 50,
-  /** A longer past is not replayed. Each change counts with its value and `eventBytes`. */
+  /** Maximum size of history to replay. Each change counts as its value size plus `eventBytes`. */
   replayBytesMax: 2 * 1024 * 1024,
   eventBytes: 256,
-  /** Versions that are read one by one instead. For each, the server undoes all changes since. */
+  /**
+   * Maximum number of versions to read individually when replay is not possible. Each read makes the server undo all
+   * later changes.
+   */
   stepsMax: 10,
-  /** The maximum of bytes that are kept of the current value, and of each older version. */
+  /** Maximum bytes kept of the current value and of each older version. */
   valueBytes: 64 * 1024,
   versionBytes: 4 * 1024,
 } as const;
 
-/** Watches one key, and remembers its last versions. */
+/** Watches one key and keeps its recent versions. */
 export class KeyWatch {
   readonly #context: SourceContext;
   readonly #key: string;
@@ -32,13 +35,13 @@ export class KeyWatch {
   #item: KeyDetail['item'];
   #history: readonly KeyVersion[] = [];
   #failures = 0;
-  /** Whether the watch has delivered the key. */
+  /** Whether the watch has delivered the key's initial state. */
   #isWatched = false;
-  /** Set by a stale read, until the outage is over. */
+  /** Set by a stale read and cleared when the outage ends. */
   #staleSinceMs: number | undefined;
   /** The store revision of the stale read that `#item` is from. */
   #staleRevision: number | undefined;
-  /** The key would take the failure off the screen, so only stale reads publish it while the watch is out of touch. */
+  /** While the watch is disconnected, only stale reads publish the key, because publishing clears the pane's error. */
   #isInTouch = true;
 
   constructor(context: SourceContext, key: string) {
@@ -73,14 +76,14 @@ export class KeyWatch {
     } catch (error) {
       if (signal.aborted) return 0;
       this.#failures += 1;
-      // The key changes faster than it is read. The next watch begins in the present.
+      // The watch fell behind compaction. The next watch starts from the current revision.
       if (isCompacted(error)) return this.#context.intervalMs();
       return afterFailure(this.#context, 'keyDetail', { error, failures: this.#failures }, signal);
     }
   }
 
   /**
-   * During an outage the watch may not start, and cannot tell the age of its data. Stale reads do both.
+   * Falls back to stale reads during an outage, when the watch may fail to start and cannot report its data's age.
    * @returns how many milliseconds to wait before the next check.
    */
   async pollDuringOutage(signal: AbortSignal): Promise<number> {
@@ -126,7 +129,7 @@ export class KeyWatch {
         this.#publish('now');
         return;
       case 'created':
-        // The key may have gone while no watch ran. If it exists, the initial items bring it.
+        // The key may have been deleted between watches. If it still exists, the initial items restore it.
         this.#item = undefined;
         return;
       case 'progress':
@@ -134,7 +137,7 @@ export class KeyWatch {
     }
   }
 
-  /** The watch waits meanwhile, and goes on after `until`. */
+  /** Loads the versions up to revision `until`. The watch is paused meanwhile and then resumes from there. */
   async #readEarlier(until: number, signal: AbortSignal): Promise<void> {
     const item = this.#item;
     const bytes = item ? item.version * (item.value.sizeBytes + limits.eventBytes) : 0;
@@ -144,7 +147,9 @@ export class KeyWatch {
     this.#publish('soon');
   }
 
-  /** Finds deletions too. The oldest changes come first, so nothing is listed unless all have come. */
+  /**
+   * Replays the key's history, including deletions. Changes arrive oldest first, so an incomplete replay is discarded.
+   */
   async #replay(until: number, signal: AbortSignal): Promise<boolean> {
     const events: WatchEvent[] = [];
     let bytes = 0;
@@ -161,7 +166,7 @@ export class KeyWatch {
     return true;
   }
 
-  /** Reads the start of each version before the present one, back to the creation of the key. */
+  /** Reads previews of earlier versions one at a time, back to the key's creation. */
   async #stepBack(consistency: Consistency, signal: AbortSignal): Promise<void> {
     const options = {
       consistency,

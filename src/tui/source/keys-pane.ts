@@ -20,18 +20,18 @@ import {
 import type { Urgency } from './update-buffer.ts';
 
 const limits = {
-  /** A lease is kept alive without a change of its keys, so their time to live is read anew. */
+  /** Refresh interval for pages with leased keys, whose TTLs are extended without a watch event. */
   leasedMs: 2000,
-  /** How often a page without changes is read again, to show what new access rules allow. */
+  /** Refresh interval for an unchanged page, to pick up permission changes. */
   idleMs: 60_000,
-  /** The maximum of keys and folders whose last change is remembered. */
+  /** Maximum number of keys and folders whose last change time is tracked. */
   changedMax: 2000,
   /**
-   * A watch that brings so many revisions in this time is closed for as long, and then gets what it missed at once.
-   * To be woken for each of 100 writes a second takes 3 % of a core, and this takes half.
+   * If the watch delivers this many revisions within `ms`, it is closed for `ms` and then catches up in one batch. At
+   * 100 writes per second, waking for each write costs 3% of a core, and batching halves that.
    */
   flood: { revisions: 20, ms: 800 },
-  /** When a page takes longer, the pane says that what it shows is old. */
+  /** If a page takes longer than this to load, the pane marks its data as stale. */
   lateMs: 5000,
 } as const;
 
@@ -41,12 +41,15 @@ interface Seen {
 }
 
 /**
- * Loads the visible page of the keys with one prefix, again after each change that concerns it.
- * Only the page is kept in memory, however many keys there are.
+ * Loads the visible page of keys under a prefix, and reloads it after each relevant change. Only that page is kept in
+ * memory, regardless of the key count.
  */
 export class KeysPane {
   readonly #context: SourceContext;
-  /** When keys and folders last changed. It outlives the pane, so that a folder that is lit shows why. */
+  /**
+   * Last change time of each key and folder. Outlives the pane, so that entering a highlighted folder shows which keys
+   * changed.
+   */
   readonly #changed: Map<string, number>;
   #query: KeysQuery;
   #matches: Matcher;
@@ -55,15 +58,15 @@ export class KeysPane {
   #total: number | undefined;
   #isCounted = false;
   #isOutdated = false;
-  /** A key has changed in a folder of the page, which is the same otherwise. */
+  /** A key changed inside a listed folder, so the page needs new highlights but no reload. */
   #isLit = false;
   readonly #waiting = new Polling();
-  /** Aborted when the user wants another page, or this one at once. */
+  /** Aborted when the user requests another page or a refresh. */
   #turn = new AbortController();
   #failures = 0;
-  /** Whether the watch is in touch. While it is not, the page is polled with stale reads. */
+  /** Whether the watch is connected. While disconnected, the page is polled with stale reads. */
   #isInTouch = true;
-  /** The last change before the watch was closed for a flood. */
+  /** The last change received before the watch was closed to throttle a burst. */
   #closedAt: Seen | undefined;
 
   constructor(context: SourceContext, query: KeysQuery, changed: Map<string, number>) {
@@ -85,17 +88,17 @@ export class KeysPane {
     this.refresh();
   }
 
-  /** Reads the page at once, without the rest that follows each reading. */
+  /** Reloads the page immediately, skipping the cooldown between reads. */
   refresh(): void {
     this.#turn.abort();
   }
 
-  /** Reads the page, and waits until there is a reason to read it again. */
+  /** Reads the page, then waits until it needs reloading. */
   async readPage(paneSignal: AbortSignal): Promise<number> {
     const isAwaited = this.#turn.signal.aborted || this.#total === undefined;
     this.#turn = new AbortController();
     const { signal } = this.#turn;
-    // With `AbortSignal.any`, the pane's signal would keep something of every reading.
+    // Avoid `AbortSignal.any`, which would leak a reference on the long-lived pane signal for every read.
     using _ = addAbortListener(paneSignal, () => this.refresh());
     const startedMs = performance.now();
     try {
@@ -121,17 +124,14 @@ export class KeysPane {
     return 0;
   }
 
-  /**
-   * Notes which keys change. When the watch is denied or ends, the page is read at each interval
-   * instead.
-   */
+  /** Tracks which keys change. If the watch is denied or closes, the page is polled instead. */
   async followChanges(signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
     const last = this.#closedAt;
     this.#closedAt = undefined;
     try {
       const range = { prefix: this.#query.prefix };
-      // With the values, a change that does not concern a search in them costs no walk through all keys.
+      // For a value search, watch the values too, so that irrelevant changes do not trigger a full scan.
       const needsValues = searchOf(this.#query.search).in === 'values';
       const options = {
         keysOnly: !needsValues,
@@ -145,7 +145,7 @@ export class KeysPane {
         onInTouch: () => this.#setInTouch(true),
       };
       this.#isInTouch = true;
-      // A watch does not say when it has caught up. Counting one key is a cheap way to the present revision.
+      // A watch does not signal when it has caught up, so get the current revision cheaply by counting one key.
       const present =
         last && (await client.count({ start: last.key, end: `${last.key}\0` }, { signal }));
       this.#closedAt = await this.#takeChanges(client.watch(range, options), present?.revision);
@@ -158,14 +158,14 @@ export class KeysPane {
     return intervalMs();
   }
 
-  /** Ends at a flood, but not before it has all that was missed. */
+  /** Consumes watch messages. Returns early during a burst, but only after catching up to `missedUntil`. */
   async #takeChanges(
     messages: AsyncIterable<WatchMessage>,
     missedUntil = 0,
   ): Promise<Seen | undefined> {
     let recent = { revisions: 0, endMs: 0 };
     for await (const message of messages) {
-      // The page must be read after the watch has begun, to have all earlier changes.
+      // Reload the page once the watch is established, so that no earlier change is missed.
       if (message.type === 'created' && missedUntil === 0) this.#outdate('count');
       if (message.type !== 'changes') continue;
       const { events, revision } = message;
@@ -206,7 +206,7 @@ export class KeysPane {
     return polling.pause(restMs(startedMs, updates.gapMs('keys')), signal);
   }
 
-  /** Lights the folders of a page, until it must be read again. */
+  /** Keeps the folder highlights up to date until the page needs reloading. */
   async #keep(page: Page, signal: AbortSignal): Promise<void> {
     const isLeased = page.entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
     const endMs = performance.now() + (isLeased ? limits.leasedMs : limits.idleMs);
@@ -224,7 +224,7 @@ export class KeysPane {
     this.#waiting.wake();
   }
 
-  /** Shows the page as soon as it is there, and again with the total, which may take longer. */
+  /** Publishes the page as soon as it loads, and again when the slower total count arrives. */
   async #show(when: Urgency, signal: AbortSignal): Promise<Page> {
     const { client, pages, stateOf } = this.#context;
     const query = this.#query;
@@ -272,7 +272,7 @@ export class KeysPane {
     );
   }
 
-  /** A watch that is out of touch has named a cause already. */
+  /** Reports a slow read, unless a disconnected watch has already reported an error. */
   #showLate(): void {
     if (!this.#isInTouch) return;
     showFailure(this.#context, 'keys', new MokvError('UNAVAILABLE', 'still waiting for the keys'));
@@ -291,7 +291,7 @@ function keyOf(event: WatchEvent): string {
   return event.type === 'set' ? event.item.key : event.key;
 }
 
-/** Whether the search finds a key. One whose value is not known may be found. */
+/** Tests whether a key matches the search. An unknown value is treated as a possible match. */
 type Matcher = (key: string, item: Item | undefined) => boolean;
 
 function matcherOf(query: KeysQuery): Matcher {

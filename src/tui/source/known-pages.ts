@@ -5,13 +5,13 @@ const limits = { pagesMax: 32 } as const;
 
 export interface Page extends Pick<KeysPage, 'entries' | 'more' | 'earlier'>, Freshness {}
 
-/** The last page of each recently visited folder, so that the user can still browse when no node answers. */
+/** Caches the last page of each recently visited folder, so that browsing still works when no node is reachable. */
 export class KnownPages {
   readonly #pages = new Map<string, { readonly page: Page; readonly anchor: string }>();
 
   /**
-   * Remembers a page, unless it is a stale read of a lower revision than the known one. A linearizable
-   * read always wins, because a recovered cluster may really have gone back.
+   * Caches a page unless it is a stale read with a lower revision than the cached page. A linearizable read always
+   * wins, because recovery can lower a cluster's revision.
    * @returns the page to show.
    */
   keepNewest(query: KeysQuery, page: Page): Page {

@@ -6,11 +6,11 @@ import { poll, type SourceClient, type SourceContext } from './source-context.ts
 
 const limits = {
   leasesMax: 2000,
-  /** How many leases are searched for locks. Each takes a call. */
+  /** Maximum number of leases to inspect for locks. Each costs one RPC. */
   lookedAtMax: 200,
-  /** A lease with more keys is not taken for that of a lock. */
+  /** Leases with more keys than this are assumed not to hold locks. */
   keysMax: 100,
-  /** How many keys are read below the name of one lock. */
+  /** Maximum number of keys to read from one lock's queue. */
   queueMax: 1000,
   previewBytes: 256,
 } as const;
@@ -29,7 +29,7 @@ export function pollLeases(context: SourceContext, signal: AbortSignal): Promise
       lookedAt.flatMap(({ id, keys }) => keys.flatMap((key) => lockNameOf(key, id) ?? [])),
     );
     const locks: LockRow[] = [];
-    // One after the other, because a user may read only a few ranges at a time.
+    // Read sequentially, because the server limits concurrent range reads per user.
     for (const name of [...names].sort()) {
       for (const row of await queueOf(client, name, signal))
         locks.push({ ...row, lease: byId.get(row.leaseId) });
@@ -62,13 +62,16 @@ async function withKeys(
     const [found] = await client.leases({ leaseId: lease.id, signal });
     return { ...lease, keys: found?.keys ?? [] };
   } catch (error) {
-    // It has expired meanwhile.
+    // The lease expired after it was listed.
     if (error instanceof MokvError && error.code === 'NOT_FOUND') return lease;
     throw error;
   }
 }
 
-/** A place in a queue is the key NAME/LEASE: decimal from mokv's clients, hexadecimal from etcd's. */
+/**
+ * Extracts the lock name from a queue key, NAME/LEASE. mokv clients write the lease ID in decimal, and etcd clients in
+ * hex.
+ */
 function lockNameOf(key: string, leaseId: number): string | undefined {
   const at = key.lastIndexOf('/');
   const end = key.slice(at + 1);
@@ -77,7 +80,9 @@ function lockNameOf(key: string, leaseId: number): string | undefined {
     : undefined;
 }
 
-/** The oldest key holds the lock. It is read from the keys, because the user may not see every lease. */
+/**
+ * Reads a lock's queue, in which the oldest key holds the lock. Uses the keys because the user may not see every lease.
+ */
 async function queueOf(
   client: SourceClient,
   name: string,

@@ -20,20 +20,18 @@ import { UpdateBuffer } from './update-buffer.ts';
 
 const limits = { roleMs: 1000 } as const;
 
-/**
- * Loops that start and end together. `name` is what they are about, such as an address or a key.
- */
+/** A group of loops that start and stop together. `name` identifies their target, such as an address or a key. */
 interface Task {
   readonly name: string;
   readonly controller: AbortController;
 }
 
-/** One run of a loop. Resolves with the milliseconds to wait before the next. */
+/** One loop iteration. Resolves with the delay in milliseconds before the next. */
 type Job = (signal: AbortSignal) => Promise<number>;
 
 /**
- * Fills the store from a cluster. Each request and each stream has a loop of its own, so that none
- * waits for another. What is on the screen decides which loops run.
+ * Feeds the store from a live cluster. Each poll and stream runs in its own loop, so that none blocks another. The
+ * visible panes determine which loops run.
  */
 export class LiveSource {
   readonly #store: DashboardStore;
@@ -90,20 +88,20 @@ export class LiveSource {
     }
   }
 
-  /** Asks for everything at once, and connects without waiting for the next attempt. */
+  /** Refreshes all data and reconnects immediately, skipping any backoff. */
   refresh(): void {
     this.#keysPane?.refresh();
     this.#context.polling.wake();
   }
 
-  /** What the node at this address says of itself; undefined when it does not say it soon. */
+  /** Fetches the ID and role of the node at `address`. Returns undefined on error or after a short timeout. */
   async nodeAt(address: string): Promise<{ nodeId: string; role: string } | undefined> {
     if (this.#store.getState().cluster.failure?.type === 'denied') return undefined;
     const deadline = Date.now() + limits.roleMs;
     return this.#context.client.cluster.statusAt(address, { deadline }).catch(() => undefined);
   }
 
-  /** The whole value, to copy or edit it. */
+  /** Reads the full value, for copying or editing. */
   async readValue(key: string): Promise<{ value: Uint8Array; revision: number }> {
     const item = await this.#context.client.get(key, {
       consistency: consistencyOf(this.#store.getState()),
@@ -111,7 +109,7 @@ export class LiveSource {
     return { value: item.value, revision: item.modRevision };
   }
 
-  /** False also when the cluster does not say. */
+  /** Also returns false if the request fails. */
   async exists(key: string): Promise<boolean> {
     const consistency = consistencyOf(this.#store.getState());
     const range = { start: key, end: `${key}\0` };
@@ -179,7 +177,7 @@ export class LiveSource {
     });
   }
 
-  /** Keeps the loops of a pane while it is about the same, and else begins them anew. */
+  /** Starts, stops or restarts a pane's loops when its subscription changes. */
   #show<Pane extends keyof Subscriptions>(
     pane: Pane,
     wanted: Subscriptions[Pane],
@@ -202,7 +200,10 @@ export class LiveSource {
   }
 }
 
-/** The keys pane turns to other pages of its prefix by itself. A search in values needs another watch. */
+/**
+ * Returns the identity of a subscription. The keys pane handles its own paging, so it restarts only for a new prefix or
+ * when switching between name and value search.
+ */
 function nameOf(wanted: NonNullable<Subscriptions[keyof Subscriptions]>): string {
   return typeof wanted === 'object' && 'anchor' in wanted
     ? `${searchOf(wanted.search).in} ${wanted.prefix}`

@@ -9,8 +9,8 @@ const limits = {
 } as const;
 
 /**
- * Requests the end of the leader's log. @returns how many milliseconds to wait before the next
- * request.
+ * Fetches the tail of the leader's log.
+ * @returns how many milliseconds to wait before the next request.
  */
 export function pollRaftLog(context: SourceContext, signal: AbortSignal): Promise<number> {
   return poll(context, 'raft', signal, async () => {

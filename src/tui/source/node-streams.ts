@@ -16,13 +16,13 @@ import {
 } from './source-context.ts';
 
 const limits = {
-  /** A node remembers its load for so long. */
+  /** How much load history a node retains. */
   historySeconds: 900,
-  /** The maximum of past events that each node sends. */
+  /** Maximum number of past events to request from each node. */
   pastEvents: 200,
 } as const;
 
-/** Follows the load and the events of one node. After a failure, it continues where it was. */
+/** Streams one node's load and events, resuming where it left off after a failure. */
 export class NodeStreams {
   readonly #context: SourceContext;
   readonly #id: string;
@@ -55,10 +55,7 @@ export class NodeStreams {
     }
   }
 
-  /**
-   * After a restart, the cursors of a node begin again. Events are new if both time and cursor say
-   * so.
-   */
+  /** Cursors reset when a node restarts, so events are deduplicated by time first and cursor second. */
   async followEvents(signal: AbortSignal): Promise<number> {
     const { client, updates } = this.#context;
     try {
@@ -78,8 +75,8 @@ export class NodeStreams {
   }
 
   /**
-   * Reports only denied access. The row of the node shows that it does not answer, and other nodes
-   * still fill the pane.
+   * Reports only permission errors. An unreachable node is already shown in the node list, and other nodes keep feeding
+   * the pane.
    */
   async #failed(part: 'load' | 'events', error: unknown, signal: AbortSignal): Promise<number> {
     if (signal.aborted) return 0;

@@ -1,8 +1,8 @@
-/** Pauses between the runs of loops that poll. */
+/** Runs polling loops with interruptible delays. */
 export class Polling {
   readonly #sleepers = new Set<() => void>();
 
-  /** Resolves after the time, at the signal, or when `wake` is called. */
+  /** Resolves after `ms`, when the signal is aborted, or when `wake` is called. */
   pause(ms: number, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {

@@ -30,16 +30,19 @@ import {
 import type { Urgency } from './update-buffer.ts';
 
 const limits = {
-  /** A level with more entries stays in the order of its names: to find its folders, a server would walk all of it. */
+  /**
+   * Folders are listed first only up to this many entries. Larger levels stay in name order, because finding their
+   * folders needs a full scan.
+   */
   foldersFirstMax: 2000,
   previewBytes: 4096,
-  /** A search walks through all keys, which may take long on a busy server. */
+  /** A search scans all keys, which can be slow on a busy server. */
   timeoutMs: 60_000,
 } as const;
 
 type Read = (bounds: KeyRange, options: RangeOptions) => Promise<Omit<Page, 'earlier'>>;
 
-/** Reads the page that a query asks for. */
+/** Reads the page of keys for a query. */
 export async function readKeys(
   client: SourceClient,
   { consistency = 'linearizable', ...query }: KeysQuery & { readonly consistency?: Consistency },
@@ -82,7 +85,7 @@ async function readPage(read: Read, query: KeysQuery, foldersFirstMax: number): 
   return query.values === 'hidden' ? page : withValues(read, page);
 }
 
-/** The job that reads the beginning of the selected folder, again when its row has changed. */
+/** Returns a job that reads the selected folder's first entries, and rereads them when the folder's row changes. */
 export function followFolder(
   context: SourceContext,
   { prefix, rows, values, consistency }: FolderQuery,
@@ -108,7 +111,10 @@ export function followFolder(
     });
 }
 
-/** A search finds its text anywhere. In names, only `*` and `?` are special: brackets are common in keys. */
+/**
+ * Builds the options for a substring search. In names, only `*` and `?` are wildcards, because brackets are common in
+ * keys.
+ */
 export function searchOptions(query: KeysQuery): MatchOptions {
   const { in: where, text } = searchOf(query.search);
   const options = { timeoutMs: limits.timeoutMs, ignoreCase: true };
@@ -126,7 +132,7 @@ async function byName(read: Read, { anchor, rows }: KeysQuery): Promise<Page> {
     type === 'last' || type === 'before' ? undefined : read({ start: key }, { limit }),
   ]);
   const entries = [...(before?.entries.toReversed() ?? []), ...(after?.entries ?? [])];
-  // A folder that has grown around the anchor comes from both sides.
+  // If the anchor is now inside a folder, both reads return that folder, so merge the two entries.
   const [left, right] = [before?.entries[0], after?.entries[0]];
   if (left?.type === 'group' && right?.type === 'group' && left.prefix === right.prefix)
     entries.splice(entries.indexOf(left), 2, { ...left, keys: left.keys + right.keys });
@@ -151,7 +157,7 @@ function foldersFirst(level: readonly KeyEntry[], { anchor, rows }: KeysQuery): 
   return { entries: all.slice(from, to), earlier: from > 0, more: to < all.length };
 }
 
-/** Where a name is, or what stands for it, or else where it would be. */
+/** Returns the index of `name`, of the entry that represents it, or of its insertion point. */
 function placeOf(all: readonly KeyEntry[], name: string): number {
   const isFolder = foldersOf(name).includes(name);
   const places = [
@@ -164,7 +170,7 @@ function placeOf(all: readonly KeyEntry[], name: string): number {
   return places.find((at) => at >= 0) ?? all.length;
 }
 
-/** Reads the keys of the page again, with their values. A name that is not UTF-8 cannot be a bound. */
+/** Rereads the page's keys with their values. Non-UTF-8 names cannot be used as range bounds. */
 async function withValues(read: Read, page: Page): Promise<Page> {
   const keys = page.entries.filter(({ type }) => type === 'key').map(nameOf);
   if (keys.length === 0) return page;
@@ -182,7 +188,7 @@ function entryOf(entry: RangeEntry, { keysOnly }: RangeOptions): KeyEntry {
   const { key, rawKey, value, valueBytes: sizeBytes = value.length } = entry;
   return {
     type: 'key',
-    // Keys that are not UTF-8 differ only in their bytes.
+    // Append the raw bytes, because distinct non-UTF-8 keys can decode to the same text.
     key: rawKey ? `${key} (${Buffer.from(rawKey).toString('hex')})` : key,
     revision: entry.modRevision,
 

@@ -10,7 +10,7 @@ import type { KnownPages } from './known-pages.ts';
 import type { Polling } from './polling.ts';
 import type { UpdateBuffer } from './update-buffer.ts';
 
-/** What the parts of the source share. */
+/** Dependencies shared by all of the dashboard's polls and streams. */
 export interface SourceContext {
   readonly client: SourceClient;
   readonly updates: UpdateBuffer;
@@ -39,18 +39,21 @@ export const retryLimits = {
   initialMs: 500,
   maxMs: 5000,
   pollMsMin: 1000,
-  /** A right can also come with another model, which the rules of a user do not show. */
+  /**
+   * Retry a denied call after this long even if the user's rules are unchanged, because a new access model can also
+   * grant permission.
+   */
   sameRulesMs: 15 * 60_000,
 } as const;
 
-/** Describes an expected error, and throws any other. */
+/** Converts a MokvError to a `Failure`, and rethrows any other error. */
 export function failureOf(error: unknown): Failure {
   if (!(error instanceof MokvError)) throw error;
   const type = error.code === 'PERMISSION_DENIED' ? 'denied' : 'failed';
   return { type, message: error.message, cause: error };
 }
 
-/** Shows the error in a pane, until its next data come. */
+/** Shows the error in a pane until new data arrives. */
 export function showFailure({ updates }: SourceContext, part: Part, error: unknown): Failure {
   const failure = failureOf(error);
   updates.add({ type: 'failure', part, failure }, 'soon');
@@ -61,7 +64,10 @@ export function retryMs(failures: number): number {
   return backoffMs(retryLimits, failures);
 }
 
-/** Shows why a pane gets no data. @returns how many milliseconds to wait before the next attempt. */
+/**
+ * Shows the error in the pane.
+ * @returns how many milliseconds to wait before the next attempt.
+ */
 export async function afterFailure(
   context: SourceContext,
   part: Part,
@@ -73,9 +79,9 @@ export async function afterFailure(
 }
 
 /**
- * Waits after a denial until the rules about this user have changed. Each denied call is an event
- * and an audit record, whereas everybody may ask for their own rules. `onContact` hears how each
- * such question went. Resolves with 0, the time that is left to wait.
+ * After a permission error, waits until the user's access rules change. Polls the rules, which any user may read,
+ * because retrying the denied call would create an event and an audit record each time. `onContact` receives each
+ * poll's result. Resolves with 0, meaning retry immediately.
  */
 export async function untilRulesChange(
   { client, polling, intervalMs }: SourceContext,
@@ -102,15 +108,18 @@ export async function untilRulesChange(
 }
 
 /**
- * How long to rest after a request that began at `startedMs` (of `performance.now`). One that goes
- * through a million keys keeps its server busy for about a tenth of the time. The rest has a limit,
- * because the request may have waited out an outage.
+ * Returns the cooldown after a request that began at `startedMs` (from `performance.now`). It scales with the request's
+ * duration, so that a large scan uses about 10% of the server's time. It is capped, because the request may have been
+ * delayed by an outage.
  */
 export function restMs(startedMs: number, leastMs: number): number {
   return Math.max(leastMs, Math.min(9 * (performance.now() - startedMs), retryLimits.maxMs));
 }
 
-/** Makes the request of a pane, and shows its failure there. @returns how many milliseconds to wait. */
+/**
+ * Runs a pane's request and shows any error in that pane.
+ * @returns how many milliseconds to wait.
+ */
 export async function poll(
   context: SourceContext,
   part: Part,
@@ -127,7 +136,7 @@ export async function poll(
   }
 }
 
-/** When something expires by the clock of this machine, which may differ from that of the cluster. */
+/** Converts a remaining TTL to an expiry time on the local clock, which may differ from the cluster's. */
 export function expiryOf({
   remainingMs,
 }: {
@@ -136,7 +145,7 @@ export function expiryOf({
   return remainingMs === undefined ? undefined : Date.now() + remainingMs;
 }
 
-/** When the data of a stale read was last current, by the clock of this machine. */
+/** Returns the local time at which a stale read's data was last up to date. */
 export function staleSinceOf({ ageMs = 0 }: { readonly ageMs: number | undefined }): number {
   return Date.now() - ageMs;
 }

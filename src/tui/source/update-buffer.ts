@@ -4,17 +4,17 @@ import type { LoadBucket, Part } from '../state/model.ts';
 import type { DashboardStore } from '../state/store.ts';
 
 const limits = {
-  /** Each delivery costs a frame, so what is not urgent arrives once a second. */
+  /** Each flush renders a frame, so non-urgent updates are flushed once per second. */
   secondMs: 1000,
-  /** An urgent update waits for those that come with it, and keeps a gap to the last delivery. */
+  /** Urgent updates are batched for `gatherMs` and flushed at least `gapMs` apart. */
   gatherMs: 10,
   gapMs: 200,
-  /** After so many urgent deliveries without a pause, a kind of update counts as busy. */
+  /** A slot counts as busy after more than this many urgent flushes without a pause. */
   streakMax: 4,
   pauseMs: 1500,
-  /** Less than a second, so that a busy kind takes the others along before they are due. */
+  /** Under a second, so that a busy slot's flush also delivers the other updates before their timer fires. */
   busyGapMs: 900,
-  /** The store keeps no more than this, so the buffer does not either. */
+  /** These match the store's limits, so buffering more would be wasted. */
   eventsMax: 1000,
   bucketsMax: 900,
 } as const;
@@ -22,16 +22,16 @@ const limits = {
 export type Urgency = 'now' | 'soon' | 'later';
 
 /**
- * Collects updates and passes them to the store, a single change at once, and changes that go on about once a
- * second. Of each kind, only the newest is kept.
+ * Batches updates for the store. An isolated change is delivered promptly, and continuous changes about once per
+ * second. Only the newest update of each kind is kept.
  */
 export class UpdateBuffer {
   readonly #store: DashboardStore;
-  /** Each update replaces the previous one in its slot. The order is that of arrival. */
+  /** The latest update for each slot, in arrival order. */
   readonly #latest = new Map<string, Update>();
   readonly #load = new Map<string, LoadBucket[]>();
   #events: EventRow[] = [];
-  /** By slot: how many deliveries in a row it had an urgent update for, and when the last one came. */
+  /** For each slot, the number of consecutive flushes with an urgent update, and the last such update's time. */
   readonly #streaks = new Map<string, { readonly length: number; readonly atMs: number }>();
   #flushedMs = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -52,7 +52,10 @@ export class UpdateBuffer {
     this.#timer = undefined;
   }
 
-  /** Passes the update on at once (the user waits for it), as soon as its pace allows, or within a second. */
+  /**
+   * Queues an update. `now` flushes immediately because the user is waiting, `soon` as the rate limit allows, and
+   * `later` within a second.
+   */
   add(update: Exclude<Update, { type: 'load' | 'events' }>, when: Urgency): void {
     const slot = slotOf(update);
     this.#latest.delete(slot);
@@ -61,12 +64,12 @@ export class UpdateBuffer {
     if (when === 'now') this.#flush();
   }
 
-  /** The time between two urgent deliveries for a slot. To read its data more often is of no use. */
+  /** Returns the minimum interval between urgent flushes of a slot. Polling its data faster has no benefit. */
   gapMs(slot: string): number {
     return this.#streakOf(slot) > limits.streakMax ? limits.busyGapMs : limits.gapMs;
   }
 
-  /** Forgets what waits for a pane that is about something else now. */
+  /** Drops the pending update for a pane whose subscription has changed. */
   drop(part: Part): void {
     this.#latest.delete(part);
   }
@@ -80,7 +83,7 @@ export class UpdateBuffer {
 
   addEvent(event: EventRow): void {
     this.#events.push(event);
-    // Removes half of the events at once, because removing one for each new event would be slow.
+    // Trim in batches, because removing one event per insert would be slow.
     if (this.#events.length > 2 * limits.eventsMax) this.#events = this.#recentEvents();
     this.#hurry('events');
   }
@@ -118,7 +121,7 @@ export class UpdateBuffer {
   }
 }
 
-/** Data and failures of a pane share a slot, so that the newer one wins. */
+/** A pane's data and errors share a slot, so that the most recent wins. */
 function slotOf(update: Exclude<Update, { type: 'load' | 'events' }>): string {
   switch (update.type) {
     case 'failure':

@@ -15,10 +15,7 @@ import type {
   View,
 } from './state.ts';
 
-/**
- * Everything that changes the state. Only `received` comes from the source; all others come from
- * keys.
- */
+/** All state changes. `received` comes from the data source, and the rest come from the UI. */
 export type Action =
   /** Updates since the last tick. Also advances the clock. */
   | { readonly type: 'received'; readonly nowMs: number; readonly updates: readonly Update[] }
@@ -32,18 +29,18 @@ export type Reducers = {
   ) => DashboardState;
 };
 
-/** New data of a part. Load and events add to what is known, and all others replace it. */
+/** New data for one resource. Load and events are appended, and all other resources are replaced. */
 type Data = { [Type in Part]: { readonly type: Type; readonly value: Parts[Type] } }[Exclude<
   Part,
   'load'
 >];
 
 export interface Freshness {
-  /** Marks stale data, and is when it was last current, in Unix milliseconds. */
+  /** Set only for stale data: when it was last up to date, in Unix milliseconds. */
   readonly staleSinceMs?: number | undefined;
-  /** The revision of the store that was read. */
+  /** The store revision at which the data was read. */
   readonly revision?: number | undefined;
-  /** The data is from the cache, and was current when it was read. */
+  /** The data is cached, and was up to date when it was read. */
   readonly wasCurrent?: boolean | undefined;
 }
 
@@ -59,10 +56,7 @@ export type UiAction =
   | { readonly type: 'viewChosen'; readonly view: View }
   /** For Tab and Shift-Tab. */
   | { readonly type: 'viewStepped'; readonly by: 1 | -1 }
-  /**
-   * Moves through the sorted and filtered rows of a list, by default the chosen one; `page` is the
-   * number of rows on a page.
-   */
+  /** Moves the selection in `view`, or in the current view by default. `page` is the number of rows per page. */
   | {
       readonly type: 'selectionMoved';
       readonly to: Movement;
@@ -81,35 +75,35 @@ export type UiAction =
   | { readonly type: 'intervalChanged'; readonly by: 1 | -1 }
   | { readonly type: 'writesToggled' }
   | { readonly type: 'freezeToggled' }
-  /** Moves to the next or previous recording, and freezes the screen. */
+  /** Freezes the dashboard and steps to the next or previous recorded state. */
   | { readonly type: 'stepped'; readonly by: 1 | -1 }
-  /** Shows all nodes together, then one after the other. */
+  /** Cycles the load view from all nodes through each individual node. */
   | { readonly type: 'loadNodeStepped' }
   | { readonly type: 'wideToggled' | 'zoomToggled' | 'mouseToggled' }
   | { readonly type: 'matchStepped'; readonly by: 1 | -1 }
   | { readonly type: 'valuesToggled' }
   | { readonly type: 'keysLayoutToggled' }
   | { readonly type: 'prefixEntered'; readonly prefix: string }
-  /** Goes up to the folder above. */
+  /** Moves to the parent folder. */
   | { readonly type: 'prefixLeft' }
-  /** Selects a key, wherever it is. */
+  /** Navigates to a key and selects it. */
   | { readonly type: 'keyShown'; readonly key: string }
-  /** Shows the changes from now on beside every view. */
+  /** Pins a watch that shows new changes alongside every view. */
   | { readonly type: 'watchPinned'; readonly prefix: string }
   | { readonly type: 'watchEnded' }
   | { readonly type: 'changesShown'; readonly prefix: string; readonly since: Moment }
   | { readonly type: 'detailOpened'; readonly detail: Detail }
   | { readonly type: 'versionSelected'; readonly selected: number; readonly scroll: number }
   | { readonly type: 'formatStepped' }
-  /** `lines` is the length of the pane, `page` the number of its visible lines. */
+  /** `lines` is the pane's total line count, and `page` is its visible line count. */
   | {
       readonly type: 'scrolled';
       readonly to: Movement;
       readonly page: number;
       readonly lines: number;
-      /** The lines that `pageUp` and `pageDown` move, if not a whole page. */
+      /** How many lines `pageUp` and `pageDown` move. Defaults to a full page. */
       readonly step?: number;
-      /** The number of lines above the pane now. */
+      /** The current scroll offset in lines. */
       readonly from: number;
       readonly pane: 'help' | 'console' | 'detail';
     }
@@ -121,7 +115,7 @@ export type UiAction =
   | { readonly type: 'answerTyped'; readonly text: string }
   | { readonly type: 'promptOpened'; readonly purpose: Purpose; readonly text: string }
   | { readonly type: 'promptEdited'; readonly text: string; readonly cursor: number }
-  /** Ignored when the user has typed on since `text`. */
+  /** Ignored if the input no longer equals `text`. */
   | {
       readonly type: 'promptAdvised';
       readonly text: string;
@@ -129,9 +123,12 @@ export type UiAction =
       readonly isRefused?: boolean;
       readonly candidates?: readonly string[];
     }
-  /** Closes the prompt; a filter stays. */
+  /** Closes the prompt, keeping any filter applied. */
   | { readonly type: 'promptAccepted' }
-  /** A command was begun in a pane. `before` is the screen without what its letters did there. */
+  /**
+   * Moves a command that was typed in a pane to the console. `before` is the UI state before its letters triggered
+   * shortcuts.
+   */
   | { readonly type: 'promptClaimed'; readonly text: string; readonly before: DashboardState['ui'] }
   | { readonly type: 'commandStarted'; readonly line: string; readonly folder?: string }
   | { readonly type: 'consoleFolderChanged'; readonly folder: string }
@@ -141,14 +138,14 @@ export type UiAction =
       readonly isQuestion: boolean;
     }
   | { readonly type: 'commandEnded'; readonly route: Line; readonly staysAtEnd: boolean }
-  /** A message of the dashboard that is too long for a notice. */
+  /** Prints a dashboard message that is too long for a notice to the console. */
   | { readonly type: 'consoleNoted'; readonly title: Line; readonly lines: readonly Line[] }
   | { readonly type: 'consoleCleared' | 'consoleToggled' }
   | { readonly type: 'quitDisarmed' }
   | { readonly type: 'noticed'; readonly notice: Omit<Notice, 'untilMs'> }
   /**
-   * For Esc: closes the topmost of prompt, dialog and detail. Then it clears the filter, the
-   * freeze and the prefix.
+   * For Esc: closes the topmost prompt, dialog or detail pane. Further presses clear the filter, the freeze and the
+   * prefix.
    */
   | { readonly type: 'dismissed' };
 
@@ -158,7 +155,7 @@ export function noticed(severity: Notice['severity'], text: string): UiAction {
   return { type: 'noticed', notice: { severity, text } };
 }
 
-/** Says behind the text of a prompt why it is not accepted. */
+/** Shows a validation error after the prompt's text. */
 export function refusedText({ text }: Prompt, why: string): UiAction {
   return { type: 'promptAdvised', text, hint: `  ! ${why}`, isRefused: true };
 }

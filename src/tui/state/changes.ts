@@ -1,22 +1,29 @@
 import { joinCommands, quoteWord } from '../../terminal/shell-words.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 
-/** What a single key changes. It is a line for the shell, which the user confirms and then sees in the console. */
+/**
+ * A change triggered by a shortcut, expressed as a REPL command that the user confirms and then sees in the console.
+ */
 export interface Change {
-  /** Begins with the verb for the button. */
+  /** The dialog title. Its first word labels the confirm button. */
   readonly title: string;
   readonly command: string;
-  /** A line that changes nothing, and says what the change would cost. */
+  /** A read-only command that previews the change's impact. */
   readonly cost?: string | undefined;
-  /** For the console's history, so that Up brings back a value that could not be set. It works in any folder. */
+  /**
+   * The command to add to the console history, so that Up recalls a value that failed to save. Works from any folder.
+   */
   readonly retry?: string;
-  /** The key that is selected afterwards. */
+  /** The key to select after the change succeeds. */
   readonly made?: string | undefined;
-  /** Nothing changes until the user saves there, so Enter alone confirms. */
+  /** Enter alone confirms opening an editor, because nothing changes until the user saves. */
   readonly opensEditor?: boolean;
 }
 
-/** With a revision the key must still have it, and keeps its time to live. Without one it must be new. */
+/**
+ * With `revision`, updates the key only if it is still at that revision, and keeps its TTL. Otherwise the key must not
+ * exist.
+ */
 export function setKey(key: string, value: string, revision: number | undefined): Change {
   const isNew = revision === undefined;
   const flags = isNew ? '--if-absent' : `--if-rev ${revision} --keep-ttl`;
@@ -43,14 +50,17 @@ export function moveKey(verb: 'copy' | 'rename', key: string, to: string): Chang
 /** `ttl` is a duration such as 30s, or `never`. */
 export function expireKey(key: string, ttl: string): Change {
   const command = line(ttl === 'never' ? 'ttl --clear' : `ttl --set ${quoteWord(ttl)}`, key);
-  return { title: `Change the time to live of ${key}`, command };
+  return { title: `Change the TTL of ${key}`, command };
 }
 
 export function deleteKey(key: string, revision: number | undefined): Change {
   return withDryRun(`Delete ${key}`, revision ? `delete --if-rev ${revision}` : 'delete', key);
 }
 
-/** `last` is the revision of the last change that the user has seen. The plan has values, so -q hides it with them. */
+/**
+ * `last` is the latest revision that the user has seen. The revert plan includes values, so -q suppresses it when
+ * values are hidden.
+ */
 export function revertKey(key: string, to: number, last: number, showsValues: boolean): Change {
   const start = `revert -y${showsValues ? '' : ' -q'} --to ${to} --if-rev ${last}`;
   return withDryRun(`Revert ${key} to revision ${to}`, start, key);
@@ -58,24 +68,24 @@ export function revertKey(key: string, to: number, last: number, showsValues: bo
 
 export function deleteFolder(prefix: string): Change {
   return withDryRun(
-    `Delete all keys below ${prefix}`,
+    `Delete all keys under ${prefix}`,
     joinCommands([['delete', '-y', `--prefix=${prefix}`]]),
   );
 }
 
 export function revokeLease(id: number): Change {
-  const title = `Revoke lease ${id} with its keys, though its holder may work on`;
+  const title = `Revoke lease ${id} and its keys (its holder may still be running)`;
   return { title, command: `lease revoke ${id}`, cost: `lease show ${id}` };
 }
 
-/** Hands leadership to this voter or, if it leads, to the voter with most of the log. */
+/** Transfers leadership to this node or, if it is the leader, to the most up-to-date voter. */
 export function transferLeadership({ id, raft }: NodeRow): Change {
   return raft === 'leader'
     ? { title: `Transfer leadership away from ${id}`, command: 'leader transfer' }
     : { title: `Transfer leadership to ${id}`, command: line('leader transfer', id) };
 }
 
-/** What can be done with a node as it is now. */
+/** Returns the actions available for a node in its current state. */
 export function nodeChanges(node: NodeRow): readonly Change[] {
   const { id, raft, addr = '', drained } = node;
   if (raft === undefined)
@@ -104,7 +114,7 @@ function withDryRun(title: string, start: string, ...operands: readonly string[]
   };
 }
 
-/** After `--`, no operand is taken for a flag or a file. */
+/** Builds a command line, inserting `--` if an operand would be parsed as a flag or @file. */
 function line(start: string, ...operands: readonly string[]): string {
   const dashes = operands.some((word) => /^[-@]/.test(word)) ? ['--'] : [];
   return operands.length === 0 ? start : `${start} ${joinCommands([[...dashes, ...operands]])}`;

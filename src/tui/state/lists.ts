@@ -16,7 +16,7 @@ import { timeOfRevisions } from './moments.ts';
 import { keysQuery, shownAtMs, shownCluster, shownTimeline, showsValues } from './selectors.ts';
 import type { DashboardState, ListView } from './state.ts';
 
-/** The sorted and filtered rows of a view, and the selected one. */
+/** A view's sorted and filtered rows, and its selection. */
 export interface List {
   readonly ids: readonly string[];
   /** -1 when there are no rows. */
@@ -24,12 +24,9 @@ export interface List {
   /** Number of rows without the filter. */
   readonly total: number;
   readonly sortColumns: readonly string[];
-  /**
-   * The first direction when the user sorts by a column: numbers start with the largest, texts with
-   * the first.
-   */
+  /** A column's initial sort direction: descending for numbers, ascending for text. */
   readonly directionOf: (column: string) => 'up' | 'down';
-  /** Draws the rows from `from` up to but without `to`. */
+  /** Renders the rows in the range [from, to). */
   readonly tableOf: (window: TableWindow) => Table;
 }
 
@@ -50,7 +47,7 @@ export function listOf(state: DashboardState, view: ListView): List {
     idOf: (row: Row) => string,
   ): List => {
     const { sort } = state.ui.lists[view];
-    // The server has searched the keys.
+    // Keys are already filtered by the server.
     const filter = view === 'keys' ? '' : state.ui.lists[view].filter;
     const listed = sortRows(filterRows(rows ?? [], columns, filter), columns, sort);
     const ids = listed.map(idOf);
@@ -97,7 +94,7 @@ export function listOf(state: DashboardState, view: ListView): List {
   }
 }
 
-/** Rows of which none is selected. A column without content gives its room away. */
+/** Builds a list with no selection. Empty optional columns are hidden. */
 export function plainList<Row>(
   { setup, ui }: DashboardState,
   rows: readonly Row[],
@@ -135,7 +132,7 @@ export function folderList(state: DashboardState, prefix: string): List {
   );
 }
 
-/** The next page comes without values, but while no node answers there is no next page. */
+/** Strips hidden values locally. The next fetch omits them anyway, but during an outage there is no next fetch. */
 function withoutHiddenValues(
   state: DashboardState,
   entries: readonly KeyEntry[],
@@ -165,7 +162,7 @@ export function selectedIdOf(state: DashboardState, view: ListView): string | un
   return ids[selectedIndex];
 }
 
-/** Undefined while the page is of another prefix or search than the one on the screen. */
+/** Returns the loaded page, or undefined if it is for a different prefix, layout or search than the current one. */
 export function shownPage(state: DashboardState): KeysPage | undefined {
   const page = state.keys.latest?.value;
   const { prefix, layout, search } = keysQuery(state);
@@ -180,7 +177,8 @@ export function shownEntries(state: DashboardState): readonly KeyEntry[] {
 }
 
 /**
- * When the selected row is gone, the first row is selected; at the end of all keys, the last one.
+ * If the selected row no longer exists, falls back to the first row, or to the last row after a jump to the end of the
+ * keys.
  */
 function selectedIndexOf({ ui }: DashboardState, view: ListView, ids: readonly string[]): number {
   const { selectedId } = ui.lists[view];

@@ -9,33 +9,31 @@ import { shownAtMs } from './selectors.ts';
 import type { DashboardState } from './state.ts';
 
 const limits = {
-  /**
-   * Rates and latencies are averaged over so many seconds, because single seconds vary too much.
-   */
+  /** Window for averaging rates and latencies, because per-second values are too noisy. */
   rateSeconds: 5,
-  /** The summary does not wait for a node that is later than this. */
+  /** The summary does not wait for a node whose data is this far behind. */
   lateSeconds: 3,
 } as const;
 
-/** Rates, latencies and errors of the seconds up to the shown one. */
+/** Rates, latencies and errors for the window that ends at the displayed time. */
 export interface LoadSummary {
-  /** Unix seconds of the last bucket. */
+  /** The last bucket's time, in Unix seconds. */
   readonly endSecond: number;
   /** Every kind that occurs, and always `set` and `get`. */
   readonly kinds: readonly KindSummary[];
   /** All operations except watches. */
   readonly all: Rates;
-  /** The operations set, delete and txn. */
+  /** Set, delete and txn operations. */
   readonly writes: Rates;
   /** Keys that were set or deleted. A transaction or a range delete counts once for each key. */
   readonly keysWritten: Throughput;
-  /** The operations get and range. */
+  /** Get and range operations. */
   readonly reads: Throughput;
   /** The number of operations in each second, oldest first; undefined without data. */
   readonly counts: readonly (number | undefined)[];
   /** The largest p99 of each second, oldest first; undefined without data. */
   readonly p99sUs: readonly (number | undefined)[];
-  /** The longest delay of an event loop. */
+  /** The maximum event loop delay. */
   readonly loopDelayUs: number;
 }
 
@@ -62,13 +60,11 @@ export interface Rates {
   readonly errorShare: number;
 }
 
-/** A watch lasts until the client ends it, so its duration is no latency. */
+/** Excludes watches: they stay open until the client cancels, so their duration is not a latency. */
 const answeredKinds = operationKinds.filter((kind) => kind !== 'watch');
 const writeKinds: readonly OperationKind[] = ['set', 'delete', 'txn'];
 
-/**
- * The load of one node; of all nodes together when `nodeId` is undefined. Undefined without data.
- */
+/** Summarizes one node's load, or all nodes' if `nodeId` is undefined. Returns undefined if there is no data. */
 export function loadSummary(
   state: DashboardState,
   nodeId: string | undefined,
@@ -105,7 +101,7 @@ export function loadSummary(
   };
 }
 
-/** The last second for which every node that keeps up has sent its load. */
+/** Returns the latest second that all nodes have reported, ignoring nodes that are far behind. */
 function endOf(
   series: readonly (readonly LoadBucket[])[],
   untilSecond: number,
@@ -181,7 +177,7 @@ function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): nu
   return items.reduce((total, item) => total + numberOf(item), 0);
 }
 
-/** A few requests in the averaged seconds must not read as none. */
+/** Shows small nonzero rates as "<1" instead of rounding them to 0. */
 export function formatRate(perSecond: number): string {
   return perSecond > 0 && perSecond < 1 ? '<1' : formatCount(perSecond);
 }

@@ -10,20 +10,20 @@ import type { PeerRow } from '../lists/peers.ts';
 import type { WatchedChanges } from '../lists/watched.ts';
 
 /**
- * The data of the dashboard. Times ending in `AtMs` are Unix milliseconds of this machine. Texts
- * are not escaped yet: only `printable` makes them safe to draw.
+ * The dashboard's data model. Fields ending in `AtMs` are Unix milliseconds on the local clock. Strings are unescaped
+ * and must go through `printable` before rendering.
  */
 
-/** The kinds of data, each of which can fail on its own. */
+/** The dashboard's resources, each of which can fail to load independently. */
 export interface Parts {
   readonly cluster: ClusterState;
-  /** By the name of the node: its last 900 seconds, oldest first. Seconds without data are missing. */
+  /** The last 900 seconds of load per node, oldest first. Seconds without data are omitted. */
   readonly load: ReadonlyMap<string, readonly LoadBucket[]>;
   readonly events: readonly EventRow[];
   readonly keys: KeysPage;
   /** The first entries of the selected folder. */
   readonly folder: { readonly prefix: string; readonly entries: readonly KeyEntry[] };
-  /** The end of the leader's log, newest entry last. */
+  /** The tail of the leader's log, oldest entry first. */
   readonly raft: { readonly nodeId: string } & Pick<
     mokv.v1.RaftLogResponse,
     'firstIndex' | 'entries'
@@ -31,7 +31,7 @@ export interface Parts {
   readonly changes: WatchedChanges;
   readonly leases: Leases;
   readonly sessions: SessionsResult;
-  /** The details of what `ui.detail` names. */
+  /** Details of the node or key open in `ui.detail`. */
   readonly nodeDetail: { readonly id: string; readonly info: mokv.v1.NodeInfoResponse };
   readonly keyDetail: KeyDetail;
 }
@@ -39,16 +39,16 @@ export interface Parts {
 export type Part = keyof Parts;
 export type Resources = { readonly [Name in Part]: Resource<Parts[Name]> };
 
-/** Data of one kind: the last that arrived, its age, and why no more arrives. */
+/** A resource's latest value, its age, and any error that prevents updates. */
 export interface Resource<Value> {
   readonly latest:
     | {
         readonly value: Value;
         /** When the value was last known to be current. */
         readonly atMs: number;
-        /** It was already out of date when it arrived. */
+        /** Whether the value was already stale when it arrived. */
         readonly isStale?: boolean;
-        /** The revision of the node that answered a stale read. */
+        /** The revision of the node that served a stale read. */
         readonly staleRevision?: number | undefined;
       }
     | undefined;
@@ -56,14 +56,14 @@ export interface Resource<Value> {
 }
 
 export interface Failure {
-  /** `denied` means that the access rules refuse the call. */
+  /** `denied` means that the call failed with PERMISSION_DENIED. */
   readonly type: 'denied' | 'failed';
   readonly message: string;
   readonly cause?: unknown;
 }
 
 /**
- * The cluster at one moment. The states are recorded, so that the user can step back. Ctrl-S saves
+ * A snapshot of the cluster's state. Snapshots are recorded so that the user can step back in time, and Ctrl-S saves
  * one as JSON.
  */
 export interface ClusterState {
@@ -88,13 +88,13 @@ export interface ClusterState {
   readonly nodes: readonly NodeRow[];
   /** The followers as the leader reports them; empty without a leader. */
   readonly peers: readonly PeerRow[];
-  /** When the connected node, the leader and the gossip pool last answered. */
+  /** When the connected node, the leader and the gossip pool last responded. */
   readonly heard: {
     readonly statusAtMs: number;
     readonly leaderAtMs: number | undefined;
     readonly poolAtMs: number | undefined;
   };
-  /** When the connected node last heard from a leader, if it ever has. */
+  /** When the connected node last had contact with a leader, if ever. */
   readonly leaderContactAtMs?: number | undefined;
 }
 
@@ -102,18 +102,18 @@ export interface Quorum {
   readonly voters: number;
   readonly healthy: number;
   readonly needed: number;
-  /** How many healthy voters may still fail; negative without a quorum. */
+  /** How many more voter failures the cluster can tolerate. Negative if quorum is lost. */
   readonly canLose: number;
-  /** If false, no leader confirms `healthy` and `canLose`, so they are estimates. */
+  /** If false, `healthy` and `canLose` are estimates that no leader has confirmed. */
   readonly isKnown: boolean;
 }
 
 export interface LoadBucket {
   /** Unix seconds. */
   readonly second: number;
-  /** The revision of the store at the end of the second; 0 from a node that does not say. */
+  /** The store revision at the end of this second, or 0 if the node does not report it. */
   readonly revision: number;
-  /** Only the kinds that occurred. */
+  /** Omits operation kinds with no requests in this second. */
   readonly operations: readonly OperationLoad[];
   /** Keys that the node set or deleted as the leader; older nodes do not report it. */
   readonly keysWritten?: number | undefined;
@@ -146,7 +146,7 @@ export interface KeyDetail {
         readonly leaseId: number;
       }
     | undefined;
-  /** The last versions, newest first and with the present one. */
+  /** Recent versions, newest first, including the current version. */
   readonly history: readonly KeyVersion[];
 }
 

@@ -3,16 +3,16 @@ import { pastTimeOf } from '../../shared/time/past-time.ts';
 import type { DashboardState } from './state.ts';
 
 /**
- * Older nodes remember changes by revision, without their time. The nodes say which revision they
- * had in each second of the last 15 minutes, and that turns the one into the other.
+ * Converts between times and revisions, because older nodes record changes without timestamps. The mapping comes from
+ * the revision that nodes report for each second of the last 15 minutes.
  */
 
 export type Moment =
   | { readonly type: 'ago'; readonly ms: number }
-  /** The last change that is left out. */
+  /** Exclusive: only changes after this revision are included. */
   | { readonly type: 'revision'; readonly revision: number };
 
-/** The revision of the store at a time, in Unix milliseconds. */
+/** The store revision at a given time (Unix milliseconds). */
 interface Point {
   readonly atMs: number;
   readonly revision: number;
@@ -21,7 +21,7 @@ interface Point {
 export const momentHint = 'such as 5m, 14:30 or a revision';
 export const ttlHint = '30s, 10m, 1h, 30d, or never';
 
-/** Reads a duration such as `5m`, a time of day such as `14:30`, or a revision. */
+/** Parses a duration such as `5m`, a time of day such as `14:30`, or a revision. */
 export function parseMoment(text: string, nowMs: number): Moment | undefined {
   if (/^\d{1,15}$/.test(text)) return { type: 'revision', revision: Number(text) };
   const time = pastTimeOf(text, nowMs);
@@ -31,8 +31,8 @@ export function parseMoment(text: string, nowMs: number): Moment | undefined {
 }
 
 /**
- * The first revision after a moment, and words for it. For a moment whose revision nobody knows
- * it is the first of all, so that no change is left out.
+ * Returns the first revision after `moment`, with a display label. If that revision is unknown, starts at 1 so that no
+ * change is missed.
  */
 export function startOf(
   state: DashboardState,
@@ -42,20 +42,23 @@ export function startOf(
     return { fromRevision: moment.revision + 1, since: `after revision ${moment.revision}` };
   }
   const points = timelineOf(state);
-  // The last point stands for now, because the clock of the node may differ from this one.
+  // Measure from the latest data point, because the node's clock may differ from the local clock.
   const atMs = (points.at(-1)?.atMs ?? state.nowMs) - moment.ms;
   const point = points.findLast((one) => one.atMs <= atMs);
-  if (point === undefined) return { fromRevision: 1, since: 'all that are remembered' };
+  if (point === undefined) return { fromRevision: 1, since: 'all retained history' };
   return { fromRevision: point.revision + 1, since: `since ${formatTimeOfDay(point.atMs)}` };
 }
 
-/** When a revision was made, to the second; undefined when that is not known. */
+/** Returns a function that gives a revision's time, to the second, or undefined if it is unknown. */
 export function timeOfRevisions(state: DashboardState): (revision: number) => number | undefined {
   const points = timelineOf(state);
   return (revision) => points.findLast((point) => point.revision < revision)?.atMs;
 }
 
-/** Oldest first. Where the nodes do not say their revisions, the dashboard's own recordings do. */
+/**
+ * Returns revisions over time, oldest first. Falls back to the dashboard's recorded states if the nodes do not report
+ * revisions.
+ */
 function timelineOf({ load, recordings }: DashboardState): readonly Point[] {
   const series = [...(load.latest?.value.values() ?? [])].map((buckets) =>
     buckets.filter((bucket, at) => bucket.revision > 0 || (buckets[at + 1]?.revision ?? 0) > 0),
