@@ -7,21 +7,18 @@ import type { Logger } from '../../runtime/logger.ts';
 import type { CallRecord } from './call-context.ts';
 
 const limits = {
-  /**
-   * At most this many denials are recorded per second, so that a caller that is always denied does not displace all
-   * other events.
-   */
+  /** Limits denial events per second, so that one misconfigured client cannot flood the journal. */
   perSecondMax: 5,
-  /** Anybody can call without a user. After so many, the log takes one a second, and the journal one a minute. */
+  /** Burst limit for unauthenticated calls. After that, one is logged per second and one is journaled per minute. */
   unauthenticatedLinesMax: 20,
 } as const;
 
 const message = 'call';
 
 /**
- * Logs one line for each call: the method, the user, the result and the duration. Successful calls are only logged at
- * the debug level, because a line would cost a tenth of a call. Values are never logged, and keys only at the debug
- * level. An error that is no MokvError is a bug in mokv, so its stack is logged.
+ * Logs each call's method, user, result and duration. Successful calls are logged only at debug level, because logging
+ * adds about 10% to a call's cost. Values are never logged, and keys only at debug level. Any error other than a
+ * MokvError is a bug, so its stack is logged.
  */
 export function accessLog(log: Logger): (call: CallRecord) => void {
   const unauthenticated = new RateLimit(limits.unauthenticatedLinesMax, 1);
@@ -49,10 +46,7 @@ export function accessLog(log: Logger): (call: CallRecord) => void {
   };
 }
 
-/**
- * Records in the journal which user was denied which method. The key is left out, because observers may not be allowed
- * to see it.
- */
+/** Records denied calls in the journal. The key is omitted, because observers may not be allowed to see it. */
 export function denialJournal(journal: Journal): (call: CallRecord) => void {
   const unauthenticated = new RateLimit(limits.unauthenticatedLinesMax, 1 / 60);
   let second = 0;

@@ -3,15 +3,15 @@ import { StrictReader } from '../../../api/strict-reader.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 
 const limits = {
-  /** Tags and lengths of one request. A thousand operations with all their fields have a third of it. */
+  /** Maximum tags and lengths decoded per request. 1,000 fully populated operations use about a third of this. */
   readsMax: 100_000,
-  /** A smaller request has a few dozen parts at most. */
+  /** Requests below this size have at most a few dozen fields and are cheap to decode. */
   heavyRequestBytesMin: 256,
 } as const;
 
 /**
- * Makes a method refuse requests of too many small parts. To decode 4 MiB of empty operations would take half a
- * second, and 100 MiB of memory.
+ * Makes a method reject requests with too many fields. Decoding 4 MiB of empty operations would take 500 ms and 100 MiB
+ * of memory.
  */
 export function withBoundedRequest<Shape, Request, ResponseShape, Response>(
   method: Method<Shape, Request, ResponseShape, Response>,
@@ -39,7 +39,7 @@ class BoundedReader extends StrictReader {
 
   override uint32(): number {
     this.#left -= 1;
-    if (this.#left < 0) throw new RangeError('more fields than a request may have');
+    if (this.#left < 0) throw new RangeError('too many fields');
     return super.uint32();
   }
 }

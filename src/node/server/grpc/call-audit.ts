@@ -5,38 +5,38 @@ import { auditsKeys, recordUses } from '../store/key-audit.ts';
 import type { KeyUse } from '../store/key-uses.ts';
 import type { CallContext, UserRequirement } from './call-context.ts';
 
-/** How the calls of a method are recorded in the audit log. Calls of a method without a rule are not recorded. */
+/** How a method's calls are audited. Methods without a rule are not audited. */
 export type AuditRule<Request> =
-  /** Every call is recorded as administration, unless `objectOf` returns undefined for a request that only reads. */
+  /** Audited as an admin action, unless `objectOf` returns undefined for a read-only request. */
   | {
       readonly type: 'admin';
       readonly objectOf?: (request: Request) => AuditObject | undefined;
     }
-  /** The method needs the right `admin`, but changes nothing and is not recorded. */
+  /** Requires the `admin` permission, but is read-only and not audited. */
   | { readonly type: 'look' }
   /**
-   * The store service records what the method does to keys. A call that the gate refuses does not get that far, and is
-   * recorded with these uses. `request` is undefined for a stream, and if it could not be read.
+   * Key access is audited by the store service. Calls rejected by the interceptor never reach it, so they are audited
+   * using `usesOf`. `request` is undefined for streams and undecodable requests.
    */
   | {
       readonly type: 'keys';
       readonly usesOf: (request: Request | undefined, user: string) => readonly KeyUse[];
     };
 
-/** The result of a call, which failed if `error` is not undefined. */
+/** The result of a call. `error` is set on failure. */
 interface CallResult {
   readonly response?: unknown;
   readonly error?: unknown;
 }
 
-/** Records a call. `request` is undefined for a stream, and an error if the request could not be read. */
+/** Audits a call. `request` is undefined for a stream, and an error if it could not be decoded. */
 export type CallAudit<Request> = (
   context: CallContext,
   request: Request | MokvError | undefined,
   ending: CallResult,
 ) => void;
 
-/** Returns undefined if calls of the method are never recorded, so that they cost nothing. */
+/** Returns undefined if the method is never audited, which avoids any per-call overhead. */
 export function callAudit<Request>(
   audit: AuditRecorder,
   method: string,
@@ -70,7 +70,10 @@ function revisionOf(response: unknown): number | undefined {
   return isObject && typeof response.revision === 'number' ? response.revision : undefined;
 }
 
-/** The rules of a method that may use any keys. A call that the gate refuses is recorded without them. */
+/**
+ * Permission and audit rules for a method that may access any key. Calls rejected by the interceptor are audited
+ * without keys.
+ */
 export function usesKeys(operation: string): {
   readonly requires: UserRequirement;
   readonly audit: AuditRule<unknown>;

@@ -23,33 +23,33 @@ import type { LastingKind } from '../memory/client-memory.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
 
-/** Time for two rounds of an election. */
+/** Long enough for two election rounds. */
 const electionMs = 4000;
 
-/** The rights that a method demands of its caller. */
+/** The permissions required to call a method. */
 export type Requirement<Request> =
-  /** The rights depend on the keys of the request, and the store service checks them. */
+  /** Permissions depend on the request's keys and are checked by the store service. */
   | {
       readonly type: 'checkedByStore';
-      /** The key of a request that has only one. */
+      /** Returns the key of a single-key request. */
       readonly keyOf?: (request: Request) => string | undefined;
     }
   | UserRequirement;
 
 /** Requirements that can be checked before the request has arrived. */
 export type UserRequirement =
-  /** The user needs one of these rights on at least one key. The store service checks each key. */
+  /** Requires one of these permissions on at least one key. The store service then checks each key. */
   | { readonly type: 'someKey'; readonly actions: readonly [KeyAction, ...KeyAction[]] }
-  /** The user needs one of these rights on the cluster. A denial names the first of them. */
+  /** Requires one of these cluster permissions. Denial errors mention the first. */
   | { readonly type: 'cluster'; readonly actions: readonly [ClusterAction, ...ClusterAction[]] }
-  /** The user needs any right. */
+  /** Requires at least one permission of any kind. */
   | { readonly type: 'anyGrant' }
-  /** Every user with a valid certificate or token may call, even one that the policy does not name. */
+  /** Allows any user with a valid certificate or token, even if not listed in the policy. */
   | { readonly type: 'authenticated' }
-  /** On a node that takes tokens, so may an unauthenticated client. */
+  /** Also allows unauthenticated clients when token auth is enabled. */
   | { readonly type: 'anybody' };
 
-/** A call that has ended, for the access log and the metrics. */
+/** A completed call, for the access log and metrics. */
 export interface CallRecord {
   readonly method: string;
   /** Undefined when the caller could not be authenticated. */
@@ -57,24 +57,24 @@ export interface CallRecord {
   readonly peer: string;
   readonly code: number;
   readonly durationMs: number;
-  /** Why it failed, when it did. */
+  /** The error, if the call failed. */
   readonly error: unknown;
-  /** The key of the request, if it has one. Only the debug log shows it. */
+  /** The request's key, if any. Logged only at debug level. */
   readonly key: string | undefined;
-  /** Whether the leader executed the call for this node, and has recorded why it failed. */
+  /** Whether the call was forwarded to the leader, which then logs any failure itself. */
   readonly isForwarded?: boolean;
   /** Whether the caller is a monitoring client, such as the dashboard. */
   readonly isMonitoring?: boolean | undefined;
 }
 
-/** The checks and records that every call passes. */
+/** Dependencies for authenticating, authorizing and recording every call. */
 export interface Gate {
   readonly node: Pick<
     LocalNode,
     'id' | 'pacer' | 'clusterId' | 'leader' | 'isHeldUp' | 'status' | 'electionTimeoutMs'
   > &
     ClientAddresses;
-  /** When the node began to serve, by performance.now(). */
+  /** When the node started serving, from performance.now(). */
   readonly startedMs: number;
   readonly authentication: Pick<Authentication, 'userOf'>;
   readonly authorization: Pick<Authorization, 'policy'>;
@@ -82,23 +82,23 @@ export interface Gate {
   readonly users?: ClusterUsers | undefined;
   readonly audit: AuditRecorder;
   readonly memory: CallMemory;
-  /** Undefined where calls are not passed on to the leader. */
+  /** Undefined if calls must not be forwarded to the leader. */
   readonly leaderCalls?: LeaderCalls | undefined;
   record(call: CallRecord): void;
 }
 
 interface Call {
   readonly cancelled: boolean;
-  /** The cluster that the caller expects; only clients of mokv send it. */
+  /** The cluster ID that the caller expects. Only mokv clients send it. */
   readonly clusterId: string | undefined;
   readonly asksToForward?: boolean;
   readonly requiresLeader?: boolean;
   readonly isMonitoring?: boolean;
   readonly memory: ConnectionMemory;
   readonly responseCopies?: number;
-  /** Undefined for a call that came from another node. */
+  /** Undefined for calls forwarded by another node. */
   keepRequest?(): Disposable | undefined;
-  /** Undefined for such a call, too. */
+  /** Undefined for calls forwarded by another node. */
   countAsLasting?(kind: LastingKind): void;
   trackLogin?(login: Promise<string | undefined>): void;
   sendClusterId(id: string): void;
@@ -107,14 +107,14 @@ interface Call {
   getAuthContext(): AuthContext;
 }
 
-/** What a unary method needs of its call, which may have come from another node. */
+/** A unary call, either received directly or forwarded by another node. */
 export interface UnaryCall extends Call {
   /** Ends the call with its response. */
   sendOnly(message: MessageParts): void;
   sendStatus(failure: CallStatus): void;
 }
 
-/** One call, from its authentication to its line in the access log. */
+/** Per-call state, from authentication through access logging. */
 export class CallContext {
   readonly #startedMs = performance.now();
   readonly #gate: Gate;
@@ -125,7 +125,7 @@ export class CallContext {
   #isAdmitted = false;
   #isForwarded = false;
   #mustForward = false;
-  /** Details that the method adds to the record of its call in the audit log. */
+  /** Extra fields that the handler adds to the call's audit record. */
   auditDetail: AuditObject | undefined;
 
   constructor(gate: Gate, method: string, call: Call) {
@@ -138,7 +138,7 @@ export class CallContext {
     return this.#user ?? '';
   }
 
-  /** The address of the caller, also of one whose call another node has passed on. */
+  /** The original client's address, even if the call was forwarded. */
   get peer(): string {
     return this.#call.getPeer();
   }
@@ -149,8 +149,8 @@ export class CallContext {
   }
 
   /**
-   * Undefined if nothing of this call is passed on to the leader: it was passed on already, or its caller finds the
-   * leader itself. mokv's own client does, and asks for forwarding only when it cannot reach the leader.
+   * The leader forwarder. Undefined if the call was already forwarded or the client routes to the leader itself. mokv's
+   * client does so, and requests forwarding only when it cannot reach the leader.
    */
   get leaderCalls(): LeaderCalls | undefined {
     return this.#findsLeader ? undefined : this.#gate.leaderCalls;
@@ -160,12 +160,15 @@ export class CallContext {
     return this.repeatsItself && !this.#call.asksToForward && !this.#mustForward;
   }
 
-  /** For a call that is partly applied when leadership moves: its caller cannot retry it at the next leader. */
+  /**
+   * Forces forwarding for the rest of the call. A partly applied call cannot be retried by the client after a leader
+   * change.
+   */
   forwardFromNow(): void {
     this.#mustForward = true;
   }
 
-  /** Whether the caller tries again when no leader takes its call. One that names its cluster does. */
+  /** Whether the client retries when no leader accepts the call. True for mokv clients, which send a cluster ID. */
   get repeatsItself(): boolean {
     return this.#call.clusterId !== undefined;
   }
@@ -175,7 +178,7 @@ export class CallContext {
     return this.#call.getDeadline();
   }
 
-  /** Whether the caller has left, or its deadline has passed. */
+  /** Whether the client canceled the call or its deadline has passed. */
   get cancelled(): boolean {
     return this.#call.cancelled;
   }
@@ -189,12 +192,15 @@ export class CallContext {
     if (leaderContactMs >= scaled(electionMs, raft)) throw notLeader(undefined);
   }
 
-  /** Whether the caller would rather fail than wait at a node without a leader. */
+  /** Whether the client asked to fail fast when the node has no leader. */
   get requiresLeader(): boolean {
     return this.#call.requiresLeader === true;
   }
 
-  /** Marks a call that may last for any time, so that others do not wait for its stream. @throws RESOURCE_EXHAUSTED */
+  /**
+   * Marks the call as long-lived, so that it does not use up the streams available to short requests.
+   * @throws RESOURCE_EXHAUSTED
+   */
   countAsLasting(kind: LastingKind): void {
     this.#call.countAsLasting?.(kind);
   }
@@ -218,15 +224,14 @@ export class CallContext {
     return this.#call.keepRequest?.();
   }
 
-  /** Whether the method has begun. */
+  /** Whether the call passed `admit` and reached its handler. */
   get isAdmitted(): boolean {
     return this.#isAdmitted;
   }
 
   /**
-   * Checks the caller, the expected cluster, the request, the requirement and the deadline, in this order. None of
-   * the errors reveals anything about the store. A read at a node that is held up is refused with NOT_LEADER, if its caller
-   * finds the leader itself.
+   * Checks, in order, authentication, cluster ID, request decoding, permissions and deadline. None of the errors
+   * reveals store contents. A slow node rejects reads with NOT_LEADER if the client can route to the leader itself.
    */
   admit<Request>(
     requirement: Requirement<Request>,
@@ -239,7 +244,7 @@ export class CallContext {
     else checkUser(this.#gate, user, requirement);
     this.#checkDeadline();
     this.checkLeader();
-    // A user without any right does not learn who leads.
+    // Do not reveal the leader to users with no permissions.
     const { node, authorization } = this.#gate;
     if (isHeldUp && this.#findsLeader && authorization.policy.hasGrant(user))
       throw notLeader(node.leader);
@@ -255,13 +260,13 @@ export class CallContext {
     this.#record(statusCodes.OK, undefined);
   }
 
-  /** The leader has executed the call, and it ended with this code. */
+  /** Records a call that the leader executed, with its status code. */
   forwarded(code: number): void {
     this.#isForwarded = true;
     this.#record(code, undefined);
   }
 
-  /** @returns the status to answer with. */
+  /** Records the failure and returns the status to send. */
   failed(error: unknown): ReturnType<typeof statusOf> {
     if (error instanceof InvariantViolation) throw error;
     const { node } = this.#gate;
@@ -280,7 +285,7 @@ export class CallContext {
 
   #checkDeadline(): void {
     if (this.#isPastDeadline()) {
-      throw new MokvError('DEADLINE_EXCEEDED', 'the deadline had passed when the call arrived');
+      throw new MokvError('DEADLINE_EXCEEDED', 'deadline exceeded before the request was handled');
     }
   }
 
@@ -310,8 +315,8 @@ export class CallContext {
 }
 
 /**
- * Refuses a call that was meant for another cluster, because it would read and overwrite other keys with the same
- * names. Sends the id of the cluster to a client that requests it.
+ * Rejects calls intended for another cluster, which would read or overwrite the wrong data. Sends the cluster ID to
+ * clients that request it.
  */
 function checkCluster(
   { id, clusterId }: Gate['node'],
@@ -323,19 +328,19 @@ function checkCluster(
   if (meant === clusterHeader.unknown) {
     if (clusterId !== undefined) call.sendClusterId(clusterId);
   } else if (!isClusterId(meant)) {
-    throw new MokvError('INVALID_ARGUMENT', `${quoted(meant)} is no id of a cluster`);
+    throw new MokvError('INVALID_ARGUMENT', `invalid cluster ID ${quoted(meant)}`);
   } else if (clusterId !== undefined) {
     throw new MokvError(
       'UNAVAILABLE',
-      `${id} belongs to cluster ${clusterId}, and the call is for cluster ${meant}`,
+      `${id} belongs to cluster ${clusterId}, but the client expects cluster ${meant}`,
       {
-        hint: 'correct the endpoints, or start again to go on with the cluster that is there',
+        hint: 'correct the endpoints, or restart the client to use this cluster',
         metadata: { reason: clusterReasons.other, cluster_id: clusterId },
       },
     );
   } else if (subject === 'checkedByStore' || subject === 'someKey') {
-    // Only a node that is joining or was just bootstrapped does not know the id of its cluster.
-    throw new MokvError('UNAVAILABLE', `${id} does not know yet which cluster it belongs to`, {
+    // The cluster ID is unknown only while a node is joining or has just been bootstrapped.
+    throw new MokvError('UNAVAILABLE', `${id} has no cluster ID yet`, {
       metadata: { reason: clusterReasons.none },
     });
   }
@@ -358,9 +363,13 @@ function checkUser(
       return;
     case 'anyGrant':
       if (!policy.hasGrant(user)) {
-        throw new MokvError('PERMISSION_DENIED', `user "${user}" has no right on this cluster`, {
-          hint: `to grant one: ${grantCommand(policy, { user, action: 'consume', object: '' }) ?? `mokv user add ${user} --read PREFIX/`}`,
-        });
+        throw new MokvError(
+          'PERMISSION_DENIED',
+          `user "${user}" has no permissions on this cluster`,
+          {
+            hint: `to grant one: ${grantCommand(policy, { user, action: 'consume', object: '' }) ?? `mokv user add ${user} --read PREFIX/`}`,
+          },
+        );
       }
       return;
     case 'authenticated':
@@ -369,20 +378,24 @@ function checkUser(
   }
 }
 
-/** The true cause of NO_LEADER on a node that was never a member. No quorum is lost there. */
+/** Rewords NO_LEADER for a node that has never joined a cluster, so that it does not suggest a lost quorum. */
 function withoutCluster(error: unknown, node: Gate['node']): MokvError | undefined {
   if (!(error instanceof MokvError) || error.code !== 'NO_LEADER') return undefined;
   if (node.status().raft.configuration.servers.length > 0) return undefined;
-  return new MokvError(error.code, `${node.id} belongs to no cluster yet, and so has no leader`, {
-    hint: 'its log says what it waits for: a majority of the founders, or a cluster that adds it',
-    cause: error,
-  });
+  return new MokvError(
+    error.code,
+    `${node.id} has no leader because it has not joined a cluster yet`,
+    {
+      hint: "check the node's log: it is waiting for a majority of the founding members, or to be added to a cluster",
+      cause: error,
+    },
+  );
 }
 
 /** Returns the address at which clients reach a server. */
 export type ClientAddresses = Pick<LocalNode, 'clientAddressOf'>;
 
-/** In a NOT_LEADER error, replaces the address of the leader by the one that clients reach. */
+/** Replaces the leader's peer address in a NOT_LEADER error with its client address. */
 export function withClientAddress(error: unknown, node: ClientAddresses): unknown {
   if (!(error instanceof MokvError) || error.code !== 'NOT_LEADER') return error;
   const { leader_id: id, leader_addr: address } = error.metadata;
@@ -390,7 +403,7 @@ export function withClientAddress(error: unknown, node: ClientAddresses): unknow
   const reachable = node.clientAddressOf({ id, address });
   if (reachable === address) return error;
   return new MokvError(error.code, error.message, {
-    hint: `send it to ${reachable}`,
+    hint: `send the request to ${reachable}`,
     metadata: { ...error.metadata, leader_addr: reachable },
     cause: error,
   });

@@ -25,20 +25,20 @@ import { UnauthenticatedConnections } from './unauthenticated-connections.ts';
 
 const limits = {
   /**
-   * A caller that cancels its calls may open others before the server has finished the cancelled ones. On each
-   * connection, so many may be unfinished (CVE-2023-44487, CVE-2025-8671). A lasting call is not among them: it keeps
-   * its place in `LastingCalls` until it is finished.
+   * Maximum canceled calls per connection whose handlers are still running. Mitigates rapid reset attacks
+   * (CVE-2023-44487, CVE-2025-8671). Long-lived calls are excluded, because they hold a slot in `LastingCalls` until
+   * they finish.
    */
   abandonedCallsMax: 1000,
-  /** How long a refused caller stays connected, so that it can read the reason. */
+  /** How long a rejected client stays connected, so that it can read the error. */
   refusedMs: 5000,
   /** How often connections are checked for credentials that have become invalid. */
   accessPollMs: 500,
-  /** python-etcd3 opens a refused stream again at once and for ever, so the refusal of its token waits this long. */
+  /** Delay before rejecting a stream with an invalid token, because python-etcd3 retries forever without backoff. */
   refusedStreamMs: 200,
 } as const;
 
-/** What serves a method. The type says which side sends several messages. */
+/** A method handler, by streaming type. */
 export type Handler<Request, Response> =
   | {
       readonly type: 'unary';
@@ -48,7 +48,7 @@ export type Handler<Request, Response> =
     }
   | {
       readonly type: 'serverStream';
-      /** Whether the call goes on until its caller leaves or the server stops. */
+      /** Whether the call continues until the client cancels it or the server stops. */
       readonly isEndless: boolean;
       handle(call: StreamingCall<Request, Response>, request: Request | MokvError): Promise<void>;
     }
@@ -58,15 +58,15 @@ export type Handler<Request, Response> =
     }
   | {
       readonly type: 'bidi';
-      /** Whether the call goes on after the last request. */
+      /** Whether the call continues after the client's last request. */
       readonly isEndless?: boolean;
       handle(call: StreamingCall<Request, Response>): Promise<void>;
     };
 
-/** Ends a call with an error before its method sees it: the method does not exist, or the headers are wrong. */
+/** Fails a call before it reaches a handler, e.g. for an unknown method or invalid headers. */
 export type Refuse = (call: TransportCall, method: string, error: MokvError) => void;
 
-/** Answers a request that is not gRPC, or opens a call for it. */
+/** Handles a non-gRPC request, either directly or by opening a call for it. */
 export type ServeHttp = (
   exchange: HttpExchange,
   connection: Connection,
@@ -90,19 +90,20 @@ type Accept = (call: TransportCall, connection: Connection) => void;
 
 interface Method {
   readonly dialect: Dialect | undefined;
-  /** The memory of a call, without its messages. */
+  /** Memory per call, excluding its messages. */
   readonly callBytes: number;
   readonly isForAnybody: boolean;
   readonly isRefusedLate: boolean;
   readonly accept: Accept;
 }
 
-/** The name of all methods that do not exist. Otherwise callers could add any number of labels to the metrics. */
+/** The metric label for all unknown methods, so that clients cannot inflate label cardinality. */
 const unknownMethod = 'unknown';
 
 /**
- * Serves gRPC with the HTTP/2 of http2/. A general library makes stream, metadata and filter objects for each call,
- * which cost more than everything else that mokv does for a small one. Other requests go to the gateway.
+ * A gRPC server built on our own HTTP/2 implementation (http2/). General-purpose libraries allocate stream, metadata
+ * and filter objects per call, which costs more than all other work for a small request. Non-gRPC requests go to the
+ * gateway.
  */
 export class CallServer {
   readonly pacer: Pacer;
@@ -144,8 +145,8 @@ export class CallServer {
   }
 
   /**
-   * Serves a connection after its TLS handshake, or one without TLS. `auth` has the certificate of the caller. Calls
-   * `settled` when the client has shown that it speaks the protocol.
+   * Serves a plaintext or established TLS connection. `auth` holds the client certificate. Calls `settled` on the
+   * client's first SETTINGS frame or HTTP/1.1 request.
    */
   accept(
     socket: Socket,
@@ -159,7 +160,7 @@ export class CallServer {
     }
     if (auth.refusal !== undefined) closeIn(socket, limits.refusedMs);
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
-    // HTTP/1.1 has no PING, so its clients count as running.
+    // HTTP/1.1 has no PING, so assume that the client is alive.
     const probe = (): boolean => served instanceof Http1Socket || served.probe();
     const connection: Connection = {
       peer,
@@ -187,7 +188,7 @@ export class CallServer {
     }
     onRetired(socket, (reason) => {
       served.close();
-      endCalls(connection, `${reason}: call again on a new connection`);
+      endCalls(connection, `${reason}: retry on a new connection`);
     });
     this.#connections.set(served, connection);
     socket.on('close', () => {
@@ -196,12 +197,12 @@ export class CallServer {
     });
   }
 
-  /** Accepts no new calls. Calls under way may finish, and those without an end of their own are ended. */
+  /** Stops accepting calls. In-flight calls may finish, but open-ended streams are terminated. */
   close(): void {
     this.#isClosed = true;
     this.#accessTimer.close();
     for (const [socket, connection] of this.#connections) {
-      socket.close(); // first, so that a caller whose call ends makes the next one elsewhere
+      socket.close(); // close first, so that clients retry terminated calls on another node
       endCalls(connection, stopping);
     }
   }
@@ -230,7 +231,7 @@ export class CallServer {
     for (const { access } of this.#connections.values()) access?.poll(nowMs);
   }
 
-  /** Begins a call of the method at `fields.path`. */
+  /** Starts a call to the method at `fields.path`. */
   open(stream: CallStream, fields: CallHead, connection: Connection): void {
     const auth = connection.access?.authOf(fields.token) ?? connection.auth;
     const { unauthenticated } = connection;
@@ -249,7 +250,7 @@ export class CallServer {
       if (connection.abandonedCalls >= limits.abandonedCallsMax) throw tooManyAbandoned();
       if (fields.timeout !== undefined) call.expireIn(timeoutMsOf(fields.timeout));
       call.dialect = method.dialect;
-      // The request of an unauthenticated client is not read.
+      // Reject unauthenticated clients before reading the request body.
       if (isUnauthenticated && !method.isForAnybody && !method.isRefusedLate) throw auth.refusal;
       call.count(method.callBytes);
     } catch (error) {
@@ -292,7 +293,7 @@ export class CallServer {
           const call = new StreamingCall(transport, codec, this.pacer);
           const served = handler.handle(call);
           transport.servedUntil(served);
-          // A call that ends by itself still answers the requests that were read so far.
+          // On close, a finite stream still responds to the requests already read.
           this.#untilClosed(connection, transport, served, (reason) =>
             handler.isEndless ? call.breakOff(reason) : transport.endRequests(),
           );
@@ -312,7 +313,7 @@ export class CallServer {
   }
 }
 
-/** Comes before each request, so that the body of the first one with a valid token counts for its user. */
+/** Authenticates before the body is read, so that the first request with a valid token is charged to its user. */
 function countIfUnauthenticated(
   connection: Connection,
   token: string | undefined,
@@ -330,7 +331,7 @@ function endCalls({ endless }: Connection, reason: string): void {
 }
 
 function tooLargeHeaders(): MokvError {
-  const message = `the headers of the call, its metadata, are larger than ${listBytesMax} bytes`;
+  const message = `the request headers (metadata) are larger than ${listBytesMax} bytes`;
   return new MokvError('RESOURCE_EXHAUSTED', message);
 }
 
@@ -338,12 +339,12 @@ function tooManyAbandoned(): MokvError {
   const { abandonedCallsMax } = limits;
   return new MokvError(
     'UNAVAILABLE',
-    `the server still works on ${abandonedCallsMax} calls that this connection has cancelled`,
-    { hint: 'nothing was done; ask another server, or wait' },
+    `too many canceled calls: ${abandonedCallsMax} are still running for this connection`,
+    { hint: 'nothing was changed; try another server or retry later' },
   );
 }
 
-/** The HTTP status for a request that is not gRPC; undefined when it is (gRPC over HTTP2, "Requests"). */
+/** Returns the HTTP error status for a non-gRPC request, or undefined for gRPC (gRPC over HTTP2, "Requests"). */
 function httpRefusalOf({ method, contentType = '' }: RequestFields): '405' | '415' | undefined {
   if (method !== 'POST') return '405';
   const isGrpc = contentType === 'application/grpc' || /^application\/grpc[+;]/.test(contentType);
@@ -359,13 +360,16 @@ const unitMs: Readonly<Record<string, number>> = {
   n: 0.000_001,
 };
 
-/** Milliseconds of a `grpc-timeout` header, Infinity without one. @throws INTERNAL when it is malformed. */
+/**
+ * Parses a `grpc-timeout` header into milliseconds, or Infinity if absent.
+ * @throws INTERNAL if it is malformed.
+ */
 export function timeoutMsOf(header: string | undefined): number {
   if (header === undefined) return Number.POSITIVE_INFINITY;
   const [, count, unit = ''] = /^(\d{1,8})([HMSmun])$/.exec(header) ?? [];
   const ms = unitMs[unit];
   if (count === undefined || ms === undefined) {
-    throw new MokvError('INTERNAL', 'the grpc-timeout is no number of 8 digits with a unit');
+    throw new MokvError('INTERNAL', 'invalid grpc-timeout: expected up to 8 digits and a unit');
   }
   return Number(count) * ms;
 }

@@ -5,29 +5,31 @@ import type { ServerStream } from '../../http2/server-stream.ts';
 import { acceptedEncodings } from './message-frames.ts';
 import type { RequestReader } from './request-reader.ts';
 
-/** Carries one call, as gRPC or as JSON (gateway/). On this side, messages are always in the frames of gRPC. */
+/** The transport for one call, over gRPC or the HTTP gateway. Messages always use gRPC framing at this interface. */
 export interface CallStream {
-  /** Whether the call has ended, or its caller has left. */
+  /** Whether the call has completed or the client has disconnected. */
   readonly isOver: boolean;
-  /** How much of the responses was handed to the socket. It also grows in the middle of a large one. */
+  /** Response bytes written to the socket so far, including parts of a large message. */
   readonly sentBytes: number;
-  /** How many times its size a response takes until it is read, if it is not sent as it is. */
+  /** Memory multiplier for responses that are transcoded before being sent. */
   readonly responseCopies?: number;
-  /** Hands the requests to the reader, none of them before this returns. */
+  /** Attaches the request reader. No data is delivered before this returns. */
   readBy(reader: RequestReader): void;
-  /** The reader has room for this many more bytes, which may have arrived or not. */
+  /** Allows `bytes` more request bytes to be delivered, whether or not they have arrived yet. */
   read(bytes: number): void;
-  /** Calls the listener when nothing of the call is left in the connection, at once if that is so. There is only one. */
+  /**
+   * Calls the listener once the stream is fully closed, or immediately if it already is. Supports only one listener.
+   */
   onClosed(listener: () => void): void;
   /** Must be called before anything is sent. */
   sendClusterId?(id: string): void;
   /** Sends the headers, unless they were sent or depend on the first message. */
   sendHead?(): void;
-  /** @param sent is called when the frames were handed to the socket, or never will be */
+  /** @param sent called once the frames are written to the socket or discarded */
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void;
-  /** Undefined stands for success. */
+  /** Sends the final status. Undefined means success. */
   sendEnd(failure: CallStatus | undefined): void;
-  /** Ends the call without a status, which would have to wait for the responses. Those are dropped. */
+  /** Aborts the call and drops unsent responses. No status is sent, because it would queue behind them. */
   giveUp(): void;
 }
 

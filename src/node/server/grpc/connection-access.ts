@@ -11,12 +11,12 @@ const limits = {
   graceMs: 2000,
 } as const;
 
-/** The user whom the memory of unauthenticated connections counts for. No user has this name. */
+/** The pseudo-user charged for the memory of unauthenticated connections. Not a valid user name. */
 export const noUser = '';
 
 /**
- * Applies the credentials of one TLS connection to it and to its calls. A proxy may send the calls of many users over
- * one connection, so a token that expires or is revoked cancels only the calls that have presented it.
+ * Enforces credentials on one TLS connection and its calls. A proxy may multiplex many users over one connection, so an
+ * expired or revoked token cancels only the calls that presented it.
  */
 export class ConnectionAccess implements AccessChecks {
   readonly #connection: Connection;
@@ -93,7 +93,7 @@ export class ConnectionAccess implements AccessChecks {
     }
   }
 
-  /** The error is UNAVAILABLE, so a client that has another token resumes with it and loses nothing. */
+  /** Cancels with UNAVAILABLE, so that a client with a new token resumes without losing anything. */
   #cancel(call: TransportCall, reason: string): void {
     const connection = this.#connection;
     connection.endless.get(call)?.(reason);

@@ -11,9 +11,9 @@ const limits = {
 export interface Grace {
   /** A connection is destroyed after this time without progress. */
   readonly idleMs: number;
-  /** Whether calls wait for the cluster, so that a silent connection may still get its response. */
+  /** Whether calls are waiting on the cluster, in which case idle connections are kept open. */
   isBusy?(): boolean;
-  /** Whether the time for calls is up. Then every connection is destroyed, but not before `idleMs`. */
+  /** Whether the grace period has expired. If so, all connections are destroyed, but no sooner than `idleMs`. */
   isSpent?(): boolean;
 }
 

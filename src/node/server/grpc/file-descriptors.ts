@@ -10,13 +10,13 @@ const { Enum, MapField, Namespace, Root, Service, Type } = protobuf;
 interface ProtoFile {
   readonly package: string;
   readonly imports: readonly string[];
-  /** Its messages, enums and services. */
+  /** The file's messages, enums and services. */
   readonly definitions: readonly protobuf.ReflectionObject[];
 }
 
 /**
- * The .proto files of the package as protoc describes them, without their options. The descriptors that protobufjs
- * makes have one file for each package and no imports, and the protobuf libraries of Go and Python refuse them.
+ * Builds protoc-compatible descriptors, without options, for the bundled .proto files. protobufjs generates one file
+ * per package with no imports, which the Go and Python protobuf libraries reject.
  */
 export class FileDescriptors {
   readonly #descriptorType = Root.fromJSON(descriptorProto).lookupType('FileDescriptorProto');
@@ -30,12 +30,14 @@ export class FileDescriptors {
     this.root.resolveAll();
   }
 
-  /** The name of the file that defines something with this full name. */
+  /** Returns the name of the file that defines a fully qualified symbol. */
   fileOf(symbol: string): string | undefined {
     return this.#fileOfSymbol.get(`.${symbol}`);
   }
 
-  /** The encoded FileDescriptorProto of a file, then those of all that it needs. Empty if there is no such file. */
+  /**
+   * Returns the encoded FileDescriptorProto of a file, followed by its transitive imports. Empty for an unknown file.
+   */
   withImports(first: string): Uint8Array[] {
     const type = this.#descriptorType;
     const descriptors: Uint8Array[] = [];
@@ -67,7 +69,7 @@ export class FileDescriptors {
   }
 }
 
-/** The text of each .proto file, by the name that imports it. The single executable carries them as an asset. */
+/** The source of each .proto file, by import path. The single executable embeds them as an asset. */
 export function protoSources(): ReadonlyMap<string, string> {
   if (isSea()) return new Map(JSON.parse(getAsset('proto.json', 'utf8')));
   const isProto = (name: string): boolean => name.endsWith('.proto');
@@ -83,7 +85,7 @@ function protoDirectory(): string {
   for (let dir = import.meta.dirname; ; dir = dirname(dir)) {
     const candidate = join(dir, 'proto');
     if (existsSync(join(candidate, 'kv.proto'))) return candidate;
-    invariant(dirname(dir) !== dir, 'the package ships its proto directory');
+    invariant(dirname(dir) !== dir, 'the proto directory is missing from the package');
   }
 }
 
@@ -107,7 +109,7 @@ function describeFile(name: string, file: ProtoFile): object {
 }
 
 function describeMessage({ name, fieldsArray, oneofsArray, nestedArray }: protobuf.Type): object {
-  // Each `optional` field has a oneof of its own, and these must come last.
+  // Each `optional` field has a synthetic oneof, and these must come last.
   const rank = (oneof: protobuf.OneOf): number => (oneof.isProto3Optional ? 1 : 0);
   const oneofs = oneofsArray.toSorted((a, b) => rank(a) - rank(b));
   return {

@@ -13,13 +13,13 @@ export interface ForwardedExchange {
   readonly call: UnaryCall;
   readonly message: Buffer | MokvError;
   readonly retrySafety: () => RetrySafety;
-  /** It is a read, which this node can also answer itself, if later. */
+  /** Set for a read forwarded only because this node is slow. It can still be served locally. */
   readonly isHeldUp?: boolean;
   /** This node proposed the write while it was the leader, and does not know the outcome. */
   readonly mayBeApplied?: boolean;
 }
 
-/** Answers the call with the leader's response. Returns false if this node has to answer it after all. */
+/** Forwards the call and sends the leader's response. Returns false if this node must respond itself. */
 export async function tryToForward(exchange: ForwardedExchange): Promise<boolean> {
   const { context, call, message, retrySafety, mayBeApplied } = exchange;
   const { leaderCalls } = context;
@@ -55,7 +55,7 @@ async function relayEnding(exchange: ForwardedExchange, ending: CallEnding): Pro
     return true;
   }
   const { response } = ending;
-  // The leader cannot see whether the caller reads.
+  // Apply backpressure here, because the leader cannot see whether the client is reading.
   const refusal = await context.memory.roomFor(response.length, response.length)?.catch(errorOf);
   if (refusal && exchange.isHeldUp) return false;
   if (refusal) unanswered(refusal);

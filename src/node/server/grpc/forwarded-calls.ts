@@ -17,11 +17,11 @@ import {
 import type { MessageParts } from './message-frames.ts';
 import type { Rpc } from './rpc.ts';
 
-/** Executes unary calls that other nodes pass on, with the rights of their callers. */
+/** Executes unary calls forwarded by other nodes, with the original caller's permissions. */
 export class ForwardedCalls {
   readonly memory: CallMemory;
   readonly #node: Leadership;
-  /** For the calls of this node itself. */
+  /** Memory accounting for calls that originate on this node. */
   readonly #ownMemory: ConnectionMemory;
   readonly #methods = new Map<string, (call: UnaryCall, message: Buffer) => Promise<void>>();
 
@@ -31,7 +31,7 @@ export class ForwardedCalls {
     this.#ownMemory = gate.memory.connect(`node ${gate.node.id}`);
     const userOf: Gate['authentication']['userOf'] = (call) =>
       userOfForwarded(call.getAuthContext(), gate);
-    // Without `leaderCalls`, a call is never passed on twice.
+    // Clear `leaderCalls` so that a call is never forwarded twice.
     const own = { ...gate, authentication: { userOf }, leaderCalls: undefined };
     for (const rpc of rpcs) rpc.register(this, own);
   }
@@ -66,11 +66,11 @@ export class ForwardedCalls {
 
 function userOfForwarded({ forwarded }: AuthContext, { users }: Gate): string {
   const { user, auth } = forwarded ?? {};
-  if (user === undefined) throw new MokvError('UNAUTHENTICATED', 'the call names no user');
-  // The follower may lack a revocation, and a new leader a new token. The next try gets the true answer.
+  if (user === undefined) throw new MokvError('UNAUTHENTICATED', 'the forwarded call has no user');
+  // Either node may be behind: the follower on a revocation, or a new leader on a new token. A retry resolves this.
   if (auth?.token && !users?.knows(auth.token.hash)) {
-    throw new MokvError('UNAVAILABLE', 'the leader does not know the token of this call', {
-      hint: 'nothing was done; it may just have been revoked',
+    throw new MokvError('UNAVAILABLE', 'the leader does not recognize the token', {
+      hint: 'nothing was changed; the token may have just been revoked',
     });
   }
   return user;
@@ -112,7 +112,7 @@ class ExecutedCall implements UnaryCall {
     return this.#auth;
   }
 
-  /** The node that received the call tells its caller. */
+  /** No-op: the forwarding node sends the cluster ID to the client. */
   sendClusterId(): void {}
 
   sendOnly(parts: MessageParts): void {

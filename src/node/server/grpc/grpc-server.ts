@@ -14,13 +14,13 @@ import { type Rpc, refuseBy } from './rpc.ts';
 import type { ConnectionHandler } from './rpc-listener.ts';
 
 const limits = {
-  /** Less than the first buffer that Node has for what arrives on a TLS socket. */
+  /** Must be smaller than Node's initial TLS input buffer. */
   helloPieceBytes: 1000,
 } as const;
 
 export interface PlainGrpcServerOptions {
   readonly rpcs: readonly Rpc[];
-  /** The methods of the gateway's pages such as /health, which belong to no service. */
+  /** Handlers for HTTP endpoints such as /health, which are not part of a gRPC service. */
   readonly probes?: readonly Rpc[];
   /** Serves the requests that are not gRPC. */
   readonly gateway: ServeHttp;
@@ -31,8 +31,8 @@ export interface PlainGrpcServerOptions {
 export interface GrpcServerOptions extends PlainGrpcServerOptions {
   readonly credentials: TlsCredentials;
   /**
-   * Why a caller with a valid certificate is refused, for instance because it was revoked. All calls of that connection
-   * end with this error. Undefined when it may call.
+   * Returns an error to reject a verified certificate, e.g. because it was revoked. Every call on the connection then
+   * fails with that error.
    */
   readonly refusalOf?: (socket: TLSSocket, shown: Shown) => MokvError | undefined;
 }
@@ -45,7 +45,7 @@ export interface PlainGrpcServer {
 }
 
 export interface GrpcServer extends PlainGrpcServer {
-  /** Uses these for new connections. Open ones stay as they are. */
+  /** Applies new credentials to future connections. Existing connections are unaffected. */
   replaceCredentials(credentials: TlsCredentials): void;
 }
 
@@ -66,9 +66,8 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     ...tlsOptions(options.credentials),
     requestCert: true,
     rejectUnauthorized: !options.gate.users?.takesTokens,
-    // Only here does Node hand over a socket before the end of its handshake. Once it has refused a
-    // certificate, the socket tells neither whose that was nor where it came from. Once it has
-    // accepted one, the CAs that came with it are gone.
+    // This is the only hook where Node exposes the socket before the handshake completes. Afterwards, a rejected socket
+    // no longer has its certificate or remote address, and an accepted one has lost its CA chain.
     ALPNCallback(this: TLSSocket, { protocols }) {
       this.prependOnceListener('secure', () =>
         callers.set(this, { peer: this.remoteAddress, shown: certificates.of(this) }),
@@ -81,7 +80,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ reason: messageOf(error) }, 'connection failed'));
     const shown = callers.get(socket)?.shown ?? certificates.of(socket);
-    // A client may show no certificate if the node takes tokens, but never a bad one.
+    // With token auth the client certificate is optional, but an invalid one is always rejected.
     if (shown && !socket.authorized) return refuse(socket, socket.remoteAddress, shown);
     const name = remoteName(socket);
     const handshake = handshakes.get(name);
@@ -96,7 +95,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   tls.on('tlsClientError', (error, socket) => {
     const { peer = socket.remoteAddress, shown } = callers.get(socket) ?? {};
     if (socket.authorizationError) refuse(socket, peer, shown);
-    // A command that has its answer from another node hangs up in the middle of this handshake.
+    // Resets are routine: the CLI disconnects mid-handshake when another node responds first.
     else if (errnoCodeOf(error) === 'ECONNRESET')
       log.debug({ peer, reason: messageOf(error) }, 'connection failed');
     else warn({ peer, reason: messageOf(error) }, refused);
@@ -116,7 +115,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
 
 const refused = 'TLS handshake refused';
 
-/** Its warning has a limit of its own, so that probes of the port cannot hide a refused certificate. */
+/** Rejects a certificate. The warning has its own rate limit, so that port scans cannot suppress it. */
 function certificateRefusal(
   log: Logger,
 ): (socket: TLSSocket, peer?: string, shown?: Shown) => void {
@@ -131,8 +130,8 @@ function certificateRefusal(
 }
 
 /**
- * TLS begins by reading what the socket holds. If one read fills its first buffer, as the hello of most clients does,
- * it adds 16 KiB for the life of the connection, which is a quarter of what that takes.
+ * Feeds the buffered ClientHello to TLS in small reads. If one read fills Node's initial buffer, as most ClientHellos
+ * do, Node allocates another 16 KiB for the life of the connection, a quarter of its total memory.
  */
 function withHelloInPieces(socket: Socket): Socket {
   socket.read = readPiece;
@@ -153,12 +152,12 @@ function tlsOptions(credentials: TlsCredentials): TlsOptions {
   };
 }
 
-/** A name that a socket and the TLS socket on top of it share. The TLS socket does not reveal the one below. */
+/** A key that matches a TLS socket to its underlying TCP socket, which Node does not expose. */
 function remoteName(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort}`;
 }
 
-/** Serves in plain text. Clients of HTTP/2 must know that the server speaks it (RFC 9113 §3.3). */
+/** Serves plaintext connections. HTTP/2 clients must use prior knowledge (RFC 9113 §3.3). */
 export function startPlainGrpcServer(options: PlainGrpcServerOptions): PlainGrpcServer {
   const server = callServerOf(options);
   const sockets = new Set<Socket>();
@@ -174,7 +173,10 @@ export function startPlainGrpcServer(options: PlainGrpcServerOptions): PlainGrpc
   };
 }
 
-/** HTTP/2 begins with PRI, and no request of HTTP/1.1 that is served here with PR. The bytes stay unread. */
+/**
+ * Peeks at two bytes to detect the protocol. HTTP/2 starts with "PRI", and no supported HTTP/1.1 method starts with
+ * "PR".
+ */
 function whenProtocolKnown(socket: Socket, known: (protocol: 'h2' | 'http/1.1') => void): void {
   const look = (): void => {
     const start: Buffer | null = socket.read(2);

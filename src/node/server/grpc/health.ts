@@ -12,8 +12,8 @@ const { ServingStatus } = grpc.health.v1.HealthCheckResponse;
 const statusBytes = 2;
 
 /**
- * The service grpc.health.v1.Health, which knows itself and the services of `others`. A node without a leader reports
- * that it does not serve. A client with health checks has a watch on each of its connections.
+ * Implements grpc.health.v1.Health for itself and the services in `others`. A node without a leader reports
+ * NOT_SERVING. Clients with health checking enabled open one watch per connection.
  */
 export function healthRpcs(
   readiness: Readiness,
@@ -29,7 +29,7 @@ export function healthRpcs(
       requires: { type: 'authenticated' },
       handle: ({ service }) => {
         if (services.has(service)) return servingStatus(readiness);
-        throw new MokvError('NOT_FOUND', `no service ${quoted(service)}`);
+        throw new MokvError('NOT_FOUND', `unknown service ${quoted(service)}`);
       },
     }),
     serverStream({
@@ -38,7 +38,7 @@ export function healthRpcs(
       requires: { type: 'authenticated' },
       handle: async ({ service }, stream) => {
         if (watches >= watchesMax) {
-          throw new MokvError('RESOURCE_EXHAUSTED', `${watches} health watches are open`);
+          throw new MokvError('RESOURCE_EXHAUSTED', `too many health watches: ${watches} are open`);
         }
         watches += 1;
         try {

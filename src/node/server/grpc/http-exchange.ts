@@ -17,20 +17,20 @@ export type RequestHead = Readonly<
   > & { headers: PlainHeaders }
 >;
 
-/** A request that is not gRPC, and its response, in either version of HTTP. Once it is closed, sending has no effect. */
+/** A non-gRPC request and its response, over HTTP/1.1 or HTTP/2. Sending after close is a no-op. */
 export interface HttpExchange {
   readonly head: RequestHead;
   readonly isClosed: boolean;
-  /** Must be called in the turn in which the request begins. */
+  /** Must be called in the same event loop tick in which the request starts. */
   readBy(reader: StreamReader): void;
-  /** As in CallStream. */
+  /** See the `CallStream` method of the same name. */
   read(bytes: number): void;
-  /** As in CallStream. */
+  /** See the `CallStream` method of the same name. */
   onClosed(listener: () => void): void;
-  /** Asks for the body of a request with `Expect: 100-continue`. */
+  /** Sends 100 Continue in response to `Expect: 100-continue`. */
   sendContinue(): void;
   sendHead(status: number, headers: Readonly<Record<string, string>>): void;
-  /** Resolves when the bytes were handed to the socket, or never will be. */
+  /** Resolves once the bytes are written to the socket or discarded. */
   sendData(bytes: Buffer): Promise<void>;
   end(): void;
   giveUp(): void;

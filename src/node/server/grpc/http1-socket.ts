@@ -7,7 +7,7 @@ import type { HttpExchange, RequestHead } from './http-exchange.ts';
 import type { Connection } from './transport-call.ts';
 
 const limits = {
-  /** Requests that a client has sent without waiting for their responses. */
+  /** Maximum pipelined requests per connection. */
   pipelinedMax: 128,
   unauthenticatedPipelinedMax: 16,
 } as const;
@@ -17,11 +17,11 @@ export class Http1Socket {
   readonly #socket: Socket;
   readonly #connection: Pick<Connection, 'unauthenticated'>;
   readonly #opened: (exchange: HttpExchange) => void;
-  /** Runs from the end of a response to the end of the next request's head. */
+  /** Idle timer, running from the end of a response until the next request's headers are complete. */
   readonly #idle: NodeJS.Timeout;
-  /** The first one is being served. */
+  /** Pending responses in request order. Only the first is being served. */
   readonly #responses: ServerResponse[] = [];
-  /** What the socket had read when the last response was complete. */
+  /** The socket's `bytesRead` when the last response completed. */
   #servedBytes = 0;
   #isClosing = false;
 
@@ -33,10 +33,10 @@ export class Http1Socket {
     this.#connection = connection;
     this.#socket = socket;
     this.#opened = opened;
-    // Node's own time limits only work in a server that listens.
+    // Node's built-in timeouts work only on a listening server.
     this.#idle = setTimeout(() => this.#endIfIdle(), silentMs).unref();
     socket.once('close', () => clearTimeout(this.#idle));
-    // Node must answer no request by itself, because no limit would count it.
+    // Disable Node's automatic responses, which would bypass our limits.
     const options = { requireHostHeader: false, keepAliveTimeout: 0, maxHeaderSize: listBytesMax };
     const take = (_: IncomingMessage, response: ServerResponse): void => this.#take(response);
     createServer(options, take)
@@ -59,7 +59,7 @@ export class Http1Socket {
     return this.#responses.length === 0 && this.#socket.bytesRead === this.#servedBytes;
   }
 
-  /** Ends the connection after the response that is under way. */
+  /** Closes the connection after the response in progress. */
   close(): void {
     this.#isClosing = true;
     const [response] = this.#responses;
@@ -67,7 +67,7 @@ export class Http1Socket {
     this.#endIfIdle();
   }
 
-  /** Requests that wait behind the one under way are not served, so this is the same. */
+  /** Same as `close`, which already drops queued pipelined requests. */
   dismiss(): void {
     this.close();
   }
@@ -124,7 +124,7 @@ class Http1Exchange implements HttpExchange {
       authority,
       headers,
       contentLength: headers['content-length'],
-      isTooLarge: false, // Node has refused such a request
+      isTooLarge: false, // Node rejects oversized headers itself
     };
     this.#request = request;
     this.#response = response;
@@ -139,7 +139,7 @@ class Http1Exchange implements HttpExchange {
     this.#request.once('end', () => reader.ended());
     this.#response.once('close', () => {
       this.isClosed = true;
-      this.#sent?.(); // Node does not call back a write to a socket that is gone
+      this.#sent?.(); // Node skips write callbacks on a destroyed socket
       if (!this.#response.writableEnded) reader.aborted();
     });
   }

@@ -4,21 +4,22 @@ import { initialStreamsMax } from '../../http2/stream-limit.ts';
 import type { ClientMemory, LastingKind } from '../memory/client-memory.ts';
 
 const limits = {
-  /** The streams of a connection that long-lived calls leave to short ones. */
+  /** Streams per connection reserved for short requests. */
   shortStreamsMin: 128,
-  /** The limit of streams changes by this many at a time. */
+  /** The stream limit is adjusted in steps of this size. */
   stepStreams: 128,
-  /** A connection may have this many streams per watch of its user, so that it meets the limit of watches first. */
+  /** Streams allowed per watch in the per-user watch limit, so that a client hits the watch limit first. */
   streamsPerWatch: 2,
-  /** ... and this many more. Keep-alives have extra ones, so that no number of watches costs a lease. */
+  /** Additional streams per connection. Keep-alives get more, so that watches can never block lease renewal. */
   extraStreams: { watch: 128, keepAlive: 192 },
 } as const;
 
 type Connection = Pick<Http2Socket, 'limitStreams'>;
 
 /**
- * The long-lived calls of one connection. A client at the limit of streams silently waits until one ends, which these
- * never do. So the limit grows and shrinks with their number, and one for which it cannot grow is rejected.
+ * Tracks the long-lived calls on one connection. A client at the HTTP/2 stream limit silently waits for a stream to
+ * close, which these may never do. The limit therefore scales with their number, and calls are rejected once it cannot
+ * grow.
  */
 export class LastingCalls {
   readonly #connection: Connection;
@@ -46,7 +47,7 @@ export class LastingCalls {
     this.#clients.removeStream();
     this.#calls -= 1;
     const lower = this.#streamsMax - limits.stepStreams;
-    // Half a step later than it could, so that a call that comes and goes does not change the limit each time.
+    // Half a step of hysteresis keeps the limit from flapping.
     const isSpare = lower - this.#calls >= limits.shortStreamsMin + limits.stepStreams / 2;
     if (isSpare && lower >= initialStreamsMax) this.#limit(lower);
   }
@@ -60,7 +61,7 @@ export class LastingCalls {
 function tooMany(): MokvError {
   return new MokvError(
     'RESOURCE_EXHAUSTED',
-    'this connection has as many streams of watches, locks and keep-alives as watches-per-user-max allows',
-    { hint: 'close those that are not needed, or raise watches-per-user-max' },
+    'too many watch, lock and keep-alive streams on this connection (limited by watches-per-user-max)',
+    { hint: 'close unused streams, or raise watches-per-user-max' },
   );
 }

@@ -11,13 +11,13 @@ import type { LocalNode } from '../local-node.ts';
 export const leaderWait = {
   /** How long a call waits for a leader. An election takes one to two timeouts, and a second one may follow. */
   totalMs: 5000,
-  /** The pause before it is tried again. */
+  /** Delay between retries. */
   pauseMs: 20,
-  /** A call that finds no leader says so this long before its deadline, so that its caller learns the reason. */
+  /** Stop waiting this long before the deadline, so that the client gets a "no leader" error instead of a timeout. */
   answerMs: 100,
 } as const;
 
-/** Until when a call that begins now waits for a leader, in Unix milliseconds. */
+/** Returns when a call starting now should stop waiting for a leader, in Unix milliseconds. */
 export function endOfLeaderWait(
   { deadline, repeatsItself }: Pick<ForwardedCall, 'deadline' | 'repeatsItself'>,
   node: Pick<LocalNode, 'electionTimeoutMs'>,
@@ -26,40 +26,40 @@ export function endOfLeaderWait(
   return Math.min(deadline - leaderWait.answerMs, Date.now() + scaled(leaderWait.totalMs, node));
 }
 
-/** Whether a call that may have been executed can be sent again: always, because it has a request id, or never. */
+/** Whether a possibly executed call is safe to resend: always, only by request ID deduplication, or never. */
 export type RetrySafety = 'always' | 'by id' | 'never';
 
 /** A unary call that the leader executes, whichever node received it. */
 export interface ForwardedCall {
-  /** The path of the method. */
+  /** The gRPC method path. */
   readonly method: string;
   readonly request: Buffer;
   readonly caller: AuditedCaller;
   /** Unix milliseconds; Infinity if there is none. */
   readonly deadline: number;
-  /** Its caller tries again, perhaps at another node, so the call does not wait for a leader here. */
+  /** Set if the client retries on its own, possibly on another node. The call then does not wait for a leader. */
   readonly repeatsItself?: boolean | undefined;
   /** Evaluated only when the leader is lost, because it decodes the request. The default is `never`. */
   readonly retrySafety?: (() => RetrySafety) | undefined;
   /** Called before a write that may have been executed is sent again. */
   readonly onResend?: (() => void) | undefined;
-  /** Executes the call in place of the leader. Members accept only Status. */
+  /** Sends the call to this member instead of the leader. Followers accept only Status. */
   readonly member?: Leader | undefined;
-  /** Whether nobody waits for the answer any more. */
+  /** Whether the client has stopped waiting for the response. */
   isCancelled(): boolean;
 }
 
-/** How the leader has ended a call. */
+/** The result of a call executed by the leader. */
 export type CallEnding =
   | { readonly type: 'response'; readonly response: Buffer }
   | { readonly type: 'failure'; readonly status: CallStatus };
 
-/** Has the leader execute unary calls; forwarding/forwarding.ts is the real one. */
+/** Executes unary calls on the leader. Implemented in forwarding/forwarding.ts. */
 export interface LeaderCalls {
   /**
-   * While leadership moves, a call that was surely not executed is retried for a few seconds, and so is one that is
-   * safe to retry. `refused` says that the leader takes no calls from other nodes, because its program does not know them. Rejects only with
-   * RESOURCE_EXHAUSTED, when too many calls are under way.
+   * During a leader change, retries for a few seconds if the call was definitely not executed or is safe to retry.
+   * `refused` means that the leader's version does not support forwarding. Rejects only with RESOURCE_EXHAUSTED, when
+   * too many calls are in flight.
    */
   execute(
     call: ForwardedCall,
@@ -77,11 +77,11 @@ interface LeaderCallOptions extends Pick<ForwardedCall, 'retrySafety' | 'onResen
   /** Unix milliseconds. */
   readonly deadline?: number | undefined;
   readonly repeatsItself?: boolean | undefined;
-  /** It is read before each attempt. */
+  /** Checked before each attempt. */
   readonly cancelled?: boolean | undefined;
 }
 
-/** Options for a call on behalf of `call` that says whether it is safe to retry. */
+/** Derives options from `call`, adding the given retry policy. */
 export function withRetry(
   call: LeaderCallOptions,
   retry: Pick<ForwardedCall, 'retrySafety' | 'onResend'>,
@@ -99,8 +99,8 @@ export function withRetry(
 }
 
 /**
- * Calls a unary method on the leader, which may be this node, with the rights of this caller. Rejects with the error
- * that the leader ended the call with.
+ * Calls a unary method on the leader, which may be this node, with the original caller's permissions. Rejects with the
+ * leader's error.
  */
 export async function callLeader<RequestShape, Request, ResponseShape, Response>(
   leaderCalls: LeaderCalls,
@@ -133,17 +133,20 @@ export function failureOf(error: MokvError): CallEnding {
   return { type: 'failure', status: statusOf(error) };
 }
 
-/** Whether a node has refused the call because it does not lead, or leads no longer. */
+/** Whether the call was rejected because the target node is not the leader. */
 export function isRefusal({ status }: CallEnding & { readonly type: 'failure' }): boolean {
   return status.code === statusCodes.UNAVAILABLE && isForLeader(errorOfCallStatus(status));
 }
 
-/** Whether the call may have been executed by a leader that was lost before it answered. */
+/** Whether the leader was lost before responding, so the call may have been executed. */
 export function isLeaderLost(error: unknown): boolean {
   return error instanceof MokvError && error.metadata.reason === leaderLost;
 }
 
-/** Whether this ending of a resent write also settles its earlier attempt. A rejection before the log does not. */
+/**
+ * Whether the result of a resent write also determines the earlier attempt's outcome. An error raised before the write
+ * reached the log does not.
+ */
 export function isConclusive(ending: Awaited<ReturnType<LeaderCalls['execute']>>): boolean {
   if (ending.type !== 'failure') return ending.type === 'response';
   return isVerdict(errorOfCallStatus(ending.status).code);

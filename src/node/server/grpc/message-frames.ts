@@ -4,17 +4,17 @@ import { MokvError } from '../../../shared/errors.ts';
 import { bufferOf } from '../../../shared/keys/byte-string.ts';
 
 export const limits = {
-  /** A batch of 4 MiB with its framing. The limit holds before and after decompression. */
+  /** Fits a 4 MiB batch plus framing. Applies both before and after decompression. */
   messageBytesMax: 4 * 1024 * 1024 + 64 * 1024,
   joinedBytesMax: 16 * 1024,
 } as const;
 
 const compressedFlag = 1;
-/** Two bits can stand for 258 bytes. */
+/** DEFLATE's maximum compression ratio: two bits can encode 258 bytes. */
 const deflateRatioMax = 1032;
 const nothing = Buffer.alloc(0);
 
-/** The encodings with which callers may compress their messages. */
+/** Compression encodings accepted from clients. */
 export const acceptedEncodings = 'identity,gzip,deflate';
 
 /** @throws RESOURCE_EXHAUSTED when the message is larger than callers accept. */
@@ -28,17 +28,17 @@ export function answerFrameOf(
 
 /** @throws like `answerFrameOf` */
 export function checkAnswerSize(bytes: number, bytesMax: number = limits.messageBytesMax): void {
-  if (bytes > bytesMax) throw tooLarge('the answer', bytesMax);
+  if (bytes > bytesMax) throw tooLarge('the response', bytesMax);
 }
 
-/** An encoded message in parts. To join those of a large one would double its memory. */
+/** An encoded message, kept in parts because concatenating a large one would double its memory use. */
 export type MessageParts = Uint8Array[];
 
 export function sizeOfParts(parts: MessageParts): number {
   return parts.reduce((sum, { length }) => sum + length, 0);
 }
 
-/** The message with its prefix: in one piece, or if it is large, without a copy. */
+/** Adds the gRPC length prefix. Small messages are joined into one buffer; large ones are not copied. */
 export function framedParts(parts: MessageParts): Buffer[] {
   const bytes = sizeOfParts(parts);
   const isJoined = bytes <= limits.joinedBytesMax;
@@ -53,41 +53,41 @@ export function framedParts(parts: MessageParts): Buffer[] {
   return [first];
 }
 
-/** A copy that shares its memory with nothing. */
+/** Copies the bytes into a new, unpooled buffer. */
 export function copyOf(bytes: Buffer): Buffer {
   const copy = Buffer.allocUnsafeSlow(bytes.length);
   bytes.copy(copy);
   return copy;
 }
 
-/** A message as it arrived. */
+/** A received message, possibly still compressed. */
 export interface Frame {
   readonly isCompressed: boolean;
   readonly bytes: Buffer;
 }
 
 /**
- * Cuts the bytes that arrive into messages. Its buffer is at most twice as large as what has arrived of a message, even
- * if the caller announces a large message or sends it byte by byte.
+ * Splits incoming bytes into gRPC messages. The buffer grows only in proportion to the bytes actually received, even if
+ * the client declares a large message or sends it byte by byte.
  */
 export class FrameReader {
   readonly #messageBytesMax: number;
   #bytes: Buffer = nothing;
   #start = 0;
   #end = 0;
-  /** Whether the buffer belongs to this reader. Otherwise it is a received chunk, to which nothing may be appended. */
+  /** Whether this reader owns the buffer. If not, it is a received chunk and must not be appended to. */
   #isOwn = false;
 
   constructor(messageBytesMax: number = limits.messageBytesMax) {
     this.#messageBytesMax = messageBytesMax;
   }
 
-  /** Whether all received bytes have been taken. */
+  /** Whether all received bytes have been consumed. */
   get isEmpty(): boolean {
     return this.#start === this.#end;
   }
 
-  /** How many bytes have arrived and were not taken. */
+  /** Bytes received but not yet consumed. */
   get heldBytes(): number {
     return this.#end - this.#start;
   }
@@ -105,19 +105,19 @@ export class FrameReader {
   }
 
   /**
-   * The size of the next message with its prefix, once that has arrived. @throws RESOURCE_EXHAUSTED if it is too large,
-   * INTERNAL if the bytes are no message.
+   * The next message's size including its prefix; undefined until the prefix has arrived.
+   * @throws RESOURCE_EXHAUSTED if the message is too large, INTERNAL if the prefix is invalid.
    */
   get nextBytes(): number | undefined {
     if (this.heldBytes < prefixBytes) return undefined;
     const flags = this.#bytes.readUInt8(this.#start);
-    if (flags > compressedFlag) throw new MokvError('INTERNAL', `a message has the flags ${flags}`);
+    if (flags > compressedFlag) throw new MokvError('INTERNAL', `invalid message flags ${flags}`);
     const messageBytes = this.#bytes.readUInt32BE(this.#start + 1);
     if (messageBytes > this.#messageBytesMax) throw tooLarge('a message', this.#messageBytesMax);
     return prefixBytes + messageBytes;
   }
 
-  /** What that message may take when it is decompressed. */
+  /** Upper bound on the next message's decompressed size. */
   get contentBytesMax(): number {
     const bytes = this.nextBytes ?? 0;
     if (this.#bytes[this.#start] !== compressedFlag) return bytes;
@@ -132,11 +132,11 @@ export class FrameReader {
     const from = this.#start + prefixBytes;
     this.#start += frameBytes;
     const bytes = this.#bytes.subarray(from, this.#start);
-    if (this.isEmpty) this.#bytes = nothing; // a stream may be idle for days
+    if (this.isEmpty) this.#bytes = nothing; // free the buffer: streams can idle for days
     return { isCompressed, bytes };
   }
 
-  /** Lets go of a buffer of which it needs only a small part. */
+  /** Releases a mostly unused buffer by copying out the remaining bytes. */
   shrink(): void {
     if (this.isEmpty || this.#bytes.buffer.byteLength <= 2 * this.heldBytes) return;
     const held = copyOf(this.#bytes.subarray(this.#start, this.#end));
@@ -150,8 +150,8 @@ export class FrameReader {
   }
 
   /**
-   * Creates a new buffer, because messages that were taken still use the old one. The length that a message declares
-   * saves copies, but is believed only as far as bytes have arrived.
+   * Allocates a new buffer, because earlier messages still reference the old one. Growing toward the declared length
+   * saves copies, but that length is untrusted, so growth is capped at 8 times the bytes received.
    */
   #grow(chunkBytes: number): void {
     const length = this.#end - this.#start;
@@ -168,8 +168,8 @@ export class FrameReader {
 }
 
 /**
- * Rejects with RESOURCE_EXHAUSTED if the result is too large, with UNIMPLEMENTED if the encoding is not accepted, and
- * with INTERNAL if the message is damaged or the call names no encoding (gRPC compression).
+ * Decompresses a message. Following the gRPC compression spec, rejects with RESOURCE_EXHAUSTED if the result is too
+ * large, UNIMPLEMENTED for an unsupported encoding, and INTERNAL for corrupt data or a missing grpc-encoding.
  */
 export function decompressed(
   bytes: Buffer,
@@ -177,12 +177,12 @@ export function decompressed(
   messageBytesMax: number = limits.messageBytesMax,
 ): Promise<Buffer> {
   if (encoding === undefined || encoding === 'identity') {
-    const message = 'a message is compressed, but its call names no grpc-encoding';
+    const message = 'received a compressed message without a grpc-encoding header';
     return Promise.reject(new MokvError('INTERNAL', message));
   }
   const decompress = encoding === 'gzip' ? gunzip : encoding === 'deflate' ? inflate : undefined;
   if (decompress === undefined) {
-    const message = 'a message is compressed with neither gzip nor deflate';
+    const message = 'unsupported grpc-encoding: expected gzip or deflate';
     return Promise.reject(new MokvError('UNIMPLEMENTED', message));
   }
   return new Promise((resolve, reject) => {
@@ -190,7 +190,7 @@ export function decompressed(
       if (error === null) resolve(result);
       else if ('code' in error && error.code === 'ERR_BUFFER_TOO_LARGE') {
         reject(tooLarge('a message', messageBytesMax));
-      } else reject(new MokvError('INTERNAL', 'a compressed message is damaged', { cause: error }));
+      } else reject(new MokvError('INTERNAL', 'a compressed message is corrupt', { cause: error }));
     });
   });
 }

@@ -5,7 +5,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { FileDescriptors } from './file-descriptors.ts';
 import { bidiStream, type Rpc, servicesOf } from './rpc.ts';
 
-/** The only method of reflection, in both versions of its protocol. */
+/** The ServerReflectionInfo method, in both protocol versions. */
 export const reflectionMethods = ['v1', 'v1alpha'].map((version) =>
   method(
     `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`,
@@ -18,8 +18,8 @@ type Request = grpc.reflection.v1.ServerReflectionRequest;
 type Response = grpc.reflection.v1.IServerReflectionResponse;
 
 /**
- * The services grpc.reflection.v1 and v1alpha, which describe those of `others` to tools that have no .proto files.
- * They are off by default, and the parser of these files is only loaded when they are configured.
+ * Implements grpc.reflection.v1 and v1alpha for the services in `others`. Reflection is off by default, so the .proto
+ * parser is loaded on demand.
  */
 export async function reflectionRpcs(others: readonly Pick<Rpc, 'path'>[]): Promise<Rpc[]> {
   const { FileDescriptors } = await import('./file-descriptors.ts');
@@ -45,7 +45,7 @@ export async function reflectionRpcs(others: readonly Pick<Rpc, 'path'>[]): Prom
 function answerTo(request: Request, services: readonly string[], files: FileDescriptors): Response {
   const { fileByFilename, fileContainingSymbol, allExtensionNumbersOfType } = request;
   const name = fileByFilename ?? fileContainingSymbol ?? allExtensionNumbersOfType ?? '';
-  const unknown = failure(statusCodes.NOT_FOUND, `nothing is named ${quoted(name)}`);
+  const unknown = failure(statusCodes.NOT_FOUND, `file or symbol ${quoted(name)} not found`);
   switch (request.messageRequest) {
     case 'listServices':
       return { listServicesResponse: { service: services.map((name) => ({ name })) } };
@@ -59,9 +59,9 @@ function answerTo(request: Request, services: readonly string[], files: FileDesc
     case 'allExtensionNumbersOfType':
       return files.fileOf(name) ? { allExtensionNumbersResponse: { baseTypeName: name } } : unknown;
     case 'fileContainingExtension':
-      return failure(statusCodes.NOT_FOUND, 'no message has extensions');
+      return failure(statusCodes.NOT_FOUND, 'no extensions are defined');
     default:
-      return failure(statusCodes.INVALID_ARGUMENT, 'the request asks for nothing');
+      return failure(statusCodes.INVALID_ARGUMENT, 'empty reflection request');
   }
 }
 

@@ -7,29 +7,29 @@ import type { Reservation } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';
 import { copyOf, decompressed, type Frame, FrameReader } from './message-frames.ts';
 
-/** What a piece takes in memory beside its bytes, about. */
+/** Approximate memory overhead per buffered chunk. */
 const pieceBytes = 128;
 
 /**
- * Reads the messages that the caller of one call sends. A message reserves memory as soon as its prefix tells its size.
- * When that is granted, the caller may send all of it. So whatever has begun to arrive in earnest can be finished.
+ * Reads one call's request messages. Memory is reserved as soon as a message's length prefix arrives, and only then
+ * does flow control let the client send the rest. An admitted message can therefore always be received in full.
  */
 export class RequestReader implements StreamReader, Transfer {
   movedBytes = 0;
-  /** The largest message, before and after decompression. */
+  /** Maximum message size, before and after decompression. */
   readonly bytesMax: number;
   readonly #stream: Pick<ServerStream, 'read'>;
   readonly #encoding: string | undefined;
   readonly #memory: ConnectionMemory;
   readonly #callerLeft: () => void;
   readonly #frames: FrameReader;
-  /** Who waits for the next message. Undefined stands for the end of the requests. */
+  /** Callback for the next message. Called with undefined at the end of the stream. */
   #wanted: ((message: Buffer | MokvError | undefined) => void) | undefined;
-  /** The memory of the message that is arriving or being served, unless that is tiny. */
+  /** The reservation for the message being received or handled. Tiny messages need none. */
   #reservation: Reservation | undefined;
-  /** Whether the caller was asked for all of the next message. */
+  /** Whether the flow-control window has been opened for the whole next message. */
   #isAsked = false;
-  /** What has arrived before it was asked for, behind what `#frames` has. */
+  /** Chunks that arrived before they were requested. They follow the data in `#frames`. */
   #early: Buffer[] | undefined;
   #earlyBytes = 0;
   #backlog: Reservation | undefined;
@@ -66,14 +66,14 @@ export class RequestReader implements StreamReader, Transfer {
     const isEarly = this.#wanted === undefined || this.#reservation?.turn !== undefined;
     if (isEarly || this.#early !== undefined) {
       this.#early ??= [];
-      // A part of what the socket has read would keep all of that in memory.
+      // Copy, because a slice would pin the socket's entire read buffer.
       this.#early.push(copyOf(bytes));
       this.#earlyBytes += bytes.length + pieceBytes;
     } else this.#frames.push(bytes);
     this.#advance();
   }
 
-  /** Takes a whole message that may have reserved its memory already. */
+  /** Receives a complete message, along with its memory reservation if it already has one. */
   receivedWith(frame: Buffer, reservation: Reservation | undefined): void {
     if (this.#wanted !== undefined && reservation?.turn === undefined) {
       this.#reservation = reservation;
@@ -96,21 +96,21 @@ export class RequestReader implements StreamReader, Transfer {
     this.fail(stalledRequest());
   }
 
-  /** Gives this error to whoever waits for a message. */
+  /** Fails the pending read and all later reads with this error. */
   fail(error: MokvError): void {
     this.#failure = error;
     this.#drop();
     this.#hand(error);
   }
 
-  /** Drops what arrives from now on. */
+  /** Stops reading and discards any further data. */
   stop(): void {
     this.#isStopped = true;
     this.#drop();
     this.#hand(undefined);
   }
 
-  /** Hands over the memory of the message that is being served. */
+  /** Transfers the current message's memory reservation to the caller. */
   takeReservation(): Reservation | undefined {
     if (this.#wanted !== undefined) return undefined;
     const reservation = this.#reservation;
@@ -167,18 +167,18 @@ export class RequestReader implements StreamReader, Transfer {
     return frames.take();
   }
 
-  /** Passes early pieces on until `#frames` has so many bytes. */
+  /** Moves early chunks into `#frames` until it holds at least `bytes`. */
   #feed(bytes: number): void {
     while (this.#early !== undefined && this.#frames.heldBytes < bytes) {
       const piece = this.#early.shift();
-      invariant(piece !== undefined, 'a list of early pieces is not empty');
+      invariant(piece !== undefined, 'the early chunk list must not be empty');
       if (this.#early.length === 0) this.#early = undefined;
       this.#earlyBytes -= piece.length + pieceBytes;
       this.#frames.push(piece);
     }
   }
 
-  /** Lets the caller send the next message, unless that must wait for memory. */
+  /** Opens the flow-control window for the next message. Returns false if it must wait for memory. */
   #ask(frameBytes: number): boolean {
     const bytes = this.#frames.contentBytesMax;
     if (this.#reservation === undefined && bytes > sizes.freeBytes) {
@@ -217,7 +217,7 @@ export class RequestReader implements StreamReader, Transfer {
     wanted?.(message);
   }
 
-  /** A message that is being served keeps its memory. */
+  /** Discards buffered data. A message that is already being handled keeps its reservation. */
   #drop(): void {
     if (this.#wanted !== undefined) this.#reservation?.[Symbol.dispose]();
     this.#backlog?.[Symbol.dispose]();
@@ -227,16 +227,16 @@ export class RequestReader implements StreamReader, Transfer {
   }
 }
 
-/** The error as a MokvError. Any other kind comes from a request that cannot be decoded. */
+/** Converts an error to a MokvError. Other error types are assumed to be decoding failures. */
 export function errorOf(error: unknown): MokvError {
   if (error instanceof MokvError) return error;
-  return new MokvError('INTERNAL', 'the request cannot be read', { cause: error });
+  return new MokvError('INTERNAL', 'cannot decode the request', { cause: error });
 }
 
 function notOneMessage(): MokvError {
-  return new MokvError('UNIMPLEMENTED', 'the method takes exactly one message');
+  return new MokvError('UNIMPLEMENTED', 'this method expects exactly one message');
 }
 
 function cutOff(): MokvError {
-  return new MokvError('INTERNAL', 'the last message is cut off');
+  return new MokvError('INTERNAL', 'the last message is truncated');
 }

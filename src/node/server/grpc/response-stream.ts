@@ -9,16 +9,16 @@ import type { Transfer } from '../memory/stall-detector.ts';
 import type { TransportCall } from './transport-call.ts';
 
 const limits = {
-  /** Bytes that the caller has not read yet. One message more may be written. */
+  /** High-water mark for bytes that the client has not read. May be exceeded by one message. */
   unreadBytesMax: 256 * 1024,
-  /** A caller that reads nothing for this long has stalled, even if nobody waits for its memory. */
+  /** A client that reads nothing for this long counts as stalled, even without memory pressure. */
   idleMsMax: 30_000,
   idlePollMs: 1000,
-  /** When views pin too much, calls that have read nothing for this long are cancelled first. */
+  /** When views pin too much memory, calls whose clients have read nothing for this long are canceled first. */
   stalledReaderMs: 500,
-  /** What a waiting response takes beside its bytes, about. */
+  /** Approximate memory overhead per queued response. */
   responseBytes: 256,
-  /** Room that is not used within this time goes to others. */
+  /** A granted reservation is released if it is not used within this time. */
   unusedMs: 500,
 } as const;
 
@@ -31,13 +31,13 @@ interface StreamingCall<Response> {
   once(event: 'cancelled' | 'breakOff', listener: () => void): unknown;
 }
 
-/** The responses of a streaming call, written no faster than the caller reads them. */
+/** Writes a streaming call's responses with backpressure. */
 export class ResponseStream<Response> {
   readonly #call: StreamingCall<Response>;
   readonly #cancelled: Promise<void>;
   #unreadBytes = 0;
   #unreadResponses = 0;
-  /** The memory of the unread responses, and that which `room` has reserved for the next one. */
+  /** Reservations for the unread responses and, made by `room`, for the next response. */
   #unread: Reservation | undefined;
   #next: Reservation | undefined;
   #read: PromiseWithResolvers<true> | undefined;
@@ -52,12 +52,12 @@ export class ResponseStream<Response> {
     });
   }
 
-  /** Whether the caller has disconnected or its deadline has passed. Nothing that is written arrives then. */
+  /** Whether the client has disconnected or the deadline has passed. Later writes are discarded. */
   get cancelled(): boolean {
     return this.#call.cancelled;
   }
 
-  /** The call as the holder of a view of the store. */
+  /** Adapts the call to `Reader`, so that it can be canceled if its store view pins too much memory. */
   get reader(): Reader {
     return {
       cancel: (error) => this.#call.transport.cutOff(statusOf(error)),
@@ -66,31 +66,37 @@ export class ResponseStream<Response> {
   }
 
   /**
-   * Resolves when `cancelled` becomes true. A call that waits for that has begun, and says so: the clients of some
-   * languages give their program the stream only when its headers have arrived.
+   * Resolves when `cancelled` becomes true. Also sends the response headers, because some client libraries do not
+   * return the stream until they arrive.
    */
   whenCancelled(): Promise<void> {
     this.#call.sendHead();
     return this.#cancelled;
   }
 
-  /** Calls the listener before the server ends an endless call. One last response arrives if no other is under way. */
+  /**
+   * Calls the listener before the server terminates an open-ended call. It can send one last response if no other is in
+   * flight.
+   */
   beforeBreakOff(listener: () => void): void {
     this.#call.once('breakOff', listener);
   }
 
-  /** Whether the caller has read enough for the next write. While memory is scarce, that is nearly all. */
+  /**
+   * Whether the client has read enough to allow another write. Under memory pressure it must have read almost
+   * everything.
+   */
   get isReady(): boolean {
     if (this.#unreadBytes >= limits.unreadBytesMax) return false;
     return this.#unreadBytes <= pacing.smallBytesMax || this.#unread?.share.hasRoom(0) !== false;
   }
 
-  /** Whether responses wait for the caller, and it has read nothing for 30 seconds. */
+  /** Whether responses are pending and the client has read nothing for 30 seconds. */
   isStalled(): boolean {
     return (this.#unread?.idleMs ?? 0) >= limits.idleMsMax;
   }
 
-  /** @returns whether the caller keeps up: when false, await `drained` before the next write. */
+  /** @returns false if the client is falling behind; await `drained` before the next write. */
   write(response: Response, sizeBytes: number): boolean {
     const { transport } = this.#call;
     const huge =
@@ -115,13 +121,16 @@ export class ResponseStream<Response> {
     while (!this.cancelled && !this.isReady) {
       if ((await within(limits.idlePollMs, this.#nextRead())) || !this.isStalled()) continue;
       const seconds = limits.idleMsMax / 1000;
-      throw new MokvError('RESOURCE_EXHAUSTED', `the caller read nothing for ${seconds} s`);
+      throw new MokvError(
+        'RESOURCE_EXHAUSTED',
+        `the client has not read from the stream for ${seconds} s`,
+      );
     }
   }
 
   /**
-   * In place of `drained`, for a call that may wait for its caller for ever. It also waits for the memory of a response
-   * of this size. Undefined while the call may write.
+   * Like `drained`, but with no timeout, and also waits for memory for a response of size `bytes`. Returns undefined if
+   * the call can write now.
    */
   room(bytes = 0): Promise<void> | undefined {
     if (this.cancelled || (this.isReady && this.#hasMemory(bytes))) return undefined;
@@ -145,7 +154,7 @@ export class ResponseStream<Response> {
     return bytes <= sizes.freeBytes || this.#takeRoom() || this.#shareFor(bytes).hasRoom(bytes);
   }
 
-  /** Returns whether `room` had been granted some. */
+  /** Releases the reservation made by `room`. Returns whether it had been granted and was still held. */
   #takeRoom(): boolean {
     const next = this.#next;
     if (next === undefined || next.turn !== undefined) return false;
@@ -165,7 +174,8 @@ export class ResponseStream<Response> {
       this.#unread?.[Symbol.dispose]();
       this.#unread = share?.take(0).dependOn(transport);
     }
-    // More than the part of a connection is a huge response, or values that a pipeline has not copied from the store yet.
+    // Cap at the per-connection share. Any excess is a huge response, counted separately, or values that a pipeline has
+    // not yet copied from the store.
     if (share)
       this.#unread?.resize(
         Math.min(heldBytes * transport.responseCopies, Math.ceil(share.queue.capacity / 2)),

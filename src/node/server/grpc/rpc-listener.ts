@@ -13,30 +13,30 @@ import { type Handshake, HandshakeQueue } from './listener/handshake-queue.ts';
 
 const limits = {
   /**
-   * The time from accepting a connection to the end of its handshake, which is as long as the clients of gRPC wait. In a
-   * storm both sides are slow, and whoever is cut off comes again.
+   * Timeout from accept to the end of the handshake, matching the gRPC client connect timeout. A shorter one would only
+   * cause more reconnects during a connection storm.
    */
   handshakeMs: 20_000,
-  /** So much is read of a client that waits for its turn. */
+  /** Maximum bytes buffered from a client that is queued for its handshake. */
   helloBytesMax: 16 * 1024,
   /**
-   * A client that has evicted another one waits this long. The evicted one reconnects immediately and evicts the next,
-   * so a single client too many would otherwise keep the node busy with handshakes.
+   * Delay before serving a client that evicted another. Evicted clients reconnect and evict in turn, so without the
+   * delay one excess client would cause a handshake loop.
    */
   afterEvictionMs: 250,
-  /** The queue is long, so that a flood does not push honest connections out of it. */
+  /** A large accept backlog keeps a flood from crowding out legitimate connections. */
   backlog: 4096,
   tcpKeepAliveMs: 30_000,
 } as const;
 
 const firstByte = { raft: 0x01, tls: 0x16 } as const;
 
-/** The methods of HTTP/1.1 begin with these, and the preface of HTTP/2 with P (RFC 9113 §3.4). */
+/** First letters of the HTTP/1.1 methods. The HTTP/2 preface also starts with P (RFC 9113 §3.4). */
 const firstBytesOfHttp = Buffer.from('DGHOP');
 
 /**
- * Takes over a connection. It must call `established` when the peer has proved its identity. Until then the listener
- * closes the connection at its handshake deadline. With a `refusal`, every call must end with that error.
+ * Takes over a connection. Must call `established` once the handshake completes, or the listener closes the connection
+ * at the handshake deadline. If `refusal` is set, every call must fail with that error.
  */
 export type ConnectionHandler = (
   socket: Socket,
@@ -50,24 +50,24 @@ export interface RpcListenerOptions {
   readonly log: Logger;
   readonly limits: ConnectionLimits;
   readonly crowd: Crowd;
-  /** Takes connections that begin with a TLS client hello, which is unread: gRPC. Undefined on a node without TLS. */
+  /** Handles connections that start with a TLS ClientHello, which is left unread. Undefined on a node without TLS. */
   readonly tls?: ConnectionHandler;
-  /** Takes connections that begin with HTTP in plain text, which is unread: clients of a node without TLS. */
+  /** Handles plaintext HTTP connections on a node without TLS. No bytes have been consumed. */
   readonly http?: ConnectionHandler;
-  /** Takes connections whose first byte is 1, which has been read: Raft (raft-wire §1). */
+  /** Handles Raft connections. Their first byte, 0x01, has been consumed (raft-wire §1). */
   readonly raft?: ConnectionHandler;
 }
 
 export interface RpcListener {
   readonly port: number;
   connections(): ConnectionUse[];
-  /** Accepts no more connections. Those that were handed over stay open. */
+  /** Stops accepting connections. Established connections stay open. */
   close(): Promise<void>;
 }
 
 /**
- * Listens on the RPC port, which Raft and gRPC share, and distinguishes them by the first byte. Other connections are
- * closed. Peers that have not proved their identity can hold a limited number of connections for a limited time.
+ * Listens on the RPC port and routes connections to Raft or gRPC by their first byte, closing any others. Connections
+ * that have not completed a handshake are limited in number and lifetime.
  * @throws CONFIG if the address cannot be bound, FILE_PERMISSION if the port needs privileges.
  */
 export async function listenRpc(options: RpcListenerOptions): Promise<RpcListener> {
@@ -106,7 +106,7 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
   };
 }
 
-/** What the new connections of a port share. */
+/** State shared by a listener's pending connections. */
 interface Entrance extends Pick<RpcListenerOptions, 'tls' | 'http' | 'raft'> {
   readonly warn: Logger['warn'];
   readonly places: ConnectionPlaces;
@@ -114,7 +114,7 @@ interface Entrance extends Pick<RpcListenerOptions, 'tls' | 'http' | 'raft'> {
   readonly unproven: Set<Socket>;
 }
 
-/** A connection until the other side has proved its identity. */
+/** A connection that has not completed its handshake. */
 class Arrival {
   readonly #entrance: Entrance;
   readonly #socket: Socket;
@@ -132,7 +132,7 @@ class Arrival {
     ).unref();
   }
 
-  /** Hands the connection over by its first byte. `met` is the limit that it is beyond. */
+  /** Routes the connection by its first byte. `met` is the connection limit that it exceeds, if any. */
   route(met: ConnectionUse | undefined): void {
     const { tls, http, raft, places } = this.#entrance;
     const socket = this.#socket;
@@ -147,7 +147,7 @@ class Arrival {
         socket.unshift(byte);
         this.#admit(met, (refusal) => http(socket, this.#end, refusal));
       } else if (first === firstByte.raft && raft !== undefined) {
-        places.leaveSpare(socket); // the transport has limits of its own
+        places.leaveSpare(socket); // the Raft transport enforces its own limits
         raft(socket, this.#end);
       } else {
         this.#close(refusalOf(first, tls !== undefined), { first });
@@ -174,7 +174,10 @@ class Arrival {
     else socket.destroy();
   }
 
-  /** The client's hello is read while it waits, because a socket with unread bytes does not tell that it has ended. */
+  /**
+   * Queues the TLS handshake. Keeps reading in the meantime, because a socket with unread data does not report a
+   * disconnect.
+   */
   #inTurn(firstOfHello: Buffer, shakeHands: () => void): void {
     const socket = this.#socket;
     let hello = firstOfHello;
@@ -186,7 +189,7 @@ class Arrival {
     read();
     this.#handshake = {
       start: () => {
-        if (!socket.readable) return; // the client has just left
+        if (!socket.readable) return; // the client has disconnected
         socket.off('readable', read).unshift(hello);
         shakeHands();
       },

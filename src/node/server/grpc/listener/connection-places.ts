@@ -5,44 +5,47 @@ import { openFilesMax } from '../../../runtime/open-files.ts';
 import type { ClientMemory } from '../../memory/client-memory.ts';
 
 const limits = {
-  /** Beyond the limits, so many connections may wait for their first byte, and as many for their refusal. */
+  /** Spare slots for over-limit connections: this many awaiting their first byte, and as many awaiting rejection. */
   sparePlacesMax: 128,
-  /** With few open files, each of the two kinds gets this share of them. */
+  /** Caps each kind of spare slot at this fraction of the open file limit. */
   spareFilesShare: 1 / 64,
-  /** A client has this long to hear its refusal before the next one may take its place. */
+  /** Minimum time for a rejected client to receive its error before its slot can be reused. */
   refusedMsMin: 1000,
 } as const;
 
 export interface ConnectionLimits {
   readonly connectionsMax: number;
   readonly connectionsPerAddressMax: number;
-  /** A connection counts there before its handshake. Otherwise the watches of the first would take the room of the last. */
+  /**
+   * Connections are charged before their handshake. Otherwise early clients' watches could use up the memory needed by
+   * later connections.
+   */
   readonly memory?: ClientMemory;
 }
 
 export interface ConnectionUse {
-  /** The configuration key. Under the limit of one address count the connections of the address with most. */
+  /** The setting name. For the per-address limit, usage reports show the address with the most connections. */
   readonly limit: 'connections-max' | 'connections-per-addr-max';
   readonly open: number;
   readonly max: number;
-  /** `max` is below the configured limit, because the memory is short. */
+  /** Set if `max` was lowered below the configured limit because memory is low. */
   readonly isByMemory?: boolean;
 }
 
 /**
- * Counts the connections of the RPC port. One beyond a limit gets a spare place, because it may be that of a peer,
- * which is let in, and because a client is told why it is not.
+ * Enforces connection limits on the RPC port. An over-limit connection gets a temporary spare slot, so that Raft peers
+ * can still connect and clients receive an error.
  */
 export class ConnectionPlaces {
   readonly #limits: ConnectionLimits;
   readonly #sparePlaces: number;
   readonly #openOf = new Map<string, number>();
   #open = 0;
-  /** In spare places, the oldest first. The refused have the time of their refusal. */
+  /** Connections in spare slots, oldest first. Rejected connections map to their rejection time. */
   readonly #silent = new Set<Socket>();
   readonly #refused = new Map<Socket, number>();
 
-  /** Lowers the limits if the process may not open so many files. */
+  /** Creates an instance, lowering the limits to fit the process's open file limit. */
   static async within(wanted: ConnectionLimits, log: Logger): Promise<ConnectionPlaces> {
     const { all, connections } = await openFilesMax();
     const sparePlaces = Math.min(limits.sparePlacesMax, all * limits.spareFilesShare);
@@ -59,7 +62,7 @@ export class ConnectionPlaces {
     this.#sparePlaces = sparePlaces;
   }
 
-  /** Gives a new connection a place. If that is a spare one, returns the limit that it has met. */
+  /** Assigns a slot to a new connection. If it gets a spare slot, returns the limit that was reached. */
   take(socket: Socket, address: string): ConnectionUse | undefined {
     const [met] = this.#limitsMet(address);
     if (met === undefined) {
@@ -75,7 +78,9 @@ export class ConnectionPlaces {
     return met;
   }
 
-  /** Moves a client from its spare slot to that of an unauthenticated connection. Returns false if there is none. */
+  /**
+   * Evicts an unauthenticated connection and gives its slot to this client. Returns false if there is none to evict.
+   */
   takeByEviction(socket: Socket, address: string): boolean {
     const isAddressFull = this.#limitsMet(address).some(
       ({ limit }) => limit === 'connections-per-addr-max',
@@ -87,7 +92,10 @@ export class ConnectionPlaces {
     return true;
   }
 
-  /** Keeps a client in a spare place for its refusal. Returns false if too many others have just come for theirs. */
+  /**
+   * Holds a spare slot so that the client can receive its rejection. Returns false if all slots were taken too
+   * recently.
+   */
   keepForRefusal(socket: Socket, nowMs: number): boolean {
     this.leaveSpare(socket);
     const [oldest] = this.#refused;
@@ -142,7 +150,7 @@ export class ConnectionPlaces {
   }
 }
 
-/** Both limits shrink alike, so that one address still leaves room for others. */
+/** Scales both limits proportionally, so that one address still cannot take every slot. */
 function loweredTo(connectionsMax: number, wanted: ConnectionLimits): ConnectionLimits {
   if (connectionsMax >= wanted.connectionsMax) return wanted;
   const share = wanted.connectionsPerAddressMax / wanted.connectionsMax;
@@ -154,13 +162,17 @@ export function tooManyConnections({ limit, open, isByMemory }: ConnectionUse): 
   if (isByMemory) {
     return new MokvError(
       'RESOURCE_EXHAUSTED',
-      `the node has ${open} connections${whose}, as many as its memory allows next to its store and watches`,
-      { hint: 'close some, ask another server, shrink the store, or raise memory-max' },
+      `too many connections${whose}: ${open} are open, the most that fit in memory alongside the store and watches`,
+      {
+        hint: 'close unused connections, try another server, shrink the store, or raise memory-max',
+      },
     );
   }
   return new MokvError(
     'RESOURCE_EXHAUSTED',
-    `the node has ${open} connections${whose}, as many as ${limit} allows`,
-    { hint: `close some, or raise ${limit}, and the node's memory and limit of open files` },
+    `too many connections${whose}: ${open} are open, the most that ${limit} allows`,
+    {
+      hint: `close unused connections, or raise ${limit} along with the node's memory and open file limit`,
+    },
   );
 }

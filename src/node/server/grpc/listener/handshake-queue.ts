@@ -1,9 +1,9 @@
 import type { Crowd } from '../../../pacer/crowd.ts';
 
 const limits = {
-  /** The second half of a handshake takes half a millisecond, and all may arrive in one turn of the event loop. */
+  /** Maximum concurrent handshakes. Finishing one takes 0.5 ms, and all may finish in the same event loop tick. */
   underWayMax: 128,
-  /** A client that takes longer holds nobody up. */
+  /** After this long a handshake stops counting toward the limit, so that slow clients do not block others. */
   underWayMs: 500,
 } as const;
 
@@ -12,14 +12,14 @@ export interface Handshake {
 }
 
 /**
- * Begins the TLS handshakes of clients at a pace that leaves time for Raft and for calls. The newest goes first: if
- * more come than the node can take, it would otherwise work for those who are about to give up, and nobody would get in.
+ * Paces client TLS handshakes to leave CPU time for Raft and requests. The queue is LIFO: under overload, FIFO would
+ * serve only clients that are about to time out, and none would connect.
  */
 export class HandshakeQueue {
   readonly #waiting: Handshake[] = [];
   readonly #underWay = new Map<Handshake, NodeJS.Timeout>();
   readonly #crowd: Pick<Crowd, 'later'>;
-  /** The starts that wait in the crowd. */
+  /** Number of handshake starts queued in the scheduler. */
   #due = 0;
 
   constructor(crowd: Pick<Crowd, 'later'>) {
@@ -31,7 +31,7 @@ export class HandshakeQueue {
     this.#schedule();
   }
 
-  /** It has succeeded, or its connection is closed. */
+  /** Call when the handshake has completed or its connection has closed. */
   remove(handshake: Handshake): void {
     clearTimeout(this.#underWay.get(handshake));
     const at = this.#underWay.delete(handshake) ? -1 : this.#waiting.indexOf(handshake);

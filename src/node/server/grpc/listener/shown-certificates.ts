@@ -5,22 +5,24 @@ const limits = {
   rememberedMax: 64,
 } as const;
 
-/** What a client has sent in its handshake. */
+/** The certificate chain that a client presented in its TLS handshake. */
 export interface Shown {
   readonly certificate: X509Certificate;
   readonly fields: PeerCertificate;
-  /** The CAs that came with it. */
+  /** Intermediate CAs sent with the certificate. */
   readonly intermediates: readonly X509Certificate[];
 }
 
 /**
- * Gives the connections that show the same certificates the same objects, so that those of a fleet are read and held
- * once. This says nothing about trust: TLS verifies each connection.
+ * Interns client certificate chains, so that a chain shared by many clients is parsed and stored once. This does not
+ * affect trust: TLS still verifies every connection.
  */
 export class ShownCertificates {
   readonly #recent = new Map<string, Shown>();
 
-  /** Node tells the CAs only to the first who asks. Undefined if the client has shown nothing. */
+  /**
+   * Returns the client's chain, or undefined if it sent none. Node exposes the intermediates only on the first access.
+   */
   of(socket: TLSSocket): Shown | undefined {
     const chain = [];
     for (let one = socket.getPeerX509Certificate(); one; one = one.issuerCertificate)
