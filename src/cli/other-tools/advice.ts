@@ -18,8 +18,8 @@ import {
 const tools = ['redis-cli', 'valkey-cli', 'etcdctl', 'consul', 'kubectl'];
 
 /**
- * Takes the error of a line that mokv could not parse. If the line is written as for another tool, it returns an error
- * that shows the same line for mokv; otherwise the given one.
+ * Improves a command-line parse error. If the command uses another tool's syntax, returns an error that suggests the
+ * mokv equivalent; otherwise returns the original error.
  */
 export async function withAdvice(context: CommandContext, error: MokvError): Promise<MokvError> {
   return (await orFailure(adviceFor(context, error.message))) ?? error;
@@ -44,18 +44,19 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
       ? new MokvError('USAGE', message, { hint: overviewHint })
       : undefined;
   }
-  const why = start > commandIndex(words) ? 'the flags of a command must follow its name' : message;
+  const why =
+    start > commandIndex(words) ? 'command flags must come after the command name' : message;
   const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
   if (isSame && reason === undefined && why === message) return undefined;
   return writeItAs(`mokv ${lineOf(line)}`, reason ?? why);
 }
 
-/** Without a command, redis-cli scans under --scan, and else opens its shell. */
+/** With no command, redis-cli runs a scan if --scan is set and otherwise starts its REPL. */
 function impliedCommand(flags: readonly string[]): string {
   return flags.includes('--scan') ? 'scan' : 'repl';
 }
 
-/** Whether commands of another tool begin with this word, as with `kv`. */
+/** Whether the word is another tool's command group, such as Consul's `kv`. */
 function isForeignGroup(word: string): boolean {
   return [...foreignCommands.keys()].some((name) => name.startsWith(`${word} `));
 }
@@ -65,7 +66,10 @@ function translationOf(tool: string | undefined, line: readonly string[]): Trans
   return (tool === undefined ? undefined : translate([tool, ...line])) ?? translate(line);
 }
 
-/** The index of the command. A word after a flag is taken for its value, unless it names a command. */
+/**
+ * Returns the index of the command name. A word after a flag is treated as the flag's value unless it is a known
+ * command.
+ */
 function startOf(context: CommandContext, words: readonly string[]): number {
   const index = commandIndex(words);
   const rest = words.slice(index);
@@ -75,12 +79,12 @@ function startOf(context: CommandContext, words: readonly string[]): number {
   return index + 1 + startOf(context, rest.slice(1));
 }
 
-/** Whether a word leaves no value open. */
+/** Returns false if the word is a flag that may still need a value. */
 function isComplete(word: string): boolean {
   return !word.startsWith('-') || flagLength(word) === 1;
 }
 
-/** The flags of the command, which keep their meaning even if another tool has them, too. */
+/** Returns the command's own flags, which are never translated even if another tool uses the same names. */
 async function ownFlags(context: CommandContext, argv: readonly string[]): Promise<string[]> {
   const entries = argv.flatMap((word) => findCommand(context, word) ?? []).slice(0, 1);
   const commands = commandPaths(await loadProgram(context, entries));

@@ -11,7 +11,7 @@ import {
 
 type Flags = ReadonlyMap<string, string>;
 
-const ownFormat = 'the exports of mokv have a format of their own';
+const ownFormat = 'mokv uses its own export format';
 
 export const consulCommands: ForeignCommands = {
   'kv get': {
@@ -22,7 +22,7 @@ export const consulCommands: ForeignCommands = {
   'kv put': {
     usage: '<key> [value]',
     flags: ['-base64', '-cas', '-modify-index='],
-    // `@file` and `-` mean the same in both, and a missing value is an empty one.
+    // `@file` and `-` work the same in Consul and mokv. Consul treats a missing value as empty.
     translate: ([key = '', value = ''], flags) => {
       const own = [...(flags.has('-base64') ? ['--base64'] : []), ...conditionOf(flags)];
       const isLiteral = key.startsWith('-') || /^-./.test(value);
@@ -65,12 +65,12 @@ function deleteKey(key: readonly string[], flags: Flags): Translation {
   if (flags.has('-recurse')) return deleteAllUnder(key[0] ?? '');
   const condition = conditionOf(flags);
   if (condition.includes('--if-absent')) {
-    throw new MokvError('USAGE', 'a delete with -cas needs a -modify-index from 1');
+    throw new MokvError('USAGE', 'delete with -cas requires a positive -modify-index');
   }
   return { ...command('delete', key, condition), caveat: 'this deletes the key' };
 }
 
-/** Check-and-set with the index 0, which is its default, asks for a key that does not exist. */
+/** In Consul, check-and-set with index 0 (the default) requires that the key doesn't exist. */
 function conditionOf(flags: Flags): readonly string[] {
   const index = flags.get('-modify-index') ?? '0';
   if (!flags.has('-cas')) {

@@ -12,9 +12,10 @@ import {
   withCaveat,
 } from './foreign-command.ts';
 
-const isRange = 'two keys are a range for etcdctl, and just these two keys for mokv';
+const isRange = 'etcdctl treats two keys as a range, but mokv treats them as individual keys';
 
-const noPassword = "a password is no argument: 'mokv user passwd NAME' asks for it, or reads stdin";
+const noPassword =
+  "passwords cannot be passed as arguments: 'mokv user passwd NAME' prompts or reads stdin";
 
 const listFlags = ['--keys-only', '--count-only', '--from-key', '--limit=', '--order='];
 
@@ -29,7 +30,7 @@ const get: ForeignCommand = {
   },
 };
 
-/** mokv takes the prefix after its flag, and etcdctl anywhere. */
+/** mokv expects the prefix right after --prefix, whereas etcdctl accepts it in any position. */
 const deletePrefix: ForeignCommand = {
   flags: ['--prefix='],
   translate: ([prefix, ...others], flags) => {
@@ -78,15 +79,15 @@ export const etcdctlCommands: ForeignCommands = {
   'move-leader': withCaveat(
     'leader transfer',
     '<name>',
-    'this changes the leader, and takes the name of a node',
+    'this transfers leadership and takes a node name',
   ),
   ...missing(
     'compaction, defrag',
-    'nodes drop old revisions and free their space by themselves',
-    "'mokv raft compact' shortens the log of a node at once",
+    'nodes compact old revisions and reclaim space automatically',
+    "to compact a node's log immediately, run 'mokv raft compact'",
   ),
   'user get': { ...renamed('user show', '<user>'), flags: ['--detail'] },
-  'user delete': withCaveat('user remove', '<user>', 'this also ends the tokens of the user'),
+  'user delete': withCaveat('user remove', '<user>', "this also revokes the user's tokens"),
   'user grant-role': roleChange('grant'),
   'user revoke-role': roleChange('revoke'),
   'user add': {
@@ -109,13 +110,13 @@ export const etcdctlCommands: ForeignCommands = {
         : undefined,
   },
   'role get': renamed('role show', '<role>'),
-  'role delete': withCaveat('role remove', '<role>', 'no user may have the role any more'),
+  'role delete': withCaveat('role remove', '<role>', 'the role must not be assigned to any user'),
   'role grant-permission': {
     usage: '<role> <read|write|readwrite> <key>',
     flags: ['--prefix', '--prefix=true'],
     translate: ([role = '', right = '', key = ''], flags) => ({
       ...command('role grant', [role], rightFlags(right, key, flags)),
-      caveat: 'a key that ends in / or * stands for all keys that begin so',
+      caveat: 'a key that ends in / or * is treated as a prefix',
     }),
   },
   'role revoke-permission': {
@@ -123,12 +124,12 @@ export const etcdctlCommands: ForeignCommands = {
     flags: ['--prefix', '--prefix=true'],
     translate: ([role = '', key = ''], flags) => ({
       ...command('role revoke', [role], rightFlags('readwrite', key, flags)),
-      caveat: 'name only the rights that the role has',
+      caveat: 'specify only permissions that the role has',
     }),
   },
   ...missing(
     'auth enable, auth disable, auth status',
-    'rights are always checked; client-auth of a node turns passwords on',
+    "permissions are always enforced; enable passwords with the node's client-auth setting",
     usersHint,
   ),
   'check perf': similar('bench', 'this puts the cluster under load'),
@@ -149,7 +150,10 @@ function rightFlags(right: string, key: string, flags: ReadonlyMap<string, strin
 function listed(range: readonly string[], flags: ReadonlyMap<string, string>): Translation {
   if (flags.has('--count-only')) {
     return range[0] === '--from'
-      ? { words: ['list', ...range], caveat: 'count takes no range; count the lines of a list' }
+      ? {
+          words: ['list', ...range],
+          caveat: 'count does not support ranges; count the lines from list instead',
+        }
       : { words: ['count', ...range] };
   }
   const words = [
@@ -160,6 +164,6 @@ function listed(range: readonly string[], flags: ReadonlyMap<string, string>): T
     ...(flags.get('--order')?.toLowerCase() === 'descend' ? ['--reverse'] : []),
   ];
   return flags.has('--print-value-only')
-    ? { words, caveat: 'a list has the key and a tab before each value' }
+    ? { words, caveat: 'list prints the key and a tab before each value' }
     : { words };
 }

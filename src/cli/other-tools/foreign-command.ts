@@ -1,33 +1,36 @@
 import { MokvError } from '../../shared/errors.ts';
 
-/** The command of mokv for a command of another tool. */
+/** The mokv equivalent of another tool's command. */
 export interface Translation {
   readonly words: readonly string[];
-  /** The commands of a transaction, which a shell runs in place of `words`. */
+  /** For a transaction, the commands that the REPL runs instead of `words`. */
   readonly operations?: readonly (readonly string[])[];
-  /** What differs or what is destroyed. With it the command is only shown, and never run. */
+  /** Describes a difference or destructive effect. A command with a caveat is only suggested, never run. */
   readonly caveat?: string;
   /** Whether the command is equivalent only at the root of the REPL. */
   readonly isForAllKeys?: boolean;
 }
 
-/** A command that people know from another tool. */
+/** A command from another tool, such as redis-cli or etcdctl. */
 export interface ForeignCommand {
-  /** Its operands, as in `<key> [value...]`. Absent if mokv has a command of this name, or takes any. */
+  /**
+   * Expected operands, e.g. `<key> [value...]`. Omitted if mokv has a command with the same name or any operands are
+   * accepted.
+   */
   readonly usage?: string;
-  /** The flags that `translate` handles; `=` ends those with a value. Any other flag is carried over. */
+  /** Flags handled by `translate`; a trailing `=` means the flag takes a value. Other flags are passed through. */
   readonly flags?: readonly string[];
-  /** Returns undefined if the line is one of mokv already. Throws USAGE if mokv has nothing like it. */
+  /** Returns undefined if the command is already valid mokv syntax. Throws USAGE if mokv has no equivalent. */
   readonly translate: (
     operands: readonly string[],
     flags: ReadonlyMap<string, string>,
   ) => Translation | undefined;
 }
 
-/** The commands by their words in lower case, such as `kv get`. */
+/** Commands keyed by lowercase name, such as `kv get`. */
 export type ForeignCommands = Readonly<Record<string, ForeignCommand>>;
 
-/** Joins the words of a command so that no operand is taken for a flag, for a file or for stdin. */
+/** Builds a command, inserting `--` if an operand could be parsed as a flag, a file or stdin. */
 export function command(
   name: string,
   operands: readonly string[] = [],
@@ -38,12 +41,12 @@ export function command(
   return { words: [...name.split(' '), ...rest] };
 }
 
-/** A command that has another name in mokv and takes the same operands. */
+/** Defines a command that has a different name in mokv but the same operands. */
 export function renamed(name: string, usage = '', flags: readonly string[] = []): ForeignCommand {
   return { usage, translate: (operands) => command(name, operands, flags) };
 }
 
-/** Like `renamed`, for a command that differs or destroys. */
+/** Like `renamed`, for a command that behaves differently or is destructive. */
 export function withCaveat(
   name: string,
   usage: string,
@@ -53,12 +56,12 @@ export function withCaveat(
   return { usage, translate: (operands) => ({ ...command(name, operands, flags), caveat }) };
 }
 
-/** A command for which mokv has only a similar one, whatever its operands are. */
+/** Defines a command with only an approximate mokv equivalent. Its operands are ignored. */
 export function similar(line: string, caveat: string): ForeignCommand {
   return { translate: () => ({ words: line.split(' '), caveat }) };
 }
 
-/** Commands that mokv has nothing for. `names` has a comma between them. */
+/** Defines commands that have no mokv equivalent. `names` is a comma-separated list. */
 export function missing(names: string, reason: string, hint: string): ForeignCommands {
   const translate = (): never => {
     throw new MokvError('USAGE', reason, { hint });
@@ -70,15 +73,15 @@ export function deleteAllUnder(prefix: string): Translation {
   return prefix === ''
     ? {
         words: ['delete', '--all'],
-        caveat: 'this deletes every key of the cluster',
+        caveat: 'this deletes every key in the cluster',
         isForAllKeys: true,
       }
     : { words: ['delete', '--prefix', prefix], caveat: 'this deletes every key with the prefix' };
 }
 
-/** The flag with its value, or nothing without a value. */
+/** Returns `[flag, value]`, or an empty array if the value is undefined. */
 export function flagWith(flag: string, value: string | undefined): readonly string[] {
   return value === undefined ? [] : [flag, value];
 }
 
-export const usersHint = "'mokv help acl' tells how users and their rights are made";
+export const usersHint = "see 'mokv help acl' for how to manage users and permissions";

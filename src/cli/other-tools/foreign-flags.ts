@@ -1,19 +1,19 @@
 import { defaultEndpoints } from '../../client/contexts/resolve-connection.ts';
 import { commandIndex, endOfFlags } from '../arguments/argv.ts';
 
-/** A command line whose flags of other tools are taken out and translated. */
+/** A command line with other tools' flags extracted and translated. */
 export interface TranslatedFlags {
   readonly words: readonly string[];
-  /** The flags of mokv for them. */
+  /** The equivalent mokv flags. */
   readonly flags: readonly string[];
-  /** What is wrong with the line; undefined if it has no such flag. */
+  /** Error message listing the foreign flags, or undefined if there were none. */
   readonly reason: string | undefined;
 }
 
 interface ForeignFlag {
   readonly hasValue: boolean;
   readonly translate: (value: string) => readonly string[];
-  /** Why the flag is left out. */
+  /** Why the flag is dropped instead of translated. */
   readonly loss?: string;
 }
 
@@ -35,18 +35,22 @@ const foreignFlags = new Map<string, ForeignFlag>([
   ...valued(['-t'], (seconds) => ['--timeout', `${seconds}s`]),
   ...lost(
     ['-a', '--user', '--pass', '--password', '-token', '--token'],
-    'a certificate or MOKV_TOKEN names the user',
+    'authenticate with a certificate or MOKV_TOKEN',
   ),
-  ...lost(['-n', '--namespace'], 'there is one space of keys'),
+  ...lost(['-n', '--namespace'], 'mokv has a single keyspace'),
   ['--tls', { hasValue: false, translate: () => [], loss: 'TLS is the default' }],
   ['-stale', { hasValue: false, translate: () => ['--consistency', 'stale'] }],
   [
     '--insecure-skip-tls-verify',
-    { hasValue: false, translate: () => [], loss: 'servers are always verified, by --cacert' },
+    {
+      hasValue: false,
+      translate: () => [],
+      loss: 'server certificates are always verified against --cacert',
+    },
   ],
 ]);
 
-/** `own` are the flags that the command has itself. */
+/** `own` lists the command's own flags, which are not translated. */
 export function translateFlags(argv: readonly string[], own: readonly string[]): TranslatedFlags {
   const rest = [...argv];
   const words: string[] = [];
@@ -72,7 +76,7 @@ export function translateFlags(argv: readonly string[], own: readonly string[]):
   };
 }
 
-/** After the command, a flag of one letter may be meant for anything: `-n 5` as a limit, `-p a/` as a prefix. */
+/** Single-letter flags after the command are ambiguous: `-n 5` could mean a limit, and `-p a/` a prefix. */
 function isAmbiguous(
   [flag = '', value = '']: readonly string[],
   before: readonly string[],
@@ -81,7 +85,7 @@ function isAmbiguous(
   return /^-\w$/.test(flag) && !isAddress && commandIndex(before) < before.length;
 }
 
-/** Flags that mokv has, too, but with other values. */
+/** Translates the values of flags that mokv shares with other tools. */
 export function translateValues(argv: readonly string[]): readonly string[] {
   const end = endOfFlags(argv);
   const words = argv
@@ -99,7 +103,7 @@ const consistencies = new Map([
   ['s', 'stale'],
 ]);
 
-/** Takes the scheme, the password and the path from each URL of a list. */
+/** Strips the scheme, credentials and path from each URL in a comma-separated list. */
 function addressesIn(urls: string): string {
   return urls.replaceAll(/(?<=^|,)\w+:\/\/(?:[^,]*@)?([^,/]+)[^,]*/g, '$1');
 }

@@ -1,20 +1,20 @@
 import { type ForeignCommands, renamed, similar, withCaveat } from './foreign-command.ts';
 
-/** `get nodes` alone reads the key "nodes", so some commands count only after the name of the tool. */
+/** Some commands are recognized only after `kubectl`, since a plain `get nodes` reads the key "nodes". */
 export const kubectlCommands: ForeignCommands = {
   'kubectl get nodes': renamed('member list'),
   'kubectl get events': renamed('events'),
   'cluster-info': renamed('status'),
   'describe node': renamed('node info', '[node]'),
   describe: renamed('get', '<key>', ['--meta']),
-  logs: similar('events', 'a node writes its log to stderr; the cluster remembers its events'),
+  logs: similar('events', 'nodes log to stderr; only events are stored in the cluster'),
   'auth whoami': renamed('acl whoami'),
   'config get-contexts': renamed('context list'),
   'config current-context': renamed('context show'),
   'config use-context': withCaveat(
     'context use',
     '<context>',
-    "this changes the cluster of later commands, but not that of a shell: see '.context'",
+    "this changes the default context, but not that of a running REPL; see '.context'",
   ),
   drain: withCaveat('node drain', '<node>', 'this takes a node out of service'),
   uncordon: renamed('node undrain', '<node>'),
@@ -25,7 +25,7 @@ export const kubectlCommands: ForeignCommands = {
       if (file === undefined) return undefined;
       return {
         words: ['apply', file],
-        caveat: 'the file has keys and their values, and no manifest',
+        caveat: 'the file must contain keys and values, not a Kubernetes manifest',
       };
     },
   },

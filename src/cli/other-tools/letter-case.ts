@@ -7,7 +7,7 @@ import {
 } from '../command-context.ts';
 import { topicNamed } from '../help-topics.ts';
 
-/** Puts the names of the command and its subcommands into lower case. Keys and values stay as they are. */
+/** Lowercases command and subcommand names, leaving keys and values unchanged. */
 export async function withLowerCaseNames(
   context: Pick<CommandContext, 'commands'>,
   words: readonly string[],
@@ -18,7 +18,7 @@ export async function withLowerCaseNames(
   return words.map((word, index) => (index >= start && index < end ? word.toLowerCase() : word));
 }
 
-/** How many of the first words are names. */
+/** Returns the number of leading words that are command or subcommand names. */
 async function nameCount(
   context: Pick<CommandContext, 'commands'>,
   words: readonly string[],
@@ -32,7 +32,7 @@ async function nameCount(
   return 1 + Math.max(0, ...named.map(({ length }) => length));
 }
 
-/** The paths below a command, such as `keys list` below `gossip`. */
+/** Returns all subcommand paths, such as `keys list` for `gossip`. */
 export function subcommandsOf(command: Declaration | GroupDeclaration): string[][] {
   if (!('subcommands' in command)) return [];
   return Object.entries(command.subcommands).flatMap(([name, one]) => [

@@ -19,8 +19,11 @@ import {
 type Unit = 's' | 'ms';
 
 const flush: ForeignCommand = { translate: () => deleteAllUnder('') };
-const save = similar('snapshot save backup.snap', 'every write is on disk; a backup needs a file');
-const noChannels = 'there are no channels, only changes of keys';
+const save = similar(
+  'snapshot save backup.snap',
+  'writes are already persisted; a backup requires a file name',
+);
+const noChannels = 'pub/sub channels are not supported; watch keys for changes instead';
 
 export const redisCommands: ForeignCommands = {
   keys: {
@@ -30,11 +33,9 @@ export const redisCommands: ForeignCommands = {
   scan: { usage: '[cursor] [MATCH|COUNT...]', translate: scan },
   dbsize: renamed('count'),
   mget: renamed('get', '<key...>'),
-  strlen: withCaveat('get', '<key>', 'the size is one line of what is known about a key', [
-    '--meta',
-  ]),
-  type: withCaveat('get', '<key>', 'every value is a string of bytes', ['--meta']),
-  pttl: withCaveat('ttl', '<key>', 'the milliseconds are the field ttl_ms', ['-j']),
+  strlen: withCaveat('get', '<key>', "the size is shown in the key's metadata", ['--meta']),
+  type: withCaveat('get', '<key>', 'all values are byte strings', ['--meta']),
+  pttl: withCaveat('ttl', '<key>', 'the TTL in milliseconds is in the ttl_ms field', ['-j']),
 
   set: { translate: setWithOptions },
   setnx: renamed('set', '<key> <value>', ['--if-absent']),
@@ -76,8 +77,8 @@ export const redisCommands: ForeignCommands = {
   },
   'cluster info': renamed('status'),
   'cluster nodes': renamed('member list'),
-  'config get': similar('node info', 'a node shows all of its configuration at once'),
-  monitor: similar('watch', 'changes of keys can be watched, and reads cannot'),
+  'config get': similar('node info', "this shows the node's entire configuration"),
+  monitor: similar('watch', 'only key changes can be watched, not reads'),
   subscribe: withCaveat('watch', '<prefix>', noChannels),
   psubscribe: {
     usage: '<pattern>',
@@ -89,27 +90,27 @@ export const redisCommands: ForeignCommands = {
 
   ...missing(
     'append, incrbyfloat',
-    'servers only add whole numbers',
+    'only integer increments are supported',
     "read with 'get KEY --meta -j', then write with 'set KEY VALUE --if-rev N'",
   ),
   ...missing(
     'hset, hget, hgetall, hdel, lpush, rpush, lpop, rpop, lrange, sadd, smembers, zadd, zrange',
-    'there are no hashes, lists or sets: every value is a string of bytes',
-    "give each field a key, as in 'set user/7/name Ada' and 'list user/7/ --values'",
+    'hashes, lists and sets are not supported: all values are byte strings',
+    "use one key per field, e.g. 'set user/7/name Ada' and 'list user/7/ --values'",
   ),
   ...missing(
     'expireat, pexpireat',
-    'a key ends after a time, not at one',
-    "give the time that is left, as in 'ttl KEY --set 30m'",
+    'absolute expiry times are not supported',
+    "specify a duration, e.g. 'ttl KEY --set 30m'",
   ),
   ...missing('msetnx', 'conditions on several keys need a transaction', "see 'mokv txn --help'"),
-  ...missing('select', 'there is one space of keys', 'keep keys apart by a prefix, as in app1/'),
+  ...missing('select', 'mokv has a single keyspace', 'use a prefix such as app1/ as a namespace'),
   ...missing(
     'move',
-    'there is one space of keys, and no database to move a key to',
-    "'rename KEY NEW-KEY' gives a key another name",
+    'cannot move a key to another database: mokv has a single keyspace',
+    "to rename a key, use 'rename KEY NEW-KEY'",
   ),
-  ...missing('auth', 'a certificate or a token names the user', usersHint),
+  ...missing('auth', 'authenticate with a certificate or a token', usersHint),
 };
 
 function scan(operands: readonly string[]): Translation {
@@ -117,7 +118,7 @@ function scan(operands: readonly string[]): Translation {
     operands.find((_, index) => operands[index - 1]?.toLowerCase() === name);
   return {
     words: ['list', ...flagWith('--match', after('match')), ...flagWith('--limit', after('count'))],
-    caveat: 'there are no cursors: list prints every key, or goes on with --after KEY',
+    caveat: 'cursors are not supported: list prints all keys, or resumes with --after KEY',
   };
 }
 
@@ -138,12 +139,12 @@ function expire(unit: Unit): ForeignCommand {
     usage: `<key> <${nameOf(unit)}>`,
     translate: ([key = '', time = '']) =>
       /^(0+|-\d+)$/.test(time)
-        ? { ...command('delete', [key]), caveat: 'a time that is over deletes the key' }
+        ? { ...command('delete', [key]), caveat: 'a zero or negative TTL deletes the key' }
         : command('ttl', [key], ['--set', durationOf(time, unit)]),
   };
 }
 
-/** The flags for the options of SET. `next` takes the word after the option. */
+/** Maps Redis SET options to mokv flags. `next` consumes the option's argument. */
 const setOptions = new Map<string, (next: () => string | undefined) => readonly string[]>([
   ['ex', (next) => ['--ttl', durationOf(next(), 's')]],
   ['px', (next) => ['--ttl', durationOf(next(), 'ms')]],
@@ -166,14 +167,14 @@ function setWithOptions([key = '', value = '', ...options]: readonly string[]):
 }
 
 function refuseOption(option: string): never {
-  throw new MokvError('USAGE', `set has nothing for ${option}`, {
-    hint: 'it takes EX, PX, NX, IFEQ, GET and KEEPTTL; --if-rev N writes only a key that exists',
+  throw new MokvError('USAGE', `set does not support ${option}`, {
+    hint: 'supported options are EX, PX, NX, IFEQ, GET and KEEPTTL; use --if-rev N to update only an existing key',
   });
 }
 
 function setTogether(operands: readonly string[]): Translation {
   if (operands.length % 2 !== 0) {
-    throw new MokvError('USAGE', `the key ${quoted(operands.at(-1) ?? '')} has no value`);
+    throw new MokvError('USAGE', `missing value for key ${quoted(operands.at(-1) ?? '')}`);
   }
   const starts = [...operands.keys()].filter((index) => index % 2 === 0);
   return transaction(starts.map((start) => command('set', operands.slice(start, start + 2))));
@@ -186,8 +187,11 @@ function transaction(commands: readonly Translation[]): Translation {
 
 function durationOf(count: string | undefined, unit: Unit): string {
   if (/^[1-9]\d*$/.test(count ?? '')) return `${count}${unit}`;
-  const given = count === undefined ? 'none is given' : `is ${quoted(count)}`;
-  throw new MokvError('USAGE', `the time must be a number of ${nameOf(unit)} from 1, and ${given}`);
+  const given = count === undefined ? 'nothing' : quoted(count);
+  throw new MokvError(
+    'USAGE',
+    `invalid TTL: expected a positive number of ${nameOf(unit)}, got ${given}`,
+  );
 }
 
 function nameOf(unit: Unit): string {

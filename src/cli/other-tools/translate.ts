@@ -21,7 +21,7 @@ export const foreignCommands: ReadonlyMap<string, ForeignCommand> = new Map(
 
 const limits = { nameWordsMax: 3 } as const;
 
-export const overviewHint = "'mokv help other-tools' lists what leads to which command";
+export const overviewHint = "see 'mokv help other-tools' for a list of equivalent commands";
 
 interface Named {
   readonly name: string;
@@ -30,7 +30,7 @@ interface Named {
   readonly rest: readonly string[];
 }
 
-/** Finds the command of another tool with which the words begin, in any letter case. */
+/** Finds the longest foreign command name at the start of `words`, ignoring case. */
 export function findForeign(words: readonly string[]): Named | undefined {
   for (let length = Math.min(limits.nameWordsMax, words.length); length > 0; length -= 1) {
     const name = words.slice(0, length).join(' ').toLowerCase();
@@ -41,8 +41,8 @@ export function findForeign(words: readonly string[]): Named | undefined {
 }
 
 /**
- * Translates a command of redis-cli, etcdctl, consul, kubectl or Unix. Returns undefined for any other line, and so
- * for every line that mokv takes as it is. Throws USAGE if the operands are wrong, or mokv has nothing like it.
+ * Translates a redis-cli, etcdctl, consul, kubectl or Unix command. Returns undefined for anything else, including
+ * valid mokv commands. Throws USAGE if the operands are invalid or mokv has no equivalent.
  */
 export function translate(words: readonly string[]): Translation | undefined {
   const found = findForeign(words);
@@ -60,7 +60,7 @@ export function translate(words: readonly string[]): Translation | undefined {
   };
 }
 
-/** The operands in a usage, one by one. */
+/** Splits a usage string into its operands. */
 export function operandsIn(usage: string): readonly string[] {
   return usage.match(/<.*?>|\[.*?\]/g) ?? [];
 }
@@ -72,18 +72,18 @@ function checkCount(name: string, usage: string, count: number): void {
   throw new MokvError('USAGE', `${name} takes ${usage || 'no arguments'}`, { hint: overviewHint });
 }
 
-/** The words as a line that means the same in a POSIX shell and in that of mokv. */
+/** Quotes and joins words so that a POSIX shell and the REPL parse them identically. */
 export function lineOf(words: readonly string[]): string {
   return words.map(shellWord).join(' ');
 }
 
-/** The line for the shell of mokv, which needs no `repl -c` for a transaction. */
+/** Formats a translation for the REPL, where a transaction doesn't need `repl -c`. */
 export function lineInShell({ words, operations }: Translation): string {
   if (operations === undefined) return lineOf(words);
   return ['multi', ...operations.map(lineOf), 'exec'].join('; ');
 }
 
-/** The error that shows a line in place of running it. */
+/** Creates an error that suggests a command instead of running it. */
 export function writeItAs(line: string, reason: string): MokvError {
   return new MokvError('USAGE', reason, { hint: `write it as: ${line}` });
 }

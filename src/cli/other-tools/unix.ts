@@ -1,6 +1,6 @@
 import { command, type ForeignCommands, missing, withCaveat } from './foreign-command.ts';
 
-/** The file commands that people try once they have seen `cd` and `ls`. */
+/** Unix file commands that users are likely to try after seeing `cd` and `ls`. */
 export const unixCommands: ForeignCommands = {
   cat: withCaveat('get', '<key...>', 'get prints the value of a key'),
   rm: {
@@ -16,7 +16,7 @@ export const unixCommands: ForeignCommands = {
   },
   ...missing(
     'mkdir',
-    'folders are not created: a folder exists while it has keys',
+    'folders are implicit: a folder exists as long as it contains keys',
     "use 'set FOLDER/KEY VALUE'; in the REPL, 'cd -f FOLDER' enters an empty folder",
   ),
 };

@@ -3,15 +3,15 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 
 interface HelperOptions {
-  /** Gives it a session of its own, out of reach of signals to mokv's process group. */
+  /** Runs the shell in its own session, so it doesn't receive signals sent to mokv's process group. */
   readonly detached: boolean;
   readonly env?: NodeJS.ProcessEnv;
   readonly onLine?: (line: string) => void;
 }
 
 /**
- * A small script that runs alongside mokv until its stdin closes. A shell starts in a millisecond and needs a megabyte,
- * unlike a second Node. Where there is no /bin/sh, it counts as having exited.
+ * A small script that runs alongside mokv until its stdin closes. Unlike a second Node process, a shell starts in about
+ * a millisecond and uses about 1 MB. If /bin/sh is missing, the helper is treated as exited.
  */
 export class HelperShell {
   readonly exited: Promise<void>;
@@ -27,7 +27,7 @@ export class HelperShell {
     this.exited = new Promise((resolve) => {
       child.once('error', () => resolve()).once('close', () => resolve());
     });
-    child.stdin.on('error', () => undefined); // someone may have killed it
+    child.stdin.on('error', () => undefined); // the shell may have been killed
     createInterface({ input: child.stdout }).on('line', (line) => onLine?.(line));
   }
 
@@ -35,7 +35,7 @@ export class HelperShell {
     this.#child.stdin.write(`${line}\n`);
   }
 
-  /** Waits for the exit, because the PID 1 of a container may not reap it. */
+  /** Kills the shell and waits for it to exit, because a container's PID 1 may not reap orphans. */
   async close(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.exited;

@@ -11,19 +11,19 @@ import { SignalWitness } from './signal-witness.ts';
 import { type TakenSignal, takeSignal } from './take-signal.ts';
 import { Watchdog } from './watchdog.ts';
 
-/** Programs give these their own meaning, such as a reload, and keep running. So does mokv. */
+/** Signals that mokv forwards without exiting, since programs use them for actions such as reloading. */
 const relayedSignals = ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'SIGWINCH'] as const;
-/** Gunicorn and Unicorn scale by these. At a terminal they must suspend mokv instead. */
+/** Gunicorn and Unicorn use these signals to scale workers. On a terminal, they must suspend mokv instead. */
 const jobControlSignals = ['SIGTTIN', 'SIGTTOU'] as const;
 
 type Context = Pick<CommandContext, 'signal' | 'stderr'>;
 
 /**
- * Starts and supervises the programs of one command.
+ * Starts and supervises a command's child programs.
  *
- * Without a terminal, a program gets a process group of its own, so its signals come only from mokv. Node can create a
- * group only together with a session, which loses the terminal. So at a terminal the program stays in mokv's group, and
- * mokv forwards only the signals that did not go to the whole group.
+ * Without a terminal, each program gets its own process group, so it only receives signals from mokv. Node can only
+ * create a group along with a new session, which detaches the terminal. On a terminal, the program therefore stays in
+ * mokv's group, and mokv forwards only signals that weren't sent to the whole group.
  */
 export class Launcher {
   readonly #context: Context;
@@ -47,7 +47,7 @@ export class Launcher {
     return launcher;
   }
 
-  /** Starts a hook. One whose output is captured never gets the terminal. */
+  /** Starts a hook. Hooks with captured output never share the terminal. */
   start(options: ProgramOptions): Program {
     return new Program(options, {
       sharesTerminal: this.#sharesTerminal && options.output === undefined,
@@ -61,7 +61,7 @@ export class Launcher {
     });
   }
 
-  /** Starts the program that mokv stands in for. From then on, signals to mokv are meant for it or its successor. */
+  /** Starts the main program. From then on, signals sent to mokv are forwarded to it, including after restarts. */
   startMain(options: Omit<ProgramOptions, 'interruption'>): Program {
     if (this.#taken.size === 0) this.#takeSignals();
     this.#restoreTerminal?.();
@@ -97,14 +97,18 @@ export class Launcher {
     const wentToOthers = await this.#witness.hasSeen(name);
     const info = program?.info;
     if (name === 'SIGHUP' && this.#isUnderNohup) {
-      // A hangup goes to the whole group. A signal to mokv alone is a reload, if the program handles that.
+      // Under nohup, ignore a real hangup, which goes to the whole group. Forward a SIGHUP sent only to mokv as a
+      // reload, if the program handles it.
       if (wentToOthers || dispositionOf(info, name) === 'default') return;
     } else if (wentToOthers && this.#witness.recipients()(info)) return;
     program?.signal(name);
   }
 }
 
-/** A calling script stops at Ctrl-C only if its command dies of the signal. Its `$?` is 130 either way. */
+/**
+ * Re-raises SIGINT, because a calling script only stops on Ctrl-C if its command was killed by the signal. `$?` is 130
+ * either way.
+ */
 function dieOfCtrlC(exitCode: number): void {
   if (exitCode !== exitCodeOfSignal('SIGINT')) return;
   process.removeAllListeners('SIGINT');
@@ -112,8 +116,8 @@ function dieOfCtrlC(exitCode: number): void {
 }
 
 /**
- * Returns a function that restores the terminal's current modes, as a shell does after a killed program has left echo
- * off. It does nothing unless mokv has the terminal to itself: in the background, stty would suspend the job.
+ * Returns a function that restores the current terminal modes, in case a killed program leaves echo off. Does nothing
+ * unless mokv is in the foreground of a terminal, since stty would suspend a background job.
  */
 function saveTerminalModes(): () => void {
   const saved = stty('-g');

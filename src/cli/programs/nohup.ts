@@ -5,9 +5,9 @@ import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { dispositionOf, findProcess } from '../../shared/processes/process-table.ts';
 
 /**
- * Whether mokv was started with SIGHUP ignored. Node resets that before any of our code runs, so this looks for the
- * traces: bash and zsh put the command's path into `_`, GNU nohup replaces a terminal on stdin with an unreadable
- * /dev/null, and a script under nohup ignores SIGHUP itself.
+ * Detects whether mokv was started with SIGHUP ignored. Node resets the disposition at startup, so this relies on
+ * indirect signs: bash and zsh set `_` to the command's path, GNU nohup replaces a terminal stdin with an unreadable
+ * /dev/null, and a parent script under nohup ignores SIGHUP itself.
  */
 export function isUnderNohup(): boolean {
   if (isatty(1)) return false;

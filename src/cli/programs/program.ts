@@ -10,15 +10,17 @@ import type { Watchdog } from './watchdog.ts';
 const limits = { graceMs: 5000 } as const;
 
 export interface ProgramOptions extends ChildOptions {
-  /** Its reason, the name of a signal, is forwarded. The program itself may then take as long as it needs. */
+  /**
+   * On abort, the signal named by the abort reason is forwarded. The program may then take as long as it needs to exit.
+   */
   readonly interruption?: AbortSignal;
-  /** Stops the program, as `stop` does. */
+  /** Aborting this signal calls `stop`. */
   readonly end?: AbortSignal;
   /** Time between SIGTERM and SIGKILL. */
   readonly graceMs?: number;
-  /** Limits that time if mokv dies, for a program that must be gone before a lease expires. */
+  /** Caps the grace period if mokv dies, for programs that must exit before a lease expires. */
   readonly orphanedMsMax?: number;
-  /** The command changes nothing, so it may be stopped in whichever way leaves no zombies. */
+  /** True if the command has no side effects, so its processes can be stopped in whatever order avoids zombies. */
   readonly isProbe?: boolean;
 }
 
@@ -32,11 +34,11 @@ export interface Supervision {
   readonly report: (message: string, hint?: string) => void;
 }
 
-/** One run of a program, with its descendants. `Launcher` starts it. */
+/** A single run of a program and its descendants, started by `Launcher`. */
 export class Program {
   /**
-   * Resolves with the exit code. If the program was stopped, interrupted or killed, its descendants are gone by then.
-   * A program that exits by itself may leave a daemon behind.
+   * Resolves with the exit code. If the program was stopped, interrupted or killed, this also waits for its
+   * descendants. A program that exits on its own may leave a daemon running.
    */
   readonly exited: Promise<number>;
   readonly startedAt = performance.now();
@@ -72,7 +74,7 @@ export class Program {
     return pid !== undefined && exitCode === null && signalCode === null;
   }
 
-  /** Undefined after the exit, or if the system does not list its processes. */
+  /** Undefined if the program has exited or the process table is unavailable. */
   get info(): ProcessInfo | undefined {
     const { pid } = this.#child.process;
     return pid !== undefined && this.isRunning ? findProcess(pid) : undefined;
@@ -82,12 +84,12 @@ export class Program {
     return this.#options.graceMs ?? limits.graceMs;
   }
 
-  /** Sends a signal to the program alone. */
+  /** Signals only the program, not its descendants. */
   signal(name: NodeJS.Signals): void {
     this.#child.process.kill(name);
   }
 
-  /** Notes a signal that may ask the program to quit. If the program exits, its descendants are stopped too. */
+  /** Records that the program received a signal that may terminate it. If it exits, its descendants are stopped too. */
   expectExit(): void {
     this.#wasSignaled = true;
   }
@@ -110,10 +112,10 @@ export class Program {
       onStuck: (pids) =>
         report(
           `waiting for processes that survived SIGKILL: pid ${pids.join(', ')}`,
-          'they may belong to another user, or be blocked on a disk',
+          'they may belong to another user or be blocked on disk I/O',
         ),
     });
-    // A daemon that has escaped may hold them open.
+    // Close the pipes, since an escaped daemon may be holding them open.
     this.#child.process.stdout?.destroy();
     this.#child.process.stderr?.destroy();
   }
@@ -141,10 +143,13 @@ export class Program {
     this.#tree?.interrupt(signal, hasReceived);
   }
 
-  /** An interactive program may survive Ctrl-C, so the key counts as an interruption only once the program has exited. */
+  /**
+   * Treats Ctrl-C as an interruption only after the program exits, since an interactive program may handle it and
+   * continue.
+   */
   async #noteCtrlC(): Promise<void> {
     const { witness, sharesTerminal, onCtrlC } = this.#supervision;
-    // This also lets mokv handle a signal that was sent to both processes.
+    // Syncing also gives mokv time to handle a signal sent to both mokv and the program.
     await witness.sync();
     // A Ctrl-C that the program survived long ago must not turn a restart into an exit.
     const since = Math.max(this.startedAt, (this.#stoppedAt ?? 0) - this.#graceMs);

@@ -15,9 +15,9 @@ export interface ChildOptions {
   readonly words: readonly string[];
   /** Added to mokv's environment. An undefined value removes the variable. */
   readonly variables?: Readonly<NodeJS.ProcessEnv>;
-  /** What the program reads from stdin. Undefined: it shares stdin with mokv. */
+  /** The program's stdin. If undefined, it is inherited from mokv. */
   readonly input?: Uint8Array | Readable;
-  /** Receives what it prints. Undefined: it shares stdout and stderr with mokv. */
+  /** Destinations for the program's stdout and stderr. If undefined, they are inherited from mokv. */
   readonly output?: { readonly stdout: Writable; readonly stderr: Writable };
 }
 
@@ -28,14 +28,14 @@ export interface Child {
 }
 
 /**
- * Runs the user's editor or pager, or a pipe of the REPL, and returns its exit code. Only the program itself is told
- * of an interruption, so that an editor keeps its unsaved text. Programs that mokv must be able to stop use `Launcher`.
+ * Runs an editor, pager or REPL pipe command and returns its exit code. Interruptions are forwarded only to the program
+ * itself, so an editor can preserve unsaved text. Use `Launcher` for programs that mokv must be able to stop.
  */
 export async function runChild(options: ChildOptions, interruption: AbortSignal): Promise<number> {
   const child = startChild(options);
   using _ = addAbortListener(interruption, () => {
     const signal = signalOf(interruption);
-    // The terminal has sent Ctrl-C to both processes.
+    // Don't forward Ctrl-C on a terminal, which has already sent it to the child.
     if (signal !== 'SIGINT' || !isatty(0)) child.process.kill(signal);
   });
   return await child.exitCode;
@@ -46,12 +46,12 @@ export function signalOf({ reason }: AbortSignal): NodeJS.Signals {
   return reason === 'SIGTERM' || reason === 'SIGHUP' ? reason : 'SIGINT';
 }
 
-/** `detached` gives the program a session and process group of its own, without a controlling terminal. */
+/** With `detached`, the program gets its own session and process group, and no controlling terminal. */
 export function startChild(options: ChildOptions, detached = false): Child {
   const { words, variables = {}, input, output } = options;
   const [program = '', ...args] = words;
   const printed = output === undefined ? 'inherit' : 'pipe';
-  // Node throws some failures, and emits the others.
+  // `spawn` throws some errors synchronously and emits others as events.
   try {
     const child = spawn(program, args, {
       env: variablesOfChild(variables),
@@ -96,8 +96,8 @@ async function exitCodeOf(child: ChildProcess, program: string): Promise<number>
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  ENOENT: 'there is no such program',
-  ENOTDIR: 'there is no such program',
+  ENOENT: 'command not found',
+  ENOTDIR: 'command not found',
   EACCES: 'it is not executable',
 };
 

@@ -4,24 +4,27 @@ import { findProcess, type ProcessInfo } from '../../shared/processes/process-ta
 import { HelperShell } from './helper-shell.ts';
 
 const limits = {
-  /** systemd and `timeout` signal mokv first, and the other processes a moment later. */
+  /** Time to wait for a signal to reach other processes, since systemd and `timeout` signal mokv first. */
   othersMs: 30,
-  /** A signal that the witness got earlier than this has nothing to do with mokv's. */
+  /** A signal that the witness received more than this long before mokv's is considered unrelated. */
   sameSignalMs: 500,
   answerMs: 2000,
 } as const;
 
 const terminalSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT', 'SIGWINCH'];
 
-/** Prints the name of each signal, and answers each line with a dot. A signal makes `read` fail, as EOF does. */
+/**
+ * Prints the name of each signal received, and a dot for each input line. `signaled` distinguishes an interrupted
+ * `read` from EOF.
+ */
 const script = `trap '' TSTP
 for name in HUP INT QUIT TERM USR1 USR2 ALRM WINCH TTIN TTOU; do trap "echo SIG$name; signaled=1" $name; done
 while signaled=; do if read -r line; then echo .; elif [ -z "$signaled" ]; then exit; fi; done`;
 
 /**
- * Tells whether a signal was sent to mokv alone, and so must be forwarded. Node does not report a signal's sender, but
- * a bystander gets the signal only if it went to many processes. In mokv's process group it notices the terminal and
- * `kill -- -PGID`. In a session of its own it notices a service manager that signals every process.
+ * Detects whether a signal was sent only to mokv and therefore needs forwarding. Node doesn't report a signal's sender,
+ * so this runs a helper process that only receives broadcast signals. In mokv's process group, it detects terminal
+ * signals and `kill -- -PGID`. In its own session, it detects a service manager signaling every process.
  */
 export class SignalWitness {
   readonly #shell: HelperShell;
@@ -60,7 +63,8 @@ export class SignalWitness {
     await this.sync();
     if (!this.#isRunning) return this.#isInOwnGroup && terminalSignals.includes(signal);
     const isSeen = this.lastSeenAt(signal) > receivedAt - limits.sameSignalMs;
-    // One Ctrl-C reaches mokv twice if npm has started it. Other signals count one by one.
+    // Keep the SIGINT record, because under npm a single Ctrl-C reaches mokv twice. Other signals are matched only
+    // once.
     if (signal !== 'SIGINT') this.#seenAt.delete(signal);
     return isSeen;
   }
@@ -69,7 +73,7 @@ export class SignalWitness {
     return this.#seenAt.get(signal) ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** Selects the processes that got a signal if the witness did. */
+  /** Returns a predicate for the processes that receive the same broadcast signals as the witness. */
   recipients(): (info: ProcessInfo | undefined) => boolean {
     if (!this.#isInOwnGroup) return () => true;
     // Without a process table every group is reported as 0.

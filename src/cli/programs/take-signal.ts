@@ -1,7 +1,7 @@
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 
 const limits = {
-  /** Signals reach any thread, so Ctrl-C can arrive after the exit of the program that it stopped. */
+  /** Signals can be delivered to any thread, so mokv may see Ctrl-C after the child has already exited from it. */
   lateSignalMs: 20,
 } as const;
 
@@ -10,7 +10,7 @@ export interface TakenSignal {
   restore(): void;
 }
 
-/** Makes `listener` the only listener of a signal. */
+/** Replaces a signal's listeners with `listener` until `restore` is called. */
 export function takeSignal(signal: NodeJS.Signals, listener: () => void): TakenSignal {
   const others = process.listeners(signal);
   process.on(signal, listener);
@@ -26,7 +26,9 @@ export function takeSignal(signal: NodeJS.Signals, listener: () => void): TakenS
   };
 }
 
-/** While a program has the terminal, Ctrl-C reaches mokv too. It then calls `listener`, and does not stop mokv. */
+/**
+ * Runs `work` with Ctrl-C routed to `listener` instead of stopping mokv. Used while a child program owns the terminal.
+ */
 export async function takingCtrlC<Result>(
   work: () => Promise<Result>,
   listener: () => void = () => undefined,
@@ -36,7 +38,7 @@ export async function takingCtrlC<Result>(
     return await work();
   } finally {
     await delay(limits.lateSignalMs);
-    // In a process that was delayed, timers run before pending signals.
+    // Wait one more tick: after an event loop stall, timers run before pending signal handlers.
     await nextTurn();
     taken.restore();
   }

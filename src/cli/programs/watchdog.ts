@@ -10,14 +10,14 @@ interface GuardedTree extends TreeRoot {
 }
 
 /**
- * Each line has the trees as JSON, and their pids in case mokv cannot be started again. The paths are variables, so
- * that `pkill -9 -f mokv` spares the watchdog.
+ * Each input line holds the process trees as JSON, then their PIDs as a fallback if mokv can't be relaunched. Paths are
+ * passed as variables so `pkill -9 -f mokv` doesn't match the watchdog.
  */
 const script = `trap '' HUP INT QUIT TERM USR1 USR2 ALRM TTIN TTOU
 while read -r json ids; do trees=$json pids=$ids; done
 [ -z "$pids" ] || "$RUNTIME" \${ENTRY:+"$ENTRY"} __stop "$trees" || kill -s KILL -- $pids`;
 
-/** Stops the programs if mokv dies. It waits on a pipe, which the kernel closes however mokv exits. */
+/** Stops child programs if mokv dies. It blocks on a pipe that the kernel closes no matter how mokv exits. */
 export class Watchdog {
   readonly #trees = new Set<GuardedTree>();
   readonly #shell = new HelperShell(script, {
@@ -49,7 +49,7 @@ export class Watchdog {
 
 /** After an upgrade, an older watchdog may call this command, so its argument must stay compatible. */
 export const stopCommand = defineCommand({
-  sentence: 'Stop the programs of a mokv process that has died.',
+  sentence: 'Stop programs left behind by a mokv process that died.',
   examples: ["mokv __stop '[]'"],
   exitCodes: [0, 2],
   arguments: [argument('<trees>', 'the process trees, as JSON', JSON.parse)],

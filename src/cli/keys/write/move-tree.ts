@@ -23,7 +23,7 @@ import { keysText } from '../key-selection.ts';
 import { noTimeLeft } from './move-key.ts';
 
 export const renameFlags = [
-  flag('--overwrite', 'replace a key that has the new name'),
+  flag('--overwrite', 'replace the destination if it exists'),
   ifRevFlag,
   ...treeFlags,
   replaceListsFlag,
@@ -31,16 +31,16 @@ export const renameFlags = [
 ];
 
 export const copyFlags = [
-  flag('--keep-ttl', 'the copy ends when the key does, by its time or its lease'),
+  flag('--keep-ttl', "preserve the source's TTL and lease"),
   ...renameFlags,
-  flag('--prune', 'with -r: delete the keys that only the second prefix has'),
+  flag('--prune', 'delete destination keys that are not in the source (with -r)'),
 ];
 
 export type MoveOptions = OptionsOf<typeof renameFlags> & Partial<OptionsOf<typeof copyFlags>>;
 
 type Side = Tree<MoveOptions>;
 
-/** Copies the keys as they were when the plan was made. */
+/** Copies a tree, using the values read at planning time. */
 export async function copyTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
   const { overwrite, prune, replaceLists, keepTtl, dryRun } = run.options;
   const { source, target } = await sidesOf(run, from, to);
@@ -49,16 +49,12 @@ export async function copyTree(run: Run<MoveOptions>, from: string, to: string):
   if (asksFor && !dryRun) requireAnswer(run, asksFor);
   const { items, plan } = await planTarget(source, target, { isRename: false });
   if (!keepTtl)
-    await warnOfKeys(
-      run,
-      expiring(items),
-      'copied without the time to live, which --keep-ttl keeps',
-    );
+    await warnOfKeys(run, expiring(items), 'copied without TTL; use --keep-ttl to preserve it');
   const question = asksFor ? questionOf(plan, target) : undefined;
   await applyPlan(target.run, plan, { question });
 }
 
-/** All new keys are written before the first old one goes, so one of the trees is whole wherever it stops. */
+/** Writes all new keys before deleting any old ones, so an interruption always leaves one complete tree. */
 export async function renameTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
   const { dryRun, fromContext, toContext } = run.options;
   const { source, target } = await sidesOf(run, from, to);
@@ -83,14 +79,14 @@ async function sidesOf(
   to: string,
 ): Promise<{ readonly source: Side; readonly target: Side }> {
   if (from === '' || to === '') {
-    throw new MokvError('USAGE', 'a prefix is empty', {
-      hint: 'export and import copy all keys of a cluster',
+    throw new MokvError('USAGE', 'prefixes cannot be empty', {
+      hint: 'use export and import to copy all keys in a cluster',
     });
   }
   const pattern = [from, to].find((prefix) => prefix.endsWith('*'));
   if (pattern !== undefined)
-    throw new MokvError('USAGE', `-r takes prefixes, and ${quoted(pattern)} is a pattern`, {
-      hint: 'leave out the *',
+    throw new MokvError('USAGE', `-r requires prefixes, but ${quoted(pattern)} is a pattern`, {
+      hint: 'omit the *',
     });
   const source = treeOf(run, from, run.options.fromContext);
   const target = treeOf(run, to, run.options.toContext);
@@ -98,7 +94,7 @@ async function sidesOf(
     source.prefix.startsWith(target.prefix) || target.prefix.startsWith(source.prefix);
   if (overlap && (await isOneCluster(source.run, target.run))) {
     throw new MokvError('USAGE', `${source.name} and ${target.name} overlap`, {
-      hint: 'go in two steps, by way of a prefix outside of both',
+      hint: 'use two steps, with a temporary prefix outside both',
     });
   }
   return { source, target };
@@ -111,7 +107,7 @@ async function isOneCluster(first: Run, second: Run): Promise<boolean> {
   return a.endpoints.value.some((endpoint) => b.endpoints.value.includes(endpoint));
 }
 
-/** Returns the keys of the source that take part, and the changes under the target. */
+/** Returns the source keys to transfer and the plan for the destination. */
 async function planTarget(
   source: Side,
   target: Side,
@@ -129,7 +125,7 @@ async function planTarget(
   if (items.length === 0) {
     throw new MokvError(
       'NOT_FOUND',
-      `there is no ${all.size > 0 ? 'other ' : ''}key under ${source.name}`,
+      `no ${all.size > 0 ? 'other ' : ''}keys found under ${source.name}`,
     );
   }
   const present = await readTree(target);
@@ -144,7 +140,7 @@ async function planTarget(
     return before ? { action: 'update', before, ...written } : { action: 'create', ...written };
   });
   refuseReplacing(writes, overwrite);
-  // A rename also writes what is equal already: only then is the new key certain to be there when the old one goes.
+  // A rename rewrites even identical keys, to guarantee that the new key exists when the old one is deleted.
   const changes = isRename ? writes : writes.filter(hasEffect);
   const desired = new Map(items.map(({ key, value }) => [keyIn(target, source, key), value]));
   const pruned = await planDeletions(target, desired, present);
@@ -180,7 +176,7 @@ function hasEffect(change: PlannedChange): boolean {
   return change.endsAtMs !== undefined;
 }
 
-/** An equal key is not in the way, so that a command which broke off can be run again. */
+/** An identical destination key doesn't count as a replacement, so an interrupted command can be rerun. */
 function replaces(change: PlannedChange): boolean {
   if (change.action !== 'update') return false;
   const { before, after, endsAtMs } = change;
@@ -195,16 +191,16 @@ function refuseReplacing(writes: readonly PlannedChange[], overwrite: boolean): 
   if (leased !== undefined) {
     throw new MokvError(
       'ALREADY_EXISTS',
-      `key ${quoted(leased.key)} exists, and belongs to a lease`,
+      `key ${quoted(leased.key)} already exists and is attached to a lease`,
       {
-        hint: 'end the program that holds it, or delete the key',
+        hint: 'stop the program that holds the lease, or delete the key',
       },
     );
   }
   const keys = writes.filter(replaces).map(({ key }) => key);
   if (overwrite || keys.length === 0) return;
   throw new MokvError('ALREADY_EXISTS', `this would replace ${keysText(keys)}`, {
-    hint: '--overwrite allows that, and shows the plan first',
+    hint: 'use --overwrite to replace existing keys; the plan is shown first',
   });
 }
 
@@ -218,7 +214,10 @@ function questionOf(plan: Plan, target: Side): string | undefined {
   return `${what} under ${target.name}?`;
 }
 
-/** A transaction cannot demand that a prefix has no further key. The rename is done, whether or not this read succeeds. */
+/**
+ * Warns about keys created under the source during the rename, which a transaction can't guard against. Read errors are
+ * ignored, since the rename has already succeeded.
+ */
 async function warnOfNewKeys({ run, prefix }: Side): Promise<void> {
   const left = await orFailure(
     withTransferClient(run, (client, call) => readAllItems(client, prefix, call)),
@@ -227,6 +226,6 @@ async function warnOfNewKeys({ run, prefix }: Side): Promise<void> {
   await warnOfKeys(
     run,
     [...left.values()].filter(({ leaseId }) => leaseId === 0),
-    'created meanwhile, and not moved',
+    'created during the rename and not moved',
   );
 }

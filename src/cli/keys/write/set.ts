@@ -29,20 +29,20 @@ import { type Place, pathHere } from '../key-to-paste.ts';
 import { twinKeyHint } from '../slash-hint.ts';
 
 const flags = [
-  flag('--base64', 'the value is given as Base64'),
-  flag('--ttl <duration>', 'the key ends after this time, e.g. 30s or 7d', parseTtl),
-  flag('--keep-ttl', 'the key ends when it would have ended').conflicts(['ttl', 'lease']),
-  flag('--lease <lease>', "the key ends with this lease; see 'mokv lease'", parseWholeNumber),
-  flag('--if-absent', 'only when the key does not exist').conflicts(['ifRev', 'ifValue']),
+  flag('--base64', 'decode the value from Base64'),
+  flag('--ttl <duration>', 'expire the key after this duration, e.g. 30s or 7d', parseTtl),
+  flag('--keep-ttl', "keep the key's existing expiry").conflicts(['ttl', 'lease']),
+  flag('--lease <lease>', "attach the key to this lease; see 'mokv lease'", parseWholeNumber),
+  flag('--if-absent', 'write only if the key does not exist').conflicts(['ifRev', 'ifValue']),
   ifRevFlag,
-  flag('--if-value <value>', 'only when the key has this value').conflicts('ifRev'),
-  flag('--prev', 'print the value that was there before, byte for byte'),
+  flag('--if-value <value>', 'write only if the key has this value').conflicts('ifRev'),
+  flag('--prev', 'print the previous value, byte for byte'),
   requestIdFlag,
   noteFlag,
 ];
 
 export const command = defineCommand({
-  sentence: 'Write a key; done when a majority of the servers has it on disk.',
+  sentence: 'Write a key and wait until a majority of servers have persisted it.',
   examples: [
     'mokv set cfg/a 1',
     'mokv set cfg/logo @logo.png',
@@ -57,18 +57,21 @@ export const command = defineCommand({
   exitCodes: [0, 2, 3, 4, 5, 6, 7],
   arguments: [
     argument('<key>', 'key to write'),
-    argument('[value]', 'the value; - or none: stdin, @file: a file, @@x: the text @x'),
+    argument(
+      '[value]',
+      'value to write, or @file; reads stdin if omitted or -; use @@x for a literal @x',
+    ),
   ],
   flags,
   schema: ({ z, keySchema, metaShape, revisionSchema, valueShape }) =>
     z.object({
       key: keySchema,
       rev: revisionSchema.optional(),
-      created: z.boolean().optional().describe('it did not exist before'),
+      created: z.boolean().optional().describe('whether the key was created'),
       previous: z
         .object({ ...valueShape, ...metaShape })
         .optional()
-        .describe('under --prev, what was there before'),
+        .describe('previous value and metadata (with --prev)'),
     }),
   action: set,
 });
@@ -83,7 +86,7 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
     isBase64: options.base64 ?? false,
   });
   const isEmptyInput = typed === undefined && value.length === 0;
-  // The stdin of a shell is that of all its commands, and may be used up.
+  // In the REPL, all commands share stdin, so it may already have been consumed.
   const isUnmeant = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
   if (isEmptyInput && isUnmeant) throw noValue(run, key);
   const setOptions = {
@@ -100,10 +103,14 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   await print(run, key, result);
   await warnOfTwin(run, key, result);
   if (isEmptyInput) {
-    const hint = `an empty value that is meant: mokv set ${shellWord(pathHere(run, key))} '', or - for stdin`;
-    await printNote(run, `stdin was empty, and so is ${quoted(key)} now`, hint);
+    const hint = `to set an empty value explicitly: mokv set ${shellWord(pathHere(run, key))} '', or pass - for stdin`;
+    await printNote(run, `stdin was empty; ${quoted(key)} was set to an empty value`, hint);
   } else if (isAssignment(key) && isAssignment(typed ?? '')) {
-    await printNote(run, `one key was set, ${quoted(key)}`, "'mokv batch' sets several");
+    await printNote(
+      run,
+      `set a single key named ${quoted(key)}`,
+      "use 'mokv batch' to set multiple keys",
+    );
   } else if (/^\{\w+:.*\}$/.test(typed ?? '') && isAttended(run)) {
     const hint = `for JSON, use single quotes: mokv set ${shellWord(pathHere(run, key))} '{"a":1}'`;
     await printNote(
@@ -124,12 +131,12 @@ async function warnOfTwin(
   if (hint) await printWarning(run, `created a new key ${quoted(key)}`, hint);
 }
 
-/** Whether the text looks like `name=value`. Base64 may end with =, and a URL has a ? before its first one. */
+/** Whether the text looks like `name=value`, excluding Base64 padding and URL query strings. */
 function isAssignment(text: string): boolean {
   return /^[^=?\s]+=[^=]/.test(text);
 }
 
-/** Cron, CI and `ssh -n` give a command /dev/null. A pipe or a file was given on purpose, even an empty one. */
+/** Detects the /dev/null stdin provided by cron, CI and `ssh -n`. A pipe or file is intentional, even if empty. */
 function isDevice(stdin: CommandContext['stdin']): boolean {
   return 'fd' in stdin && typeof stdin.fd === 'number' && fstatSync(stdin.fd).isCharacterDevice();
 }
@@ -140,7 +147,7 @@ function noValue(place: Place, key: string): MokvError {
   const words = isAssignment(path)
     ? [path.slice(0, equals), path.slice(equals + 1)]
     : [path, 'VALUE'];
-  return new MokvError('USAGE', `there is no value for the key ${quoted(key)}`, {
+  return new MokvError('USAGE', `missing value for key ${quoted(key)}`, {
     hint: `mokv set ${words.map(shellWord).join(' ')}; for an empty value: mokv set ${shellWord(path)} ''`,
   });
 }
@@ -158,8 +165,8 @@ async function print(
 ): Promise<void> {
   const { stdout } = run;
   if (run.options.prev && !isJson(run.options.output)) {
-    if (previous === undefined) return printNote(run, `${quoted(key)} is new`);
-    // The --base64 of this command is about its input.
+    if (previous === undefined) return printNote(run, `created ${quoted(key)}`);
+    // For `set`, --base64 applies to the input, not the output.
     return printValue(previous.value, { ...run.options, base64: false }, stdout);
   }
   const known = revision === 0 ? {} : { rev: revision, created };
@@ -168,7 +175,7 @@ async function print(
   await printResult(run, { text: doneText(revision), record });
 }
 
-/** Whether `--` precedes the value, which is the last word. Then the value is literal, even if it begins with @. */
+/** Whether `--` precedes the value (the last argument), which makes it literal even if it starts with @. */
 function isAfterDashes(argv: readonly string[]): boolean {
   const dashes = argv.indexOf('--');
   return dashes >= 0 && dashes < argv.length - 1;

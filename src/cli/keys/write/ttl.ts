@@ -28,13 +28,13 @@ import { RecordPrinter } from '../record-printer.ts';
 import { changeSelected } from './change-selected.ts';
 
 const flags = [
-  ...selectionFlags('all keys that start with this'),
+  ...selectionFlags('select all keys with this prefix'),
   flag(
     '--set <duration>',
-    'let it end after this time, e.g. 30s or 7d, or before with its lease',
+    'set the TTL, e.g. 30s or 7d; a lease can still expire the key sooner',
     parseTtl,
   ),
-  flag('--clear', 'let it stay, and take it from its lease').conflicts('set'),
+  flag('--clear', 'remove the TTL and detach the key from its lease').conflicts('set'),
   ifRevFlag,
   requestIdFlag,
   ...confirmFlags,
@@ -42,7 +42,7 @@ const flags = [
 ];
 
 export const command = defineCommand({
-  sentence: 'Print how long a key stays, in whole seconds or "never", or change that.',
+  sentence: `Show a key's remaining TTL in seconds (or "never"), or change it.`,
   examples: [
     'mokv ttl session/7',
     'mokv ttl session/7 --set 30m',
@@ -51,22 +51,20 @@ export const command = defineCommand({
     'mokv ttl --prefix cache/ --set 1m -y',
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
-  arguments: [argument('[key]', 'key to look at')],
+  arguments: [argument('[key]', 'key to inspect or change')],
   flags,
-  // One document for each key, or one for the change of several.
+  // One JSON document per key, or a single summary for a bulk change.
   schema: ({ z, keySchema, revisionSchema, unixMs }) =>
     z.object({
-      key: keySchema.optional().describe('absent after a change under --prefix or --match'),
-      changed: z.number().optional().describe('how many keys that changed'),
+      key: keySchema.optional().describe('omitted for changes made with --prefix or --match'),
+      changed: z.number().optional().describe('number of keys changed'),
       rev: revisionSchema,
       ttl_ms: z
         .number()
         .optional()
-        .describe(
-          'how long the key stays; absent: for ever, or as long as a lease that you may not see',
-        ),
+        .describe('remaining TTL; omitted if the key never expires or you cannot view its lease'),
       expires_at_ms: unixMs.optional(),
-      lease_id: z.string().optional().describe('the lease that it ends with'),
+      lease_id: z.string().optional().describe('lease that the key is attached to'),
     }),
   action: ttl,
 });
@@ -79,7 +77,7 @@ async function ttl(run: Run<typeof flags>, key: string | undefined): Promise<voi
     return ttlMs === undefined ? show(run, key ?? '') : change(run, key ?? '', ttlMs);
   }
   if (options.ifRev !== undefined || options.requestId !== undefined) {
-    throw new MokvError('USAGE', '--if-rev and --request-id are about one key');
+    throw new MokvError('USAGE', '--if-rev and --request-id require a single key');
   }
   return ttlMs === undefined ? showSelected(run, selection) : changeAll(run, selection, ttlMs);
 }
@@ -118,15 +116,15 @@ async function changeAll(
   ttlMs: number,
 ): Promise<void> {
   if (selection.range.prefix === undefined && selection.matching.match === undefined) {
-    throw new MokvError('USAGE', 'the prefix is empty: every key starts with it', {
-      hint: "to change all keys say --match '*'",
+    throw new MokvError('USAGE', 'the prefix is empty and would match every key', {
+      hint: "use --match '*' to change all keys",
     });
   }
   requireAnswer(run, 'changing a range');
-  const fate = ttlMs === 0 ? 'stay for ever' : `end in ${formatTtl(ttlMs)}`;
+  const fate = ttlMs === 0 ? 'never expire' : `expire in ${formatTtl(ttlMs)}`;
   const { changed, revision } = await changeSelected(run, {
     selection,
-    questionOf: (keys) => `Let ${keys} ${fate}?`,
+    questionOf: (keys) => `Set ${keys} to ${fate}?`,
     operationOf: (key) => ({ type: 'touch', key, ttlMs }),
     done: 'changed',
   });
@@ -147,7 +145,7 @@ async function show(run: Run<typeof flags>, key: string): Promise<void> {
   });
   await printData(run, answerOf(item, leases));
   if (item.leaseId !== 0) {
-    await printNote(run, `it ends with lease ${item.leaseId}, which may be kept alive`);
+    await printNote(run, `the key is attached to lease ${item.leaseId}, which may be renewed`);
   }
   if (run.options.ifRev !== undefined) {
     await printNote(run, '--if-rev has no effect without --set or --clear');
@@ -172,12 +170,12 @@ async function showSelected(run: Run<typeof flags>, selection: Selection): Promi
   if (printer.count === 0) throw noneSelected(run, 'ttl', selection);
 }
 
-/** The milliseconds that leases have left, by their ids. */
+/** Remaining TTL in milliseconds, by lease ID. */
 type LeaseTimes = ReadonlyMap<number, number>;
 
 const noLeases: LeaseTimes = new Map();
 
-/** Leaves out a lease that the user may not see. */
+/** Reads lease TTLs, omitting leases that the user can't view. */
 async function leaseTimes(
   client: KvClient,
   call: CallOptions & { readonly leaseId?: number },
@@ -187,7 +185,7 @@ async function leaseTimes(
   return new Map(leases.map(({ id, remainingMs = 0 }) => [id, remainingMs]));
 }
 
-/** A key ends with its own time or with its lease, whichever comes first. */
+/** The effective TTL is the smaller of the key's own TTL and its lease's. */
 function answerOf(
   { key, modRevision, expiresAtMs, remainingMs, leaseId }: Item,
   leases: LeaseTimes,
