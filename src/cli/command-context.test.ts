@@ -20,7 +20,7 @@ it.each([
   expect(isReadOnly(context, line.split(' '))).toBe(expected);
 });
 
-it('the subcommands that are said to be read-only exist', async () => {
+it('all subcommands declared read-only exist', async () => {
   for (const entry of context.commands) {
     const { readOnly = [] } = entry;
     if (readOnly === true) continue;

@@ -85,7 +85,7 @@ defineCommand({ ...help, flags: limitFlags, connection: 'none', action });
 // @ts-expect-error: a declaration cannot bypass defineCommand.
 ({ ...help, action }) satisfies Declaration;
 
-// Runs are compared by their options, even if one list of flags contains the other.
+// `Run` types are compared by their options, even if one flag list is a superset of the other.
 type Fewer = Run<typeof flags>;
 type More = Run<(typeof flags | typeof confirmFlags)[number][]>;
 expectTypeOf<More>().toExtend<Fewer>();

@@ -17,11 +17,11 @@ import { commandPaths, loadProgram } from './program.ts';
 
 const limits = { timeoutMs: 400, lateMs: 20_000, testMs: 30_000 } as const;
 
-/** Commands that call no server or are one. `bench` and `gossip events` run for as long as the user says. */
+/** Excluded: offline commands, servers, and `bench` and `gossip events`, whose duration the user chooses. */
 const others =
   /^(serve|dev|repl|bench|gossip events|snapshot (verify|inspect)|data |cert (?!expiry)|context (?!test)|completion|schema|__complete|__stop)/;
 
-/** Arguments of the commands for which "a" is not a valid argument. */
+/** Arguments for the commands that don't accept the default argument "a". */
 const words: Readonly<Record<string, string>> = {
   txn: 'txn.json',
   batch: 'batch.ndjson',
@@ -105,7 +105,7 @@ it.each([
   ['takes connections and never says a word', () => createServer()],
   ['speaks HTTP/2 and never answers a call', () => createHttp2Server()],
 ])(
-  'every command ends by itself and says why at a server that %s',
+  'every command terminates with an explanation against a server that %s',
   async (_, create) => {
     const server = create();
     const sockets = new Set<Socket>();

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { errorCodes } from '../shared/errors.ts';
 import { exitCodeOf, exitCodeOfSignal } from './exit-codes.ts';
 
-it('gives every code its exit codes, of the clients and of serve', () => {
+it('maps every error code to exit codes for client commands and for serve', () => {
   const table = errorCodes.map(
     (code) => `${code} ${exitCodeOf(code, 'client')} ${exitCodeOf(code, 'daemon')}`,
   );

@@ -43,16 +43,16 @@ it.each<[string, CommandRun['environment'], string]>([
   ['get a', { timeout: 'soon' }, 'MOKV_TIMEOUT is "soon"'],
   ['get a -w fields', {}, "option '-w, --write-out <format>' argument 'fields' is invalid."],
   ['get a -w json -o json', {}, "option '-w, --write-out <format>' cannot be used with option"],
-])('%s with %j is refused', async (line, environment, message) => {
+])('%s with %j is rejected', async (line, environment, message) => {
   const { exit, stdout, stderr } = await mokv(line, environment);
   expect({ exit, stdout }).toEqual({ exit: 2, stdout: '' });
   expect(stderr).toContain(message.replaceAll('"', stderr.startsWith('{') ? '\\"' : '"'));
 });
 
-it('--timeout wins over its variable', async () => {
+it('--timeout overrides MOKV_TIMEOUT', async () => {
   server.fate = () => 'silence';
   const { exit, stderr } = await mokv('get a --timeout 200ms', { timeout: '24h' });
-  // On a busy machine the time ends during the handshake.
+  // On a busy machine, the timeout can expire during the handshake.
   expect({ exit, stderr }).toEqual({
     exit: 6,
     stderr: expect.stringMatching(/no answer (before the deadline|in time)\n/),

@@ -63,7 +63,7 @@ describe('get', () => {
     expect(await mokv(line, options)).toEqual({ exit: 0, stdout, stderr: '' });
   });
 
-  it('says on stderr alone that a key is absent', async () => {
+  it('reports a missing key only on stderr', async () => {
     expect(await mokv('get none')).toEqual({
       exit: 3,
       stdout: '',
@@ -93,7 +93,7 @@ describe('set', () => {
     expect((await mokv('set k v -j')).stdout).toBe('{"key":"k"}\n');
   });
 
-  it('asks for a value when there is none but a terminal', async () => {
+  it('requires a value if stdin is a terminal', async () => {
     expect(await mokv('set k', { stdin: 'terminal' })).toEqual({
       exit: 2,
       stdout: '',
@@ -104,7 +104,7 @@ describe('set', () => {
     expect(server.calls).toEqual([]);
   });
 
-  it('says that the outcome is unknown when the answer does not come', async () => {
+  it('reports an unknown outcome if no response arrives', async () => {
     server.fate = () => 'silence';
     expect(await mokv('set k v --timeout 200ms')).toEqual({
       exit: 7,
@@ -117,13 +117,13 @@ describe('set', () => {
 });
 
 describe('delete', () => {
-  it('deletes keys, absent ones too', async () => {
+  it('deletes keys, including missing ones', async () => {
     expect(await mokv('delete a none')).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
     expect([...server.store.items.keys()]).toEqual(['bin', 'tab\there']);
     expect((await mokv('rm x y -j')).stdout).toBe('{"keys":["x","y"]}\n');
   });
 
-  it('says how far it came', async () => {
+  it('reports partial progress', async () => {
     server.fate = () =>
       server.calls.length < 3 ? 'answer' : new MokvError('NO_LEADER', 'no leader');
     expect(await mokv('delete a b c d')).toEqual({
@@ -157,7 +157,7 @@ describe('list', () => {
     expect(await mokv(line, options)).toEqual({ exit: 0, stdout, stderr: '' });
   });
 
-  it('does not let the server send what nobody wants', async () => {
+  it('does not request unneeded data from the server', async () => {
     server.store.putAll(
       Array.from({ length: 2000 }, (_, index) => [`z${index}`, Buffer.alloc(1000)]),
     );
@@ -193,7 +193,7 @@ describe('servers', () => {
 });
 
 describe('status and version', () => {
-  it('print what the server says', async () => {
+  it("print the server's response", async () => {
     server.status = { nodeId: 'n1', version: '9.9.9', role: 'leader', leaderId: 'n1' };
     expect((await mokv('status')).stdout).toContain(
       'node:        n1 (leader), mokv 9.9.9, up 0s\n',
@@ -202,7 +202,7 @@ describe('status and version', () => {
     expect((await mokv('version --server')).stdout).toMatch(/^mokv .*\nserver n1: mokv 9\.9\.9\n$/);
   });
 
-  it('name the commit of a server that tells it', async () => {
+  it("show the server's commit, if reported", async () => {
     server.status = { nodeId: 'n1', version: '9.9.9', commit: 'abc1234', role: 'leader' };
     expect((await mokv('status')).stdout).toContain('n1 (leader), mokv 9.9.9 (abc1234), up 0s\n');
     const build = { version: '9.9.9', commit: 'abc1234' };
@@ -210,7 +210,7 @@ describe('status and version', () => {
     expect(JSON.parse((await mokv('version --server -j')).stdout)).toMatchObject({ server: build });
   });
 
-  it('the version of the program needs no server', async () => {
+  it('the client version needs no server', async () => {
     server.stop();
     expect((await mokv('--version')).stdout).toMatch(
       /^mokv \d+\.\d+\.\d+ \(node \d+\.\d+\.\d+\)\n$/,
@@ -218,7 +218,7 @@ describe('status and version', () => {
   });
 });
 
-describe('wrong usage', () => {
+describe('usage errors', () => {
   it.each([
     [
       'frobnicate',
@@ -314,20 +314,20 @@ describe('failures', () => {
     });
   });
 
-  it('that show nothing a terminal would obey', async () => {
+  it('with terminal control sequences escaped', async () => {
     server.fate = () => new MokvError('PERMISSION_DENIED', 'evil \x1b[2J\nkey');
     expect((await mokv('get a')).stderr).toBe('mokv: evil \\x1b[2J\\x0akey\n');
   });
 });
 
 describe('-v', () => {
-  it('tells on stderr which server was asked and how it went', async () => {
+  it('logs each server and result to stderr', async () => {
     const { exit, stdout, stderr } = await mokv('get a -v');
     expect({ exit, stdout }).toEqual({ exit: 0, stdout: '1' });
     expect(stderr).toMatch(/^127\.0\.0\.1:\d+: OK \(\d+(\.\d)?ms\)\n$/);
   });
 
-  it('tells why a server was left for another', async () => {
+  it('logs the reason for a failover', async () => {
     const [port] = await freePorts(1);
     const { exit, stderr } = await mokv(`-v get a -e 127.0.0.1:${port},${server.endpoint}`);
     const lines = stderr
@@ -364,7 +364,7 @@ describe('an interruption', () => {
   });
 });
 
-/** Runs a command line whose arguments are separated by blanks. */
+/** Runs a space-separated command line. */
 function mokv(line: string, options: CommandRun = {}): Promise<CommandResult> {
   return runCommand(line.split(' '), { environment: environment(), ...options });
 }

@@ -21,21 +21,21 @@ afterAll(() => rm(home, { recursive: true }));
 describe('on a production cluster', () => {
   const prompt = 'Delete 2 keys?\nThis is production: type prod to go on: ';
 
-  it('takes the name of the context', async () => {
+  it('accepts the context name', async () => {
     expect(await ask({ typed: 'prod\n' }, { context: 'prod' })).toEqual(['yes', prompt]);
   });
 
-  it.each(['y\n', 'yes\n', 'dev\n', 'PROD\n', '\n'])('takes %j for a no', async (typed) => {
+  it.each(['y\n', 'yes\n', 'dev\n', 'PROD\n', '\n'])('treats %j as no', async (typed) => {
     expect(await ask({ typed }, { context: 'prod' })).toEqual(['DECLINED', prompt]);
   });
 
-  it('asks in red where there are colours', async () => {
+  it('prompts in red when colors are enabled', async () => {
     const [answer, shown] = await ask({ typed: 'prod\n' }, { context: 'prod', color: 'always' });
     expect(answer).toBe('yes');
     expect(shown).toBe('Delete 2 keys?\n\x1b[31mThis is production: type prod to go on: \x1b[39m');
   });
 
-  it('asks nothing under -y', async () => {
+  it('does not prompt with -y', async () => {
     expect(await ask({ stdin: '' }, { context: 'prod', yes: true })).toEqual(['yes', '']);
   });
 });
@@ -50,7 +50,7 @@ describe('elsewhere', () => {
     expect(await ask({ typed }, { context: 'dev' })).toEqual([answer, 'Delete 2 keys? [y/N] ']);
   });
 
-  it('the end of the input is a no', async () => {
+  it('treats EOF as no', async () => {
     expect((await ask({ stdin: '' }, {}))[0]).toBe('DECLINED');
   });
 });
@@ -58,7 +58,7 @@ describe('elsewhere', () => {
 it.each([
   [{ stdin: '' }, { input: true }, 'deleting needs a yes, and stdin is no terminal'],
   [{ typed: 'y\n' }, { input: false }, 'deleting needs a yes, and --no-input is given'],
-] as const)('a question that nobody answers is refused before: %j %j', (run, options, message) => {
+] as const)('fails early if it cannot prompt: %j %j', (run, options, message) => {
   expect(() =>
     requireAnswer(withOptions(commandContext([], run), { yes: false, ...options }), 'deleting'),
   ).toThrow(message);

@@ -29,7 +29,7 @@ async function hintFor(refused: string, flags: AddressOptions = {}): Promise<str
   return noClusterHint(error, await resolveConnection(environment, flags), environment);
 }
 
-it('a user whose own node is stopped learns how to start it, and how to reach mokv dev', async () => {
+it('suggests starting a stopped local node, or using mokv dev', async () => {
   mkdirSync(join(home, '.mokv/data'), { recursive: true });
   expect(await hintFor('127.0.0.1:8400')).toBe("start your node with 'mokv serve'");
   mkdirSync(join(home, '.config/mokv'), { recursive: true });

@@ -33,7 +33,7 @@ describe('a command without TLS', () => {
     ['by a context', 'get a -c lab', {}],
     ['by a flag, in spite of a variable', 'get a -e SERVER --insecure', { cert: 'c.pem' }],
     ['by a shell', 'repl -e SERVER --insecure --commands get\ta', { cert: 'c.pem' }],
-  ])('is one %s, and needs no certificates', async (_, line, environment) => {
+  ])('is enabled %s, and needs no certificates', async (_, line, environment) => {
     await save(`contexts:\n  lab: { endpoints: ['${server.endpoint}'], insecure: true }\n`);
     expect(await mokv(line, environment)).toMatchObject({ exit: 0, stderr: '' });
   });
@@ -42,7 +42,7 @@ describe('a command without TLS', () => {
     ['get a --insecure --cert c.pem', {}, 'flag --insecure and flag --cert'],
     ['get a --insecure --server-name kv', {}, 'flag --insecure and flag --server-name'],
     ['get a', { insecure: 'true', cacert: 'ca.pem' }, 'env MOKV_INSECURE and env MOKV_CACERT'],
-  ])('is refused: %s with %j', async (line, environment, both) => {
+  ])('is rejected: %s with %j', async (line, environment, both) => {
     expect(await mokv(line, environment)).toEqual({
       exit: 2,
       stdout: '',
@@ -50,7 +50,7 @@ describe('a command without TLS', () => {
     });
   });
 
-  it('is none that a variable does not clearly ask for', async () => {
+  it('is not enabled by an ambiguous variable', async () => {
     expect(await mokv('get a', { insecure: 'yes' })).toMatchObject({
       exit: 2,
       stderr: 'mokv: MOKV_INSECURE: expected true or false, got "yes"\n',
@@ -58,7 +58,7 @@ describe('a command without TLS', () => {
   });
 });
 
-describe('whether there is TLS', () => {
+describe('TLS selection', () => {
   it.each<[string, Partial<Environment>, boolean, string]>([
     ['', {}, false, 'default'],
     ['--insecure', {}, true, 'flag --insecure'],
@@ -102,7 +102,7 @@ describe('a context without TLS', () => {
   });
 });
 
-it('flags of a shell and variables do not contradict each other', () => {
+it('REPL flags do not conflict with variables', () => {
   const variables = { ...readEnvironment(), cert: 'v.pem', insecure: undefined };
   expect(environmentFor(variables, { insecure: true })).toMatchObject({
     cert: undefined,

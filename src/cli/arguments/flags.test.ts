@@ -23,7 +23,7 @@ describe('a duration', () => {
   );
 });
 
-describe('the time of a key', () => {
+describe('key TTL', () => {
   it.each([
     ['1ms', 1],
     ['1.4ms', 1],

@@ -22,7 +22,7 @@ it('finds the same objects in every layout', () => {
   );
 });
 
-it('reads a line that is longer than any other input may have, and counts it as one', async () => {
+it('reads a line beyond the usual length limit and counts it as one line', async () => {
   const record = JSON.stringify({ key: `${'\uFEFF'.repeat(70_000)}${'x'.repeat(1_000_000)}\\"` });
   const bytes = Buffer.from(`[${Array(33).fill(record).join(',')}]\n{}`);
   const size = 65_537;
@@ -45,7 +45,7 @@ it.each([
   expect(() => [...jsonRecordsIn(text)]).toThrow(message);
 });
 
-it('gives up on an object that only gets deeper', () => {
+it('rejects an endlessly nested object', () => {
   expect(() => [...jsonRecordsIn(`{"a":${'{'.repeat(1_000_001)}`)]).toThrow(
     'within 1000000 lines and tokens',
   );

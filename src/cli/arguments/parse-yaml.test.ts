@@ -33,7 +33,7 @@ it.each([
   expect(parseYaml(text, 'it')).toEqual({ value, notes: [] });
 });
 
-it('tells of an anchor that may be the first word of a string', () => {
+it('warns about an anchor that may be the first word of a string', () => {
   expect(parseYaml('a: 1\nb: &Co Ltd', 'it')).toEqual({
     value: { a: '1', b: 'Ltd' },
     notes: [expect.stringMatching(/^line 2: the word with & is an anchor/)],
@@ -46,7 +46,7 @@ it.each([
     (names: string[]) => names.map((name) => `${name}: &${name} v\n${name}-: *${name}\n`).join(''),
   ],
   ['JSON', (names: string[]) => `{${names.map((name) => `"${name}": "v" // c\n`).join(',')}}`],
-])('takes four times the steps for four times the keys in %s', async (_, documentOf) => {
+])('scales linearly with the number of keys in %s', async (_, documentOf) => {
   const session = new Session();
   session.connect();
   onTestFinished(() => session.disconnect());
@@ -64,7 +64,7 @@ it.each([
   expect((await callsFor(1000)) / (await callsFor(250))).toBeCloseTo(4, 0);
 });
 
-it('refuses aliases that make a document huge', () => {
+it('rejects aliases that expand to a huge document', () => {
   const levels = Array.from(
     { length: 40 },
     (_, at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}]\n`,

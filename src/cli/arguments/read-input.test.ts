@@ -23,7 +23,7 @@ async function linesOf(...chunks: readonly (string | Uint8Array)[]) {
 }
 
 describe('lines', () => {
-  it('are numbered, without those that say nothing', async () => {
+  it('are numbered, skipping blank lines and comments', async () => {
     expect(await linesOf('a\n\n  # no\n b \n')).toEqual([
       [1, 'a'],
       [4, ' b '],
@@ -42,7 +42,7 @@ describe('lines', () => {
     ]);
   });
 
-  it('may be cut anywhere, even within a character, and need no end', async () => {
+  it('may be split anywhere, even within a character, and need no final newline', async () => {
     const bytes = Buffer.from('é\nü');
     expect(await linesOf(...Array.from(bytes, (byte) => Buffer.from([byte])))).toEqual([
       [1, 'é'],
@@ -51,7 +51,7 @@ describe('lines', () => {
     expect(await linesOf()).toEqual([]);
   });
 
-  it('that are no text are refused', async () => {
+  it('are rejected if they are not text', async () => {
     await expect(linesOf(Buffer.from([0xff, 0x0a]))).rejects.toThrowError(
       'stdin:1: the line is not valid UTF-8',
     );
@@ -60,7 +60,7 @@ describe('lines', () => {
     );
   });
 
-  it('end when somebody interrupts the waiting', async () => {
+  it('stop on interrupt', async () => {
     const interruption = new AbortController();
     const lines = readLines({ stdin: new PassThrough(), signal: interruption.signal }, '-');
     const next = lines.next();
@@ -69,7 +69,7 @@ describe('lines', () => {
   });
 });
 
-it('a document from a terminal must be asked for', async () => {
+it('reads a document from a terminal only on request', async () => {
   const stdin = Object.assign(Readable.from(['a: 1']), { isTTY: true });
   await expect(readDocument({ stdin, signal }, undefined)).rejects.toMatchObject({
     code: 'USAGE',
@@ -78,7 +78,7 @@ it('a document from a terminal must be asked for', async () => {
   expect(await readDocument({ stdin, signal }, '-')).toBe('a: 1');
 });
 
-it('a file that is not there is named', async () => {
+it('reports the name of a missing file', async () => {
   await expect(readDocument({ stdin: Readable.from([]), signal }, '/none')).rejects.toThrowError(
     'cannot read /none: no such file or directory',
   );
@@ -110,18 +110,18 @@ describe('readValue', () => {
     );
   });
 
-  it('takes an empty stdin as an empty value', async () => {
+  it('treats empty stdin as an empty value', async () => {
     expect(await readValue(sourceOf(''), inputOf({}))).toHaveLength(0);
   });
 
-  it('takes Base64 in UTF-16, and leaves any other value in UTF-16 as it is', async () => {
+  it('decodes UTF-16 Base64, and leaves other UTF-16 values unchanged', async () => {
     const bytes = Buffer.from('\uFEFFaGk=\r\n', 'utf16le');
     const read = (isBase64: boolean) =>
       readValue({ stdin: Readable.from([bytes]), signal }, inputOf({ isBase64 }));
     expect([await read(true), await read(false)]).toEqual([Buffer.from('hi'), bytes]);
   });
 
-  it('takes the bytes of a file', async () => {
+  it('reads the bytes of a file', async () => {
     const value = await readValue(sourceOf(''), inputOf({ argument: `@${join(directory, 'f')}` }));
     expect([...value]).toEqual([0, 255, 10]);
   });
@@ -139,7 +139,7 @@ describe('readValue', () => {
     });
   });
 
-  it('refuses an endless stdin without reading all of it', async () => {
+  it('rejects endless stdin without reading all of it', async () => {
     const chunk = Buffer.alloc(limits.valueBytesMax);
     const endless = Readable.from(
       (function* () {
@@ -161,7 +161,7 @@ describe('readValue', () => {
     });
   });
 
-  it('stops waiting for stdin at an interruption', async () => {
+  it('stops waiting for stdin on interrupt', async () => {
     const interruption = new AbortController();
     const source = { stdin: new PassThrough(), signal: interruption.signal };
     const value = readValue(source, inputOf({}));

@@ -20,7 +20,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** One run of a program with one script. */
+/** Simulates one run of a single-script program. */
 function run(code: string, cacheDirectory = directory) {
   const cache = new CodeCache(cacheDirectory);
   const script = cache.compile(Buffer.from(code), '/program/a.cjs');
@@ -35,7 +35,7 @@ function savedFile(): string {
   return files[0] as string;
 }
 
-it('gives the second run the code of the first, from a file that only its owner can change', () => {
+it('reuses bytecode from the first run, stored in a file that only its owner can write', () => {
   expect(run('1 + 1')).toEqual({ result: 2, isHit: false });
   const { ino, mode } = statSync(savedFile());
   expect(mode & 0o777).toBe(0o600);
@@ -43,7 +43,7 @@ it('gives the second run the code of the first, from a file that only its owner 
   expect(statSync(savedFile()).ino).toBe(ino);
 });
 
-it('does not run the code of another source of the same length', () => {
+it('does not run bytecode from a different source of the same length', () => {
   run('2 + 2');
   expect(run('2 + 3')).toEqual({ result: 5, isHit: false });
 });
@@ -59,13 +59,13 @@ it.each([
   expect(run('3 + 3').isHit).toBe(true);
 });
 
-it('does not run a file that others may change', () => {
+it('does not run a file that other users can write', () => {
   run('5 + 5');
   chmodSync(savedFile(), 0o666);
   expect(run('5 + 5')).toEqual({ result: 10, isHit: false });
 });
 
-it('does without a directory that cannot be made', () => {
+it('works if the cache directory cannot be created', () => {
   const file = join(directory, 'file');
   writeFileSync(file, '');
   expect(run('4 + 4', file)).toEqual({ result: 8, isHit: false });

@@ -22,7 +22,7 @@ const healthy: mokv.v1.IStatusResponse = {
 };
 
 describe('clusterChecks', () => {
-  it('does not take a leader that only this client cannot reach for a lost quorum', () => {
+  it('does not report lost quorum if only this client cannot reach the leader', () => {
     const follower = { role: 'follower', leaderId: 'n2', peers: [], leaderContactMs: 20 };
     expect(checksOf(follower).slice(0, 2)).toMatchObject([
       { state: 'warning', text: 'the leader n2 does not answer here, so the quorum is not known' },
@@ -31,7 +31,7 @@ describe('clusterChecks', () => {
     expect(worstOf(checksOf({ ...follower, leaderContactMs: 900 }))).toBe('critical');
   });
 
-  it('does not count on a voter that answers and cannot vote', () => {
+  it('does not count a voter that responds but cannot vote', () => {
     const peers = healthy.peers?.map((peer) => ({ ...peer, withholdsVote: peer.id === 'n3' }));
     expect(checksOf({ peers: peers ?? [] })[1]).toMatchObject({
       state: 'warning',
@@ -39,7 +39,7 @@ describe('clusterChecks', () => {
     });
   });
 
-  it('judges lag by what the leader says, unless a number of entries is given', () => {
+  it("uses the leader's assessment of lag unless an entry limit is set", () => {
     const peers = [
       { id: 'n2', matchIndex: 1, lastContactMs: 20, behind: false },
       { id: 'n3', matchIndex: 4999, lastContactMs: 20, behind: true },
@@ -53,7 +53,7 @@ describe('clusterChecks', () => {
     expect(checksOf(status)[3]?.text).toBe('n2 is 4999 entries behind');
   });
 
-  it('finds a healthy cluster in order', () => {
+  it('passes a healthy cluster', () => {
     expect(checksOf({})).toEqual([
       { name: 'leader', state: 'ok', text: 'n1 leads term 3', value: 1 },
       { name: 'quorum', state: 'ok', text: '3 of 3 voters in contact, 2 needed', value: 3 },
@@ -133,7 +133,7 @@ describe('clusterChecks', () => {
       'critical n1: damaged; n1: slow',
     ],
     ['a full disk', { auditFailure: 'ENOSPC' }, {}, 'warning n1 does not write its audit log'],
-  ])('tells of %s', (_, status, given, expected) => {
+  ])('reports %s', (_, status, given, expected) => {
     const wrong = checksOf(status, given)
       .filter(({ state }) => state !== 'ok')
       .map(({ state, text }) => `${state} ${text}`);
@@ -166,14 +166,14 @@ describe('clusterChecks', () => {
     expect(`${check?.state} ${check?.text}`).toBe(expected);
   });
 
-  it('does not warn of one voter alone', () => {
+  it('does not warn about a single voter', () => {
     const servers = [{ id: 'n1', addr: 'n1:1', voter: true }];
     expect(worstOf(checksOf({ servers, peers: [] }))).toBe('ok');
   });
 });
 
 describe('renderChecks', () => {
-  it('is one line of a Nagios plugin, the worst first', () => {
+  it('renders one Nagios line, most severe first', () => {
     const checks = checksOf({ ready: false, drained: true, peers: peers(100, 3000, 100, 9400) });
     expect(renderChecks(checks, 'nagios')).toBe(
       'MOKV CRITICAL - 1 of 3 voters in contact, 2 needed; n2 is silent for 3.0s; n3 is silent for 9.4s; not ready: n1 (drained)' +
@@ -181,7 +181,7 @@ describe('renderChecks', () => {
     );
   });
 
-  it('is two families for Prometheus', () => {
+  it('renders two Prometheus metric families', () => {
     const lines = renderChecks(checksOf({ ready: false }), 'prometheus').split('\n');
     expect(lines.slice(0, 3)).toEqual([
       '# HELP mokv_check_state 0 is ok, 1 a warning, 2 critical.',
@@ -193,7 +193,7 @@ describe('renderChecks', () => {
   });
 });
 
-/** Match index and contact of n2 and n3. */
+/** Builds peer progress for n2 and n3 from their match indexes and last contact times. */
 function peers(match2: number, contact2: number, match3: number, contact3: number) {
   return [
     { id: 'n2', matchIndex: match2, lastContactMs: contact2 },

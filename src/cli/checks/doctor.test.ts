@@ -65,7 +65,7 @@ describe('doctor', () => {
     });
   });
 
-  it('is silent but for one line when all is well', async () => {
+  it('prints a single line for a healthy cluster', async () => {
     expect(await mokv('doctor')).toEqual({
       exit: 0,
       stdout: 'healthy: 1 voter, needs 1, can lose 0\n',
@@ -74,7 +74,7 @@ describe('doctor', () => {
     expect((await mokv('doctor -j')).stdout).toBe('{"healthy":true,"findings":[]}\n');
   });
 
-  it('tells a member with a foreign certificate from one that is down', async () => {
+  it('distinguishes a member with an untrusted certificate from one that is down', async () => {
     const otherHome = await makeIdentities();
     const foreign = await new FakeServer({ home: otherHome }).start();
     onTestFinished(async () => {
@@ -88,7 +88,7 @@ describe('doctor', () => {
     );
   });
 
-  it('prints evidence and remedy, and fails', async () => {
+  it('prints the evidence and the fix, and fails', async () => {
     server.pool = { ...server.pool, encrypted: false };
     const stderr =
       'mokv: 1 finding: gossip is not encrypted: whoever reaches the port can join and evict\n';
@@ -103,12 +103,12 @@ describe('doctor', () => {
     expect(await mokv('doctor -q')).toEqual({ exit: 8, stdout: '', stderr });
   });
 
-  it('is unavailable when nobody answers', async () => {
+  it('fails as unavailable when no server responds', async () => {
     expect(await mokv('doctor -e 127.0.0.1:9')).toMatchObject({ exit: 6, stdout: '' });
   });
 });
 
-/** The words of `line` are separated by blanks. */
+/** Runs a space-separated command line. */
 function mokv(line: string): Promise<CommandResult> {
   const environment = { home, endpoints: server.endpoint };
   return runCommand(line.split(' '), { environment });

@@ -26,7 +26,7 @@ afterEach(() => server.stop());
 
 afterAll(() => rm(home, { recursive: true }));
 
-it('tells that each endpoint is ready', async () => {
+it('reports that each endpoint is ready', async () => {
   expect(await mokv('health')).toEqual({
     exit: 0,
     stdout: `n1\t${server.endpoint}\tready\tleader\t\n`,
@@ -46,7 +46,7 @@ it.each([
   ],
   [{ ready: false, notReadyReason: 'stopping' }, 'it is stopping'],
   [{ ready: false, notReadyReason: 'of-a-later-release' }, 'it is in an unknown state'],
-])('ends with exit code 8 for %j', async (status, problem) => {
+])('exits 8 for %j', async (status, problem) => {
   server.status = { ...server.status, ...status };
   expect(await mokv('health')).toEqual({
     exit: 8,
@@ -56,7 +56,7 @@ it.each([
   expect(await mokv('health --live -q')).toEqual({ exit: 0, stdout: '', stderr: '' });
 });
 
-it('--all asks every node, also one that is not there', async () => {
+it('--all checks every node, including unreachable ones', async () => {
   const [port] = (await freePorts(1)) as [number];
   server.status = {
     ...server.status,
@@ -98,7 +98,7 @@ it('--all asks every node, also one that is not there', async () => {
   });
 });
 
-it('does not take a refusal for bad health', async () => {
+it('does not report a denied request as unhealthy', async () => {
   server.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
   expect(await mokv('health')).toEqual({ exit: 5, stdout: '', stderr: 'mokv: you may not\n' });
 });
@@ -108,7 +108,7 @@ it.each([
   ['', 503, 8, 'live\t-\tno leader is known'],
   [' --live', 503, 0, 'live\t-\tno leader is known'],
   ['', 404, 8, 'live\t-\tit answers 404 for /readyz'],
-])('asks the metrics port without a certificate%s: %i', async (flag, code, exit, state) => {
+])('probes the metrics port without a certificate%s: %i', async (flag, code, exit, state) => {
   const probes = createServer(({ url }, response) => {
     response.writeHead(url === '/livez' ? 200 : code).end('no leader is known\n');
   });
@@ -119,7 +119,7 @@ it.each([
   expect(await ask()).toMatchObject({ exit: 8, stdout: expect.stringContaining('down') });
 });
 
-it('refuses --http without a port', async () => {
+it('rejects --http without a port', async () => {
   expect(await mokv('health --http localhost')).toMatchObject({
     exit: 2,
     stderr: expect.stringContaining('--http: "localhost" is no address'),

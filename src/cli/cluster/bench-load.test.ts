@@ -15,7 +15,7 @@ const load: Load = {
 };
 const { signal } = new AbortController();
 
-describe('the load of a bench', () => {
+describe('benchmark load', () => {
   const one = clusterForEachTest(1);
 
   it('writes every key once before it begins', async () => {
@@ -28,7 +28,7 @@ describe('the load of a bench', () => {
     expect(entries).toHaveLength(5);
   });
 
-  it('counts reads and writes apart, until its time is over', async () => {
+  it('counts reads and writes separately until the duration elapses', async () => {
     const client = one.client();
     await prepareKeys(client, load, signal, () => undefined);
     let told = 0;
@@ -41,7 +41,7 @@ describe('the load of a bench', () => {
     expect([onlyReads.writes.count, onlyReads.reads.count > 0]).toEqual([0, true]);
   });
 
-  it('counts what failed by its code', async () => {
+  it('counts failures by code', async () => {
     const client = one.client();
     const { errors, reads } = await runLoad(
       client,
@@ -52,7 +52,7 @@ describe('the load of a bench', () => {
     expect([[...errors.keys()], reads.count]).toEqual([['NOT_FOUND'], 0]);
   });
 
-  it('ends at once when it is interrupted', async () => {
+  it('stops immediately when interrupted', async () => {
     const interruption = AbortSignal.abort();
     const long = { ...load, durationMs: 3_600_000 };
     const { errors } = await runLoad(one.client(), long, interruption, () => undefined);

@@ -86,7 +86,7 @@ describe('events', () => {
     ).toContain('admin  root created user bob (from h:1)\n');
   });
 
-  it('say whose are missing, and fail when all are', async () => {
+  it('report unreachable nodes, and fail if no node responds', async () => {
     second.fate = () => new MokvError('UNAVAILABLE', 'it is gone');
     const { exit, stdout, stderr } = await mokv('events');
     expect({ exit, lines: stdout.split('\n').length, stderr }).toEqual({
@@ -97,7 +97,7 @@ describe('events', () => {
     expect(await mokv('events --node n2')).toMatchObject({ exit: 6 });
   });
 
-  it('-f goes on after a loss with what is new, until it is interrupted', async () => {
+  it('-f resumes with new events after a disconnect, until interrupted', async () => {
     const interruption = new AbortController();
     const running = mokv('events -f --node n2', interruption.signal);
     await expect

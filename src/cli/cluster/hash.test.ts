@@ -41,7 +41,7 @@ afterEach(() => {
 afterAll(() => rm(home, { recursive: true }));
 
 describe('hash', () => {
-  it('asks one node, and with --all every one at the index that is committed', async () => {
+  it('queries one node or, with --all, every node at the commit index', async () => {
     expect((await mokv('hash')).stdout).toBe('n1\t0\t5\taa\t-\n');
     expect(await mokv('hash --all')).toEqual({
       exit: 0,
@@ -52,7 +52,7 @@ describe('hash', () => {
     expect(second.changes.at(-1)).toEqual(['hash', { index: 7, contents: false }]);
   });
 
-  it('ends with exit code 8 when they differ, or one does not tell', async () => {
+  it('exits 8 if the hashes differ or a node does not respond', async () => {
     second.answers.hash = hashOf('n2', 'bb');
     const { exit, stdout, stderr } = await mokv('hash --all -j');
     expect({ exit, equal: JSON.parse(stdout).equal }).toEqual({ exit: 8, equal: false });
@@ -65,7 +65,7 @@ describe('hash', () => {
     });
   });
 
-  it('compares contents only when they are of one index', async () => {
+  it('compares contents only at the same index', async () => {
     first.answers.hash = hashOf('n1', 'aa', { contentsHash: 'x', contentsIndex: 9 });
     second.answers.hash = hashOf('n2', 'aa', { contentsHash: 'x', contentsIndex: 10 });
     expect((await mokv('hash --all --contents')).stderr).toContain(

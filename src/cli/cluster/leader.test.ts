@@ -37,7 +37,7 @@ it.each([
   expect(await mokv(line)).toEqual({ exit: 0, stdout, stderr: '' });
 });
 
-it('there is none to show during an election', async () => {
+it('shows no leader during an election', async () => {
   server.status = { ...server.status, role: 'candidate', leaderId: '', leaderAddr: '' };
   const { exit, stdout, stderr } = await mokv('leader show');
   expect({ exit, stdout, line: stderr.split('\n')[0] }).toEqual({

@@ -29,7 +29,7 @@ describe('leave', () => {
     server.status = { nodeId: 'n1', role: 'follower', leaderId: 'n2', servers };
   });
 
-  it('asks, has the leader remove the node, and only then the node go', async () => {
+  it('prompts, removes the member through the leader, and only then leaves', async () => {
     expect(await mokv('leave', { typed: 'y\n' })).toEqual({
       exit: 0,
       stdout: 'n1 left\n',
@@ -38,20 +38,20 @@ describe('leave', () => {
     expect(server.changes.map(([method]) => method)).toEqual(['removeMember', 'leave']);
   });
 
-  it('does not leave when the leader refuses', async () => {
+  it('does not leave if the leader rejects the removal', async () => {
     server.fate = (method) =>
       method === 'removeMember' ? new MokvError('CONDITION_FAILED', 'no quorum') : 'answer';
     expect(await mokv('leave -y')).toEqual({ exit: 4, stdout: '', stderr: 'mokv: no quorum\n' });
     expect(server.calls).toEqual(['status', 'removeMember']);
   });
 
-  it('needs no leader when the node is no member', async () => {
+  it('needs no leader if the node is not a member', async () => {
     server.status = { ...server.status, servers: [] };
     expect(await mokv('leave -y -j')).toMatchObject({ exit: 0, stdout: '{"id":"n1"}\n' });
     expect(server.calls).toEqual(['status', 'leave']);
   });
 
-  it('is about one node, and wants a yes', async () => {
+  it('requires a single endpoint and confirmation', async () => {
     expect(await mokv('leave')).toMatchObject({ exit: 2 });
     const { exit, stderr } = await mokv(`leave -y -e ${server.endpoint},127.0.0.1:9`);
     expect({ exit, stderr }).toEqual({
@@ -63,7 +63,7 @@ describe('leave', () => {
   });
 });
 
-/** The words of `line` are separated by blanks. */
+/** Runs a space-separated command line. */
 function mokv(line: string, options: CommandRun = {}): Promise<CommandResult> {
   const environment = { home, endpoints: server.endpoint };
   return runCommand(line.split(' '), { environment, ...options });

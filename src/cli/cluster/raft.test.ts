@@ -56,7 +56,7 @@ describe('raft', () => {
     expect(await run('raft log tail -n none')).toMatchObject({ exit: 2 });
   });
 
-  it('config lists who belongs to the cluster', async () => {
+  it('config lists the members', async () => {
     expect((await run('raft config')).stdout).toBe(
       `n1\tvoter\t${first.endpoint}\nn2\tnon-voter\t${second.endpoint}\n`,
     );
@@ -66,7 +66,7 @@ describe('raft', () => {
     });
   });
 
-  it('compact has a node or all of them write a snapshot', async () => {
+  it('compact takes a snapshot on one node or all nodes', async () => {
     first.answers.compact = () => ({ snapshotIndex: 8 });
     second.answers.compact = () => ({ snapshotIndex: 7 });
     expect((await run('raft compact')).stdout).toBe('n1: snapshot through entry 8\n');
@@ -101,7 +101,7 @@ const leader = mokv.v1.StatusResponse.create({
 });
 
 describe('raftScreen', () => {
-  it('shows a leader and how far it is with each other server', () => {
+  it("shows a leader and each peer's progress", () => {
     expect(raftScreen(leader)).toMatchInlineSnapshot(`
       "node:     n1 (leader), term 7
       leader:   n1 at 10.0.0.1:8400
@@ -116,7 +116,7 @@ describe('raftScreen', () => {
     `);
   });
 
-  it('shows a candidate, which knows nobody', () => {
+  it('shows a candidate with no leader or peers', () => {
     const candidate = mokv.v1.StatusResponse.create({
       nodeId: 'n\n2',
       role: 'candidate',
@@ -134,7 +134,7 @@ describe('raftScreen', () => {
   });
 });
 
-it('raftRecord has the same for programs', () => {
+it('raftRecord has the same data for JSON output', () => {
   expect(raftRecord(leader)).toEqual({
     node: { id: 'n1', role: 'leader' },
     term: 7,

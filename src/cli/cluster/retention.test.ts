@@ -7,7 +7,7 @@ async function json(line: string) {
   return JSON.parse((await node.run(`${line} -j`)).stdout);
 }
 
-it('a rule is set, changed, listed and removed with what it has kept', async () => {
+it('sets, changes, lists and removes a rule along with its retained versions', async () => {
   await node.run('retention set cfg/ --versions 9 --deleted-for 1h');
   await node.run('retention set cfg/ --versions 3');
   for (const value of '12') await node.run(`set cfg/a ${value}`);
@@ -21,7 +21,7 @@ it('a rule is set, changed, listed and removed with what it has kept', async () 
   expect((await node.run('retention remove cfg/ -y')).exit).toBe(3);
 });
 
-it('purge forgets a secret, also without a rule, and says where copies remain', async () => {
+it('purge erases a secret, even without a rule, and reports where copies remain', async () => {
   await node.run('set a secret');
   await node.run('set a fine');
   expect(await node.run('retention purge a -y')).toEqual({
@@ -43,12 +43,12 @@ const refused = [
   'purge a',
 ];
 
-it('refuses bad input', async () => {
+it('rejects bad input', async () => {
   for (const line of refused)
     expect(await node.run(`retention ${line}`), line).toMatchObject({ exit: 2, stdout: '' });
 });
 
-it('more keys than one revision can keep are deleted in parts', async () => {
+it('deletes in batches if one revision cannot retain all the keys', async () => {
   await node.run('retention set c/ --versions 2');
   await node.kv.import(Array.from({ length: 10_001 }, (_, at) => ({ key: `c/${at}`, value: '' })));
   expect(await node.run('delete --prefix c/ -y')).toMatchObject({

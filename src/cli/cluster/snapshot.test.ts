@@ -68,7 +68,7 @@ it('saves a file that verify and inspect understand without a server', async () 
   expect(await readdir(dir)).toEqual(['x']);
 });
 
-it('replaces a file only when it is told to', async () => {
+it('overwrites a file only with --force', async () => {
   const file = join(dir, 'x');
   await writeFile(file, 'dear');
   expect(await mokv(`snapshot save ${file}`)).toMatchObject({ exit: 4 });
@@ -81,7 +81,7 @@ it('replaces a file only when it is told to', async () => {
   expect((await readFile(file, 'utf8')).startsWith('mokv snapshot 1\n')).toBe(true);
 });
 
-it('goes through pipes, and not to a terminal', async () => {
+it('supports pipes, but does not write to a terminal', async () => {
   const saved = await mokv('snapshot save -');
   const stdin = Buffer.from(saved.stdout, 'latin1');
   expect(await mokv('snapshot verify -', { stdin })).toMatchObject({ exit: 0 });
@@ -107,7 +107,7 @@ it('finds a flipped byte, and then restores nothing', async () => {
   expect(server.calls).not.toContain('restoreSnapshot');
 });
 
-it('restores after the question how many keys are replaced', async () => {
+it('restores after confirming the number of keys to replace', async () => {
   const file = join(dir, 'x');
   await mokv(`snapshot save ${file}`);
   expect(await mokv(`snapshot restore ${file}`)).toMatchObject({ exit: 2 });
@@ -127,7 +127,7 @@ it('restores after the question how many keys are replaced', async () => {
   expect(server.changes).toMatchObject([['restoreSnapshot', { dryRun: false }]]);
 });
 
-it('restore --dry-run has the server check it', async () => {
+it('restore --dry-run validates on the server', async () => {
   const file = join(dir, 'x');
   await mokv(`snapshot save ${file}`);
   expect((await mokv(`snapshot restore ${file} --dry-run`)).stdout).toBe(
@@ -142,7 +142,7 @@ it('restore --dry-run has the server check it', async () => {
   ]);
 });
 
-it('says what becomes of the users of a backup', async () => {
+it("reports whether the backup's users are restored", async () => {
   const file = join(dir, 'x');
   await mokv(`snapshot save ${file}`);
   expect(await mokv(`snapshot restore ${file} -y --with-users`)).toMatchObject({
@@ -174,7 +174,7 @@ it.each([
   expect(JSON.parse((await mokv(`snapshot inspect ${file}2 -j`)).stdout).users).toBe(users);
 });
 
-it('starts a save to a file over when its server is lost, but not one to stdout', async () => {
+it('restarts a save to a file after losing the server, but not a save to stdout', async () => {
   server.streamMessagesMax = 2;
   server.fate = () => {
     if (server.calls.filter((call) => call === 'saveSnapshot').length === 3) {
@@ -190,7 +190,7 @@ it('starts a save to a file over when its server is lost, but not one to stdout'
   expect(await readdir(dir)).toEqual(['x']);
 });
 
-it('leaves nothing behind when the server breaks off', async () => {
+it('leaves no file if the server aborts', async () => {
   server.snapshot = server.snapshot.slice(0, -1);
   const { exit, stderr } = await mokv(`snapshot save ${join(dir, 'x')}`);
   expect({ exit, stderr }).toEqual({

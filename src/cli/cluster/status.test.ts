@@ -55,7 +55,7 @@ describe('statusScreen', () => {
     `);
   });
 
-  it('shows a new node that knows no leader', () => {
+  it('shows a new node with no leader', () => {
     const screen = screenOf({
       leaderId: '',
       leaderAddr: '',
@@ -87,12 +87,12 @@ describe('statusScreen', () => {
     [13.9, '! ends in 13 days, on 2026-01-14'],
     [14, 'ends in 14 days, on 2026-01-15'],
     [-1, '! ended on 2025-12-31'],
-  ])('says of a certificate with %d days left: %s', (days, text) => {
+  ])('describes a certificate with %d days left: %s', (days, text) => {
     const screen = screenOf({ certificateExpiryMs: now + days * dayMs });
     expect(screen.split('\n')[8]).toBe(`certificate: ${text}`);
   });
 
-  it('names the certificate that needs attention, and files that are refused', () => {
+  it('shows the certificate that needs attention, and rejected files', () => {
     const days = (use: string, from: number, to: number) => ({
       use,
       validFromMs: now + from * dayMs,
@@ -114,7 +114,7 @@ describe('statusScreen', () => {
     [3, '3 voters, needs 2, can lose 1'],
     [4, '4 voters, needs 3, can lose 1'],
     [5, '5 voters, needs 3, can lose 2'],
-  ])('knows what %d voters mean', (count, text) => {
+  ])('computes the quorum for %d voters', (count, text) => {
     const servers = Array.from({ length: count }, () => ({ id: 'n', addr: 'a', voter: true }));
     expect(screenOf({ servers }).split('\n')[4]).toBe(`quorum:      ${text}`);
   });
@@ -123,12 +123,15 @@ describe('statusScreen', () => {
     ['n3', (id) => (id === 'n3' ? 2000 : 10), '2 of 3 voters in contact, needs 2, can lose 0 more'],
     ['n2 and n3', () => undefined, '1 of 3 voters in contact, needs 2, quorum lost'],
     ['the non-voter', (id) => (id === 'n4' ? 9000 : 10), '3 voters, needs 2, can lose 1'],
-  ])('says what is left when the leader does not hear from %s', (_who, contactMs, text) => {
-    const screen = screenOf({}, leaderOf(healthy.servers ?? [], contactMs));
-    expect(screen.split('\n')[4]).toBe(`quorum:      ${text}`);
-  });
+  ])(
+    'shows the remaining fault tolerance when the leader cannot reach %s',
+    (_who, contactMs, text) => {
+      const screen = screenOf({}, leaderOf(healthy.servers ?? [], contactMs));
+      expect(screen.split('\n')[4]).toBe(`quorum:      ${text}`);
+    },
+  );
 
-  it('does not count on a voter that answers and cannot vote', () => {
+  it('does not count a voter that responds but cannot vote', () => {
     const leader = leaderOf(healthy.servers ?? [], () => 10);
     leader.peers = leader.peers.map((peer) => ({ ...peer, withholdsVote: peer.id === 'n3' }));
     expect(screenOf({}, leader)).toContain('2 of 3 voters can vote, needs 2, can lose 0 more');
@@ -137,7 +140,7 @@ describe('statusScreen', () => {
     });
   });
 
-  it('does not claim that all are in contact when no leader says so', () => {
+  it('does not report all voters as reachable without a leader', () => {
     const status = mokv.v1.StatusResponse.create({ ...healthy, leaderContactMs: 10 });
     const leaderless = statusScreen(status, assessed(status));
     expect(leaderless.split('\n')[4]).toBe(
@@ -154,7 +157,7 @@ describe('statusScreen', () => {
     expect(screenOf({ uptimeMs }).split('\n')[0]).toMatch(new RegExp(`up ${text}$`));
   });
 
-  it('shows nothing that a terminal would obey', () => {
+  it('escapes terminal control sequences', () => {
     expect(screenOf({ nodeId: '\x1b[2J' })).toContain('\\x1b[2J');
   });
 });
@@ -171,7 +174,7 @@ it('shows the alarms of the node', () => {
   });
 });
 
-it('shows the age of the newest backup, and who has failed to save one', () => {
+it('shows the age of the latest backup, and nodes whose backup failed', () => {
   const backup = {
     intervalMs: 3_600_000,
     lastSuccessMs: now - 7_200_000,
@@ -188,7 +191,7 @@ it('shows the age of the newest backup, and who has failed to save one', () => {
   ]);
 });
 
-it('gives programs the same numbers', () => {
+it('has the same numbers in JSON', () => {
   const leader = leaderOf(healthy.servers ?? [], (id) => (id === 'n3' ? 5000 : 10));
   const status = mokv.v1.StatusResponse.create(healthy);
   expect(statusRecord(status, { ...assessed(leader), findings: [] })).toMatchInlineSnapshot(`
@@ -293,7 +296,7 @@ function assessed(status: mokv.v1.StatusResponse) {
   return assess({ status, pool: undefined, nodes: new Map([[status.nodeId, status]]), now });
 }
 
-/** Hears from everybody. */
+/** Returns a leader that can reach every member. */
 function wellLeader({ leaderId, servers }: mokv.v1.IStatusResponse) {
   return leaderId === '' ? undefined : leaderOf(servers ?? healthy.servers ?? [], () => 10);
 }
@@ -319,7 +322,7 @@ function leaderOf(
   });
 }
 
-describe('the use of memory', () => {
+describe('memory usage', () => {
   const MiB = 2 ** 20;
   const used = { log: 30, store: 345, incoming: 0, history: 15, sessions: 2, clients: 22 };
   const queue = { name: 'requests', usedBytes: 0, waiting: 12, rejections: 1, stalls: 2 };

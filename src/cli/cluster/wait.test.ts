@@ -25,14 +25,14 @@ afterEach(() => server.stop());
 
 afterAll(() => rm(home, { recursive: true }));
 
-it('--leader ends when a leader answers', async () => {
+it('--leader returns when a leader responds', async () => {
   const waiting = mokv('wait --leader');
   await expect.poll(() => server.calls.length).toBeGreaterThan(0);
   server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', term: 2 };
   expect(await waiting).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
 });
 
-it('--ready ends when each endpoint is ready, also one that was not there at first', async () => {
+it('--ready returns when all endpoints are ready, including one that starts late', async () => {
   const [port] = (await freePorts(1)) as [number];
   const waiting = mokv(`wait --ready -e ${server.endpoint},127.0.0.1:${port} -j`);
   await expect.poll(() => server.calls.length).toBeGreaterThan(1);
@@ -42,7 +42,7 @@ it('--ready ends when each endpoint is ready, also one that was not there at fir
   expect({ exit, ...JSON.parse(stdout) }).toEqual({ exit: 0, waited_ms: expect.any(Number) });
 });
 
-it('waits for the certificates that a first start makes, and names them', async () => {
+it('waits for the certificates generated on first start, and reports their paths', async () => {
   const fresh = join(home, 'fresh');
   const waiting = mokv('wait --ready', fresh);
   expect(await mokv('wait --ready --timeout 300ms', fresh)).toMatchObject({
@@ -62,7 +62,7 @@ it('does not wait for a certificate that is mistyped or broken', async () => {
   expect(await mokv(`wait --ready --cacert ${file}`)).toMatchObject(refused);
 });
 
-it('--nodes ends when so many voters are in contact and alive in gossip', async () => {
+it('--nodes returns when enough voters are reachable and alive in gossip', async () => {
   const servers = ['n1', 'n2', 'n3'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
   const peers = ['n2', 'n3'].map((id) => ({ id, state: 'pipeline', lastContactMs: 5 }));
   server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', ready: true, servers, peers };
@@ -99,7 +99,7 @@ it.each([
   expect(await mokv('wait --nodes 2')).toMatchObject({ exit: 0 });
 });
 
-it('--nodes counts a voter with a slow disk at once, as long as it is current', async () => {
+it('--nodes immediately counts a voter with a slow disk if it is up to date', async () => {
   const servers = ['n1', 'n2'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
   const peers = [{ id: 'n2', state: 'pipeline', lastContactMs: 5, lagMs: 2500, behind: false }];
   server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', ready: true, servers, peers };
@@ -107,7 +107,7 @@ it('--nodes counts a voter with a slow disk at once, as long as it is current', 
   expect(await mokv('wait --nodes 2 --timeout 1s')).toMatchObject({ exit: 0 });
 });
 
-it('--applied ends when each endpoint has applied the revision', async () => {
+it('--applied returns when each endpoint has applied the revision', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   expect((await mokv('wait --applied 5 --timeout 300ms')).stderr).toBe(
     'mokv: gave up after 0.3s of waiting for --applied 5: n1 is at revision 4 of 5\n' +
@@ -118,14 +118,14 @@ it('--applied ends when each endpoint has applied the revision', async () => {
   expect(await waiting).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
 });
 
-it('--exists ends when the key is there', async () => {
+it('--exists returns when the key exists', async () => {
   expect(await mokv('wait --exists k --timeout 300ms')).toMatchObject({ exit: 8, stdout: '' });
   const waiting = mokv('wait --exists k');
   server.store.put('k', 'v');
   expect(await waiting).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
 });
 
-it('ends with exit code 8 and the reason when the time is over', async () => {
+it('exits 8 with the reason on timeout', async () => {
   expect(await mokv('wait --leader --timeout 300ms')).toEqual({
     exit: 8,
     stdout: '',
@@ -141,7 +141,7 @@ it('ends with exit code 8 and the reason when the time is over', async () => {
   });
 });
 
-it('keeps the reason when the time ends during the last attempt', async () => {
+it('keeps the reason if the timeout interrupts the last attempt', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   let attempts = 0;
   server.fate = () => {
@@ -151,7 +151,7 @@ it('keeps the reason when the time ends during the last attempt', async () => {
   expect((await mokv('wait --applied 5 --timeout 1s')).stderr).toContain('at revision 4 of 5');
 });
 
-it('does not wait for what never passes', async () => {
+it('does not retry permanent errors', async () => {
   server.fate = () => new MokvError('PERMISSION_DENIED', 'user "nobody" may not observe');
   expect(await mokv('wait --leader')).toEqual({
     exit: 5,
@@ -160,7 +160,7 @@ it('does not wait for what never passes', async () => {
   });
 });
 
-it('wants to know what for, and only one thing', async () => {
+it('requires exactly one condition', async () => {
   expect((await mokv('wait')).stderr).toContain(
     'wait needs one of --leader, --ready, --nodes, --applied, --exists',
   );

@@ -30,7 +30,7 @@ beforeAll(async () => {
 afterAll(() => rm(home, { recursive: true }));
 
 describe.skipIf(!hasProgram('bash', 'completions in bash', '--version'))('bash', () => {
-  it('knows who completes mokv', async () => {
+  it('registers the completion function for mokv', async () => {
     expect(await bash('complete -p mokv')).toBe('complete -F _mokv mokv\n');
   });
 

@@ -32,7 +32,7 @@ afterEach(async () => {
 afterAll(() => rm(home, { recursive: true }));
 
 describe('context add, use, rename and remove', () => {
-  it('keep a file that its owner alone can read', async () => {
+  it('keep the file readable only by its owner', async () => {
     const ok = { exit: 0, stdout: 'OK\n', stderr: '' };
     expect(await mokv('context add dev -e 127.0.0.1:1')).toEqual(ok);
     expect(
@@ -66,7 +66,7 @@ describe('context add, use, rename and remove', () => {
     );
   });
 
-  it('keep comments, and a link to the file', async () => {
+  it('preserve comments and a symlink to the file', async () => {
     const real = join(home, '.config', 'dotfile.yaml');
     await mkdir(join(home, '.config', 'mokv'), { recursive: true });
     await writeFile(real, '# mine\ncontexts:\n  dev: {} # the defaults\n', { mode: 0o600 });
@@ -102,7 +102,7 @@ describe('context add, use, rename and remove', () => {
   });
 });
 
-describe('a file of contexts', () => {
+describe('the contexts file', () => {
   it.each([
     [
       'contexts: [',
@@ -122,7 +122,7 @@ describe('a file of contexts', () => {
       'contexts.a: "x:y" is not an address of the form host:port',
     ],
     ['current: a', 'current names "a", and there is no such context'],
-  ])('that is wrong is named: %s', async (text, what) => {
+  ])('is named in the error if invalid: %s', async (text, what) => {
     await save(text);
     const { exit, stderr } = await mokv('get a');
     expect({ exit, stderr: stderr.split('\n')[0] }).toEqual({
@@ -131,7 +131,7 @@ describe('a file of contexts', () => {
     });
   });
 
-  it('is refused when others can read it', async () => {
+  it('is rejected if other users can read it', async () => {
     await save('contexts: {}');
     await chmod(file, 0o644);
     expect(await mokv('get a')).toEqual({
@@ -142,7 +142,7 @@ describe('a file of contexts', () => {
   });
 });
 
-describe('where a command goes', () => {
+describe('the resolved connection', () => {
   beforeEach(() =>
     save(
       `current: dev\ncontexts:\n  dev: { endpoints: ['${server.endpoint}'] }\n  dead: { endpoints: ['127.0.0.1:1'], cert: ~/c.pem, key: k.pem }\n`,
@@ -169,7 +169,7 @@ describe('where a command goes', () => {
     ]);
   });
 
-  it('is told with who says so', async () => {
+  it('is shown with the source of each setting', async () => {
     const environment = { serverName: 'kv', timeout: '2s' };
     const line = 'context show --resolved -c dead --key other.pem';
     expect((await mokv(line, { environment })).stdout).toBe(
@@ -217,7 +217,7 @@ describe('where a command goes', () => {
     expect((await mokv('context test none')).exit).toBe(3);
   });
 
-  it('is one cluster alone after context test --pin', async () => {
+  it('is pinned to one cluster after context test --pin', async () => {
     const [own, other] = ['0123456789abcdef', 'fedcba9876543210'] as const;
     server.status = { nodeId: 'n1', leaderId: 'n1', clusterId: own };
     expect((await mokv('context test --pin')).stdout).toBe(
@@ -237,7 +237,7 @@ describe('where a command goes', () => {
     expect((await mokv(`get a -e ${server.endpoint}`)).stderr).toContain('hint: start');
   });
 
-  it('is tied to no cluster without an id', async () => {
+  it('cannot be pinned to a cluster without an ID', async () => {
     expect(await mokv('context test --pin')).toMatchObject({
       exit: 4,
       stderr: expect.stringContaining('the cluster has no id to tie a context to'),

@@ -26,7 +26,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(home, { recursive: true }));
 
-/** None of these commands connects. */
+/** Runs a command line. No server is needed, because these commands don't connect. */
 async function mokv(
   line: string,
   variables: Partial<Environment> = {},
@@ -40,14 +40,14 @@ async function mokv(
 
 const imported = () => readdir(join(home, '.config/mokv/imported'));
 
-it('saves no secret among the contexts, and only fields that released clients know', async () => {
+it('writes no secrets to the contexts file, and only fields that released clients support', async () => {
   const text = await readFile(join(home, '.config/mokv/config.yaml'), 'utf8');
   expect(text).toMatch(/cert: .*\.token\n/);
   expect(text).not.toMatch(/tokenFile|mokv_/);
   expect((await mokv('context list -j')).stdout).toContain('"token_file"');
 });
 
-it('replaces a context only by force, and leaves no secret behind', async () => {
+it('replaces a context only with --force, and removes the old secrets', async () => {
   expect((await mokv('context import -', {}, access)).exit).toBe(4);
   expect((await mokv('context import - --force', {}, access)).exit).toBe(0);
   await mokv('context rename bob old');
@@ -56,7 +56,7 @@ it('replaces a context only by force, and leaves no secret behind', async () => 
   expect(await imported()).toEqual([]);
 });
 
-it('takes nothing in a file for a path, and keeps the current context', async () => {
+it('never treats file contents as a path, and keeps the current context', async () => {
   const [own = ''] = await imported();
   const hostile = formatAccess({
     ...fields,
@@ -100,14 +100,17 @@ it.each([
   [`context add x --token-file ${token}`, {}, 'holds a secret'],
   [`context import ${access}`, {}, 'holds a secret'],
   [token, {}, 'unknown command'],
-])('refuses what is ambiguous or would show a secret, case %#', async (line, variables, words) => {
-  expect(await mokv(line, variables)).toMatchObject({
-    exit: 2,
-    stderr: expect.stringContaining(words),
-  });
-});
+])(
+  'rejects input that is ambiguous or would expose a secret, case %#',
+  async (line, variables, words) => {
+    expect(await mokv(line, variables)).toMatchObject({
+      exit: 2,
+      stderr: expect.stringContaining(words),
+    });
+  },
+);
 
-it('keeps secrets out of the history of the shell', async () => {
+it('keeps secrets out of the REPL history', async () => {
   const path = join(home, 'history');
   const history = await History.open(path);
   const harmless = 'user add bob --read a:b';

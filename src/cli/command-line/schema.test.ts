@@ -15,7 +15,7 @@ const withJson = commandPaths(program)
   .map(([path]) => path);
 
 it.each([...Map.groupBy(withJson, (path) => path.split(' ')[0])])(
-  '%s and its subcommands have JSON Schemas, and they are as agreed',
+  'the JSON Schemas of %s and its subcommands match the golden file',
   async (name, commands) => {
     let schemas = '';
     for (const path of commands) {
@@ -29,12 +29,12 @@ it.each([...Map.groupBy(withJson, (path) => path.split(' ')[0])])(
   },
 );
 
-it('lists every command that has one', async () => {
+it('lists every command that has a schema', async () => {
   const { stdout } = await runCommand(['schema']);
   expect(stdout.trimEnd().split('\n').toSorted()).toEqual(withJson.toSorted());
 });
 
-it('describes a line where a line is not the document', async () => {
+it('prints the line schema if it differs from the document schema', async () => {
   const lines = JSON.parse((await runCommand(['schema', 'member', 'list', '--lines'])).stdout);
   const document = JSON.parse((await runCommand(['schema', 'member', 'list'])).stdout);
   expect(lines.title).toBe('mokv member list -o ndjson');
@@ -48,7 +48,7 @@ it('describes a line where a line is not the document', async () => {
 it.each([
   ['schema completion', "'mokv schema' lists what there is"],
   ['schema leader', 'there is leader show, leader transfer, leader step-down'],
-])('%s has none', async (line, hint) => {
+])('%s has no schema', async (line, hint) => {
   const { exit, stderr } = await runCommand(line.split(' '));
   expect({ exit, stderr }).toEqual({
     exit: 3,

@@ -62,7 +62,7 @@ describe('completion', () => {
     expect(await complete(`-c prod ${line}`)).toEqual({ next, offered: words });
   });
 
-  it.each(['get ', 'member remove '])('of "%s" is silent when nobody answers', async (line) => {
+  it.each(['get ', 'member remove '])('of "%s" is silent when no server responds', async (line) => {
     const [port] = await freePorts(1);
     expect(await complete(`-e 127.0.0.1:${port} ${line}`)).toEqual({ next: ':done', offered: [] });
     expect(await complete(`-c none ${line}`)).toEqual({ next: ':done', offered: [] });

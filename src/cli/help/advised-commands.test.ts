@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const context = commandContext();
 const commands = new Map(commandPaths(await loadProgram(context, shownCommands(context))));
 
-/** Finds quoted command lines that begin with mokv, and cuts them at operators of the shell. */
+/** Finds quoted command lines that start with mokv and splits them at shell operators. */
 function advisedIn(file: string): string[] {
   const text = readFileSync(`${root}/${file}`, 'utf8');
   const quoted = file.endsWith('.md') ? /`mokv ([^`]+)`/g : /hint.*'mokv ([a-z][^'\n]*)'/gi;
@@ -19,7 +19,7 @@ function advisedIn(file: string): string[] {
 
 /** Returns undefined if the command and its flags exist. */
 function flawOf(advised: string): string | undefined {
-  // Flags may stand before the command, and --config-file alone means serve.
+  // Flags may precede the command, and --config-file alone implies serve.
   const words = advised
     .replace(/^-e \S+ /, '')
     .replace(/^(?=--config-file)/, 'serve ')
@@ -37,7 +37,7 @@ function flawOf(advised: string): string | undefined {
   return unknown === undefined ? undefined : `mokv ${path} has no ${unknown}`;
 }
 
-it('every command that a hint or a page of the manual names can be run', () => {
+it('every command mentioned in a hint or the manual is valid', () => {
   const sources = globSync('src/**/*.ts', { cwd: root });
   const advised = [...pages, ...sources.filter((file) => !file.endsWith('.test.ts'))]
     .flatMap(advisedIn)

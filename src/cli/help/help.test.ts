@@ -11,11 +11,11 @@ const context = commandContext();
 const program = await loadProgram(context, shownCommands(context));
 const paths = commandPaths(program).map(([path]) => path);
 
-/** The command whose golden file has the whole help. The others leave out the flags that they share with it. */
+/** The one command whose golden file has the full help. The other golden files omit the shared flags. */
 const complete = 'count';
 const sharedHelp = (await runCommand([complete, '--help'])).stdout.trimEnd().split('\n\n');
 
-/** The help of a command without the flags and notes that are the same for every command. */
+/** Strips the flags and notes that all commands share from a command's help. */
 function ownHelp(help: string): string {
   const parts = help.trimEnd().split('\n\n').flatMap(ownPart);
   return `${parts.join('\n\n')}\n`;
@@ -33,7 +33,7 @@ function ownPart(part: string): string[] {
   return [[`${heading} as of ${complete}`, ...differences].join('\n  ')];
 }
 
-/** Each flag with its description in one line: where it is wrapped depends on the other flags. */
+/** Unwraps each flag and its description to one line, because wrapping depends on the other flags. */
 function flagsIn(part: string): string[] {
   return Array.from(part.matchAll(/^ {2}-.*[ ]{2}.*(\n {3,}.*)*/gm), ([flag]) =>
     flag.trim().replaceAll(/\s+/g, ' '),
@@ -44,7 +44,7 @@ function nameOf(flag: string): string {
   return /--[\w-]+/.exec(flag)?.[0] ?? flag;
 }
 
-/** Whether the flag takes this word, and it means what leaving the flag out means. */
+/** Whether the flag accepts `word`, and passing it is equivalent to omitting the flag. */
 function takes(command: Command, option: Option, word: string): boolean {
   const key = configKeyNames.find((name) => command.name() === 'serve' && name === option.name());
   if (key !== undefined) {
@@ -62,7 +62,7 @@ function takes(command: Command, option: Option, word: string): boolean {
 
 describe('help', () => {
   it.each(program.commands.map((command) => command.name()))(
-    'of %s and its subcommands is as agreed',
+    'of %s and its subcommands matches the golden file',
     async (name) => {
       const texts: string[] = [];
       for (const path of paths.filter((one) => `${one} `.startsWith(`${name} `))) {
@@ -75,7 +75,7 @@ describe('help', () => {
   );
 
   it.each(commandPaths(program))(
-    'of %s shows as defaults only values that its flags take',
+    'of %s only shows defaults that its flags accept',
     (_, command) => {
       const refused = command.options.flatMap((option) => {
         const help = command.createHelp().optionDescription(option);
@@ -100,7 +100,7 @@ describe('help', () => {
     },
   );
 
-  it.each(['get', 'serve', 'cert'])('of %s with -h is as agreed', async (name) => {
+  it.each(['get', 'serve', 'cert'])('of %s with -h matches the golden file', async (name) => {
     const { stdout } = await runCommand([name, '-h']);
     await expect(stdout).toMatchFileSnapshot(`golden/short-${name}.txt`);
   });
@@ -111,13 +111,13 @@ describe('help', () => {
     expect(stdout.split(/[\s,]+/)).toEqual(expect.arrayContaining(flags));
   });
 
-  it.each(topicNames())('on %s is as agreed', async (topic) => {
+  it.each(topicNames())('on %s matches the golden file', async (topic) => {
     const { exit, stdout, stderr } = await runCommand(['help', topic]);
     expect({ exit, stderr }).toEqual({ exit: 0, stderr: '' });
     await expect(stdout).toMatchFileSnapshot(`golden/topic-${topic}.txt`);
   });
 
-  it('of mokv is as agreed, by flag, by command and without a command', async () => {
+  it('of mokv matches the golden file with a flag, the help command or no command', async () => {
     const { stdout } = await runCommand(['--help']);
     await expect(stdout).toMatchFileSnapshot('golden/help.txt');
     expect(await runCommand(['help'])).toEqual({ exit: 0, stdout, stderr: '' });
@@ -127,7 +127,7 @@ describe('help', () => {
     expect(await runCommand([])).toEqual({ exit: 2, stdout: '', stderr: stdout });
   });
 
-  it('of mokv names every command, and leaves a row of 80 by 24 for the prompt', async () => {
+  it('of mokv lists every command and fits 80x24 with a row left for the prompt', async () => {
     const { stdout } = await runCommand(['help']);
     const names = program.commands.map((command) => command.name());
     expect(stdout.split(/\s+/)).toEqual(expect.arrayContaining(names));
@@ -138,17 +138,17 @@ describe('help', () => {
     ['help', true],
     ['--color never help', false],
     ['--help --color=never', false],
-  ])('of mokv as `%s` has colours on a terminal: %s', async (line, hasColors) => {
+  ])('of mokv as `%s` has colors on a terminal: %s', async (line, hasColors) => {
     const { stdout } = await runCommand(line.split(' '), { isTerminal: true });
     expect(stdout.includes('\x1b[')).toBe(hasColors);
   });
 
-  it('of mokv has 80 columns on a terminal that does not know its size', async () => {
+  it('of mokv uses 80 columns if the terminal size is unknown', async () => {
     const terminal = { isTerminal: true, columns: 0, environment: { noColor: '1' } };
     expect(await runCommand(['help'], terminal)).toEqual(await runCommand(['help']));
   });
 
-  it('of all commands is as agreed', async () => {
+  it('of all commands matches the golden file', async () => {
     const { exit, stdout } = await runCommand(['help', '--all']);
     expect(exit).toBe(0);
     await expect(stdout).toMatchFileSnapshot('golden/help-all.txt');
@@ -161,7 +161,7 @@ describe('help', () => {
     );
   });
 
-  it.each(paths)('of %s fits into 40 columns, but for its examples', async (path) => {
+  it.each(paths)('of %s fits 40 columns, except for its examples', async (path) => {
     const { stdout } = await runCommand([...path.split(' '), '--help'], {
       isTerminal: true,
       columns: 40,

@@ -33,7 +33,7 @@ it.each([
   expect(progressText({ label: 'exporting', unit, total }, state)).toBe(text);
 });
 
-it('writes nothing where nobody looks', () => {
+it('writes nothing without a terminal', () => {
   const stderr = terminal(false);
   const progress = createProgress({ environment: { term: undefined }, stderr, options: {} }, task);
   progress.add(1);

@@ -16,7 +16,7 @@ patientClockForFile();
 let home: string;
 let first: FakeServer;
 let second: FakeServer;
-/** What each node has. */
+/** Each node's current policy. */
 let policies: [string, string];
 
 beforeAll(async () => {
@@ -50,7 +50,7 @@ describe('acl', () => {
     expect(JSON.parse((await mokv('acl whoami -j')).stdout)).toMatchObject({ user: 'al' });
   });
 
-  it('test ends with exit code 4 for no, and 5 for who may not ask', async () => {
+  it('test exits 4 if the user is denied, and 5 if the caller is', async () => {
     first.answers.explain = () => ({ allowed: true, rules: ['r'] });
     expect(await mokv('acl test al produce k')).toEqual({
       exit: 0,
@@ -70,7 +70,7 @@ describe('acl', () => {
     expect(await mokv('acl test al admin')).toMatchObject({ exit: 5 });
   });
 
-  it('explain tells the nearest rule and the one that would grant it', async () => {
+  it('explain shows the closest rule and the rule that would grant access', async () => {
     first.answers.explain = () => ({
       allowed: false,
       roles: ['ops'],
@@ -91,7 +91,7 @@ describe('acl', () => {
     });
   });
 
-  it('asks in the words that released servers know', async () => {
+  it('sends action names that released servers understand', async () => {
     first.answers.whoCan = ({ action }) => ({ users: [action] });
     expect((await mokv('acl who-can read k')).stdout).toBe('consume\n');
     expect((await mokv('acl who-can write k')).stdout).toBe('produce\n');
@@ -119,7 +119,7 @@ describe('acl policy', () => {
     });
   });
 
-  it('set writes it to every node, tied to what it has', async () => {
+  it('set writes to every node, conditional on its current policy', async () => {
     policies[1] = next;
     const { exit, stdout, stderr } = await mokv('acl policy set -', { stdin: next });
     expect({ exit, stdout, stderr }).toEqual({
@@ -131,7 +131,7 @@ describe('acl policy', () => {
     expect(first.calls.filter((call) => call === 'setPolicy')).toHaveLength(2);
   });
 
-  it('set changes nothing when one node finds it wrong or does not answer', async () => {
+  it('set changes nothing if a node rejects the policy or is unreachable', async () => {
     second.answers.setPolicy = () => {
       throw new MokvError('INVALID_ARGUMENT', 'line 2: unknown action');
     };
@@ -152,7 +152,7 @@ describe('acl policy', () => {
     expect(policies[0]).toBe(next);
   });
 
-  it('set says which node has been changed by somebody else', async () => {
+  it('set reports which node was modified concurrently', async () => {
     const behind = second.answers.setPolicy;
     second.answers.setPolicy = (request: { validateOnly: boolean }) => {
       if (!request.validateOnly) policies[1] = 'of somebody else';
@@ -165,7 +165,7 @@ describe('acl policy', () => {
     });
   });
 
-  it('set takes nodes that share a file for what they are', async () => {
+  it('set handles nodes that share a file', async () => {
     const own = first.answers.setPolicy;
     first.answers.setPolicy = (request) => {
       const answer = own?.(request) ?? {};
@@ -175,7 +175,7 @@ describe('acl policy', () => {
     expect((await mokv('acl policy set -', { stdin: next })).stdout).toBe('n1: set\nn2: set\n');
   });
 
-  it('validate has every node check it', async () => {
+  it('validate checks the policy on every node', async () => {
     expect(await mokv('acl policy validate -', { stdin: next })).toMatchObject({
       exit: 0,
       stdout: 'n1: valid\nn2: valid\n',
@@ -184,7 +184,7 @@ describe('acl policy', () => {
     expect(await mokv(`acl policy validate ${join(home, 'none')}`)).toMatchObject({ exit: 2 });
   });
 
-  it('diff shows the lines that differ, the same ones once', async () => {
+  it('diff shows differing lines and groups identical diffs', async () => {
     const file = join(home, 'policy.csv');
     await writeFile(file, next);
     expect(await mokv(`acl policy diff ${file}`)).toMatchObject({
@@ -221,7 +221,7 @@ describe('acl policy sync', () => {
     policies[0] = right;
   });
 
-  it('puts the policy of one node on those with other rules', async () => {
+  it("copies one node's policy to nodes with different rules", async () => {
     const dry = await mokv('acl policy sync --from n1 --dry-run');
     expect(dry).toEqual({ exit: 0, stdout: preview, stderr: '' });
     expect(policies[1]).not.toBe(right);
@@ -242,7 +242,7 @@ describe('acl policy sync', () => {
     expect(policies).toEqual([right, right]);
   });
 
-  it('takes files that mean the same for the same', async () => {
+  it('treats equivalent files as equal', async () => {
     policies[1] = 'p,al,a,produce\r\n\r\np, root, *, consume';
     expect(await mokv('acl policy sync -y')).toEqual({
       exit: 0,
@@ -252,7 +252,7 @@ describe('acl policy sync', () => {
     expect(policies[1]).not.toBe(right);
   });
 
-  it('asks for --from where nobody can tell who is right', async () => {
+  it('requires --from if there is no majority', async () => {
     const { exit, stderr } = await mokv('acl policy sync -y');
     expect({ exit, stderr }).toEqual({
       exit: 2,
@@ -264,7 +264,7 @@ hint: name the node that is right: 'mokv acl policy sync --from NODE'
     expect(policies[1]).not.toBe(right);
   });
 
-  it('proposes what most nodes have, and does it after a yes', async () => {
+  it("proposes the majority's policy and applies it after confirmation", async () => {
     first.status = {
       ...first.status,
       servers: [...(first.status.servers ?? []), { id: 'n3', addr: first.endpoint, voter: true }],
@@ -281,7 +281,7 @@ hint: name the node that is right: 'mokv acl policy sync --from NODE'
     expect(policies[1]).toBe(right);
   });
 
-  it('changes nothing when a node finds it wrong, or takes no model', async () => {
+  it('changes nothing if a node rejects the policy or cannot update its model', async () => {
     second.answers.setPolicy = () => {
       throw new MokvError('INVALID_ARGUMENT', 'line 2: unknown action');
     };

@@ -50,7 +50,7 @@ describe('gossip members', () => {
     );
   });
 
-  it('is JSON for programs', async () => {
+  it('supports JSON output', async () => {
     const { rttMs, ...rest } = n1;
     const members = [
       { ...rest, rtt_ms: rttMs },
@@ -62,7 +62,7 @@ describe('gossip members', () => {
     expect(lines.map((line) => JSON.parse(line))).toEqual(members);
   });
 
-  it('shows what a stranger announces, and does not obey it', async () => {
+  it('escapes untrusted member data', async () => {
     server.pool = { members: [{ ...n2, tags: { '\x1b[2J': 'x\ty' } }] };
     expect((await mokv('gossip members')).stdout).toBe(
       'n2\tfailed\t10.0.0.2:8401\t-\t\\x1b[2J=x\\x09y\n',
@@ -71,7 +71,7 @@ describe('gossip members', () => {
 });
 
 describe('gossip join', () => {
-  it('says who was joined and who was not', async () => {
+  it('reports which addresses were joined and which failed', async () => {
     server.joinResults = [{ addr: 'a:1' }, { addr: 'b:2', failure: 'refused' }];
     expect(await mokv('gossip join a:1 b:2')).toEqual({
       exit: 0,
@@ -84,7 +84,7 @@ describe('gossip join', () => {
     );
   });
 
-  it('fails when nobody was', async () => {
+  it('fails if no address was joined', async () => {
     server.joinResults = [{ addr: 'b:2', failure: 'refused' }];
     expect(await mokv('gossip join b:2')).toEqual({
       exit: 6,
@@ -96,7 +96,7 @@ describe('gossip join', () => {
   });
 });
 
-it('gossip force-leave asks for it', async () => {
+it('gossip force-leave sends the request', async () => {
   expect(await mokv('gossip force-leave n2')).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
   expect((await mokv('gossip force-leave n2 --prune -j')).stdout).toBe(
     '{"name":"n2","pruned":true}\n',
@@ -122,7 +122,7 @@ describe('gossip keys', () => {
     primaryKey: keys[0] ?? '',
   });
 
-  it('list counts who has which', async () => {
+  it('list counts the members that have each key', async () => {
     server.keyAnswers = [answered('n1', key, other), answered('n2', key)];
     expect(await mokv('gossip keys list')).toEqual({
       exit: 0,
@@ -208,19 +208,19 @@ describe('gossip keys', () => {
     });
   });
 
-  it.each(['short', 'AAAA', `${key}!`])('refuses %s before it is sent', async (text) => {
+  it.each(['short', 'AAAA', `${key}!`])('rejects %s before sending it', async (text) => {
     expect(await mokv(`gossip keys install ${text}`)).toMatchObject({ exit: 2, stdout: '' });
     expect(server.calls).toEqual([]);
   });
 
-  it('names itself when the subcommand is missing', async () => {
+  it('includes its name in the missing subcommand error', async () => {
     expect((await mokv('gossip keys')).stderr).toBe(
       "mokv: gossip keys needs one of list, install, use, remove\nhint: run 'mokv gossip keys --help'\n",
     );
   });
 });
 
-it('gossip event sends what it is given', async () => {
+it('gossip event sends the given event', async () => {
   expect(await mokv('gossip event deploy v2')).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
   const noPayload = await mokv('gossip event deploy -j');
   expect(noPayload.stdout).toBe('{"name":"deploy","bytes":0}\n');
@@ -232,7 +232,7 @@ it('gossip event sends what it is given', async () => {
   ]);
 });
 
-it('gossip query prints each answer', async () => {
+it('gossip query prints each response', async () => {
   server.queryAnswers = [
     { name: 'n1', type: 'ack' },
     { name: 's1', type: 'response', payload: Buffer.from('up\t3 days') },
@@ -259,7 +259,7 @@ describe('gossip events', () => {
     ];
   });
 
-  it('are lines until the server ends them', async () => {
+  it('are printed until the server closes the stream', async () => {
     expect(await mokv('gossip events -f')).toEqual({
       exit: 0,
       stdout:
@@ -270,7 +270,7 @@ describe('gossip events', () => {
     });
   });
 
-  it('end with the time that was given for them, as JSON', async () => {
+  it('are printed as JSON until the timeout', async () => {
     server.fate = () => 'stayOpen';
     const { exit, stdout } = await mokv('gossip events -j --timeout 500ms');
     expect({
@@ -289,7 +289,7 @@ describe('gossip events', () => {
     });
   });
 
-  it('go on with -f until interrupted', async () => {
+  it('continue with -f until interrupted', async () => {
     server.fate = () => 'stayOpen';
     const interruption = new AbortController();
     const following = mokv('gossip events -f --timeout 100ms', { signal: interruption.signal });
@@ -299,7 +299,7 @@ describe('gossip events', () => {
   });
 });
 
-/** The words of `line` are separated by blanks. */
+/** Runs a space-separated command line. */
 function mokv(line: string, options: CommandRun = {}): Promise<CommandResult> {
   const environment = { home, endpoints: server.endpoint };
   return runCommand(line.split(' '), { environment, ...options });

@@ -20,13 +20,13 @@ describe('member remove', () => {
     ['n3', consequence],
     ['n1', `removing n1, the leader, leaves 2 voters, which can lose 0; ${arithmetic}`],
     ['n4', `removing n4, a non-voter, leaves 3 voters, which can lose 1; ${arithmetic}`],
-  ])('%s --dry-run only says what would be left', async (name, text) => {
+  ])('%s --dry-run only previews the result', async (name, text) => {
     const line = `member remove ${name} --dry-run`;
     expect(await mokv(line)).toEqual({ exit: 0, stdout: `${text}\n`, stderr: '' });
     expect(cluster.server.calls).toEqual(['status', 'okToStop']);
   });
 
-  it('--dry-run is JSON for programs', async () => {
+  it('--dry-run supports JSON output', async () => {
     expect(JSON.parse((await mokv('member remove n3 --dry-run -j')).stdout)).toEqual({
       id: 'n3',
       ok: true,
@@ -35,7 +35,7 @@ describe('member remove', () => {
     });
   });
 
-  it('--dry-run ends with exit code 8 when those who are left are no quorum', async () => {
+  it('--dry-run exits 8 if the remaining voters do not form a quorum', async () => {
     cluster.contact('n2', 2000);
     cluster.server.answers.okToStop = () => ({ ok: false, voters: 3, healthy: 1, quorum: 2 });
     expect(await mokv('member remove n3 --dry-run')).toEqual({
@@ -45,7 +45,7 @@ describe('member remove', () => {
     });
   });
 
-  it('--dry-run agrees with the removal, which goes through when a voter only lags', async () => {
+  it('--dry-run matches the real removal, which succeeds if a voter is only lagging', async () => {
     cluster.server.answers.okToStop = () => ({ ok: false, voters: 3, healthy: 1, quorum: 2 });
     expect(await mokv('member remove n3 --dry-run')).toEqual({
       exit: 0,
@@ -54,7 +54,7 @@ describe('member remove', () => {
     });
   });
 
-  it('says that nothing would be left', async () => {
+  it('reports that no voters would remain', async () => {
     cluster.server.status = {
       ...cluster.server.status,
       servers: [{ id: 'n1', addr: 'h:1', voter: true }],
@@ -65,7 +65,7 @@ describe('member remove', () => {
     });
   });
 
-  it('refuses to go on unasked when nobody is there to answer, and sends nothing', async () => {
+  it('fails without sending anything if it cannot prompt', async () => {
     expect(await mokv('member remove n3')).toEqual({
       exit: 2,
       stdout: '',
@@ -76,7 +76,7 @@ describe('member remove', () => {
     expect(cluster.server.calls).toEqual([]);
   });
 
-  it('asks on a terminal and goes on after yes', async () => {
+  it('prompts on a terminal and continues after yes', async () => {
     expect(await mokv('member remove n3', { typed: 'y\n' })).toEqual({
       exit: 0,
       stdout: 'OK\n',
@@ -94,7 +94,7 @@ describe('member remove', () => {
     expect(cluster.server.calls).not.toContain('removeMember');
   });
 
-  it('does nothing when it is interrupted at the question', async () => {
+  it('does nothing if interrupted at the prompt', async () => {
     const interruption = new AbortController();
     const running = mokv('member remove n3', { typed: '', signal: interruption.signal });
     await expect.poll(() => cluster.server.calls).toEqual(['status', 'okToStop']);
@@ -103,12 +103,12 @@ describe('member remove', () => {
     expect(cluster.server.calls).not.toContain('removeMember');
   });
 
-  it('does not ask with -y', async () => {
+  it('does not prompt with -y', async () => {
     expect(await mokv('member remove n3 -y')).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
     expect(cluster.server.calls).toEqual(['removeMember']);
   });
 
-  it('knows the members before it asks', async () => {
+  it('checks that the member exists before prompting', async () => {
     expect(await mokv('member remove n9', { typed: 'y\n' })).toEqual({
       exit: 3,
       stdout: '',
@@ -126,7 +126,7 @@ describe('member replace', () => {
     cluster.server.pool = { nodeId: 'n1', members: [{ name: 'n5', status: 'alive', tags }] };
   });
 
-  it('adds the new one before it removes the old one', async () => {
+  it('adds the new member before removing the old one', async () => {
     expect(await mokv('member replace n3 n5 h:6 -y')).toEqual({
       exit: 0,
       stdout: 'OK\n',
@@ -138,7 +138,7 @@ describe('member replace', () => {
     ]);
   });
 
-  it('takes the address that the new one announces, and asks', async () => {
+  it("uses the new node's advertised address, and prompts", async () => {
     const { exit, stderr } = await mokv('member replace n3 n5', { typed: 'n\n' });
     expect({ exit, stderr }).toEqual({
       exit: 9,

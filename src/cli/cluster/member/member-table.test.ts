@@ -31,7 +31,7 @@ describe('member list', () => {
     };
   });
 
-  it('is one table of raft and gossip with the arithmetic of the quorum on a terminal', async () => {
+  it('shows Raft and gossip state in one table with a quorum summary on a terminal', async () => {
     const { stdout } = await mokv('member list', { isTerminal: true });
     expect(stdout).toBe(
       'NODE  RAFT       GOSSIP  ADDR         MATCH  LAG  CONTACT  RTT    VERSION  CERT\n' +
@@ -55,7 +55,7 @@ describe('member list', () => {
     ]);
   });
 
-  it('is JSON for programs', async () => {
+  it('supports JSON output', async () => {
     const n3 = {
       id: 'n3',
       raft: 'voter',
@@ -90,7 +90,7 @@ describe('member list', () => {
     expect(lines.map((line) => JSON.parse(line))).toEqual(members);
   });
 
-  it('names nobody when all are in contact', async () => {
+  it('flags no members when all are reachable', async () => {
     const two = <Item>(items: Item[] | null | undefined) => items?.slice(0, 2) ?? [];
     cluster.server.status = {
       ...cluster.server.status,
@@ -101,7 +101,7 @@ describe('member list', () => {
     expect(stdout.split('\n').at(-2)).toBe('2 voters, needs 2, can lose 0');
   });
 
-  it('asks each node for itself, and waits for none', async () => {
+  it('queries each node directly without blocking on any', async () => {
     const n2 = await cluster.another();
     const expiry = Date.now() + 21.5 * 86_400_000;
     n2.status = { nodeId: 'n2', version: '1.0.0', certificateExpiryMs: expiry, appliedIndex: 119 };
@@ -127,7 +127,7 @@ describe('member list', () => {
     ]);
   });
 
-  it('says who is drained', async () => {
+  it('shows drained members', async () => {
     cluster.server.status = { ...cluster.server.status, ready: false, drained: true };
     const { stdout } = await mokv('member list -j');
     expect(JSON.parse(stdout).members[0]).toMatchObject({
@@ -138,7 +138,7 @@ describe('member list', () => {
     });
   });
 
-  it('says what it can without gossip', async () => {
+  it('shows partial data without gossip', async () => {
     cluster.server.fate = (method) =>
       method === 'members' ? new MokvError('UNIMPLEMENTED', 'no such service') : 'answer';
     const { exit, stdout } = await mokv('member list');
@@ -148,7 +148,7 @@ describe('member list', () => {
     });
   });
 
-  it('shows who belongs to the cluster without a leader too', async () => {
+  it('lists the members even without a leader', async () => {
     cluster.server.status = {
       ...cluster.server.status,
       role: 'candidate',

@@ -19,7 +19,7 @@ describe('member add, promote and demote', () => {
     ],
     ['member promote n4', ['promoteMember', { id: 'n4' }], '{"id":"n4","voter":true}\n'],
     ['member demote n3', ['demoteMember', { id: 'n3' }], '{"id":"n3","voter":false}\n'],
-  ])('%s asks for it', async (line, [method, request], record) => {
+  ])('%s sends the request', async (line, [method, request], record) => {
     expect(await mokv(line)).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
     expect(await mokv(`${line} -j`)).toEqual({ exit: 0, stdout: record, stderr: '' });
     expect(cluster.server.changes).toMatchObject([
@@ -32,7 +32,7 @@ describe('member add, promote and demote', () => {
     metadata: { reason: 'absent-member' },
   });
 
-  it('say once that the node is not there, and add it when it starts', async () => {
+  it('report an unreachable node once, and add it when it starts', async () => {
     const refusals = [absent, absent];
     cluster.server.fate = () => refusals.pop() ?? 'answer';
     expect(await mokv('member add n5 h:5')).toEqual({
@@ -44,7 +44,7 @@ describe('member add, promote and demote', () => {
     });
   });
 
-  it('end with that reason when there is no time to wait', async () => {
+  it('fail with that reason if there is no time to wait', async () => {
     cluster.server.fate = () => absent;
     expect(await mokv('member add n5 h:5 --timeout 2s')).toEqual({
       exit: 6,
@@ -53,7 +53,7 @@ describe('member add, promote and demote', () => {
     });
   });
 
-  it('end with what the server says', async () => {
+  it("fail with the server's error", async () => {
     cluster.server.fate = () =>
       new MokvError('CONDITION_FAILED', 'without n2 the cluster would stop', { hint: 'add one' });
     expect(await mokv('member demote n2')).toEqual({
@@ -72,13 +72,13 @@ describe('member add, promote and demote --dry-run', () => {
     ['add n5 h:5 --non-voter', 'with n5 as non-voter: 3 voters, needs 2, can lose 1'],
     ['promote n4', 'with n4 as voter: 4 voters, needs 3, can lose 1; 3 could lose as many'],
     ['promote n2', 'with n2 as voter: 3 voters, needs 2, can lose 1'],
-  ])('%s says what would come of it', async (words, text) => {
+  ])('%s previews the result', async (words, text) => {
     const result = await mokv(`member ${words} --dry-run`);
     expect(result).toEqual({ exit: 0, stdout: `${text}\n`, stderr: '' });
     expect(cluster.server.calls).toEqual(['status']);
   });
 
-  it('demote asks the leader who is well', async () => {
+  it('demote gets member health from the leader', async () => {
     cluster.contact('n2', 2000);
     cluster.server.answers.okToStop = () => ({ ok: true, voters: 3, healthy: 1, quorum: 2 });
     expect(await mokv('member demote n3 --dry-run')).toMatchObject({
@@ -88,7 +88,7 @@ describe('member add, promote and demote --dry-run', () => {
     });
   });
 
-  it('knows the members', async () => {
+  it('checks that the member exists', async () => {
     expect(await mokv('member promote n9 --dry-run')).toMatchObject({ exit: 3 });
   });
 });
@@ -101,7 +101,7 @@ it.each([
   ],
   ['member lits', 'unknown command "member lits"', "did you mean 'mokv member list'?"],
   ['member frobnicate', 'unknown command "member frobnicate"', "run 'mokv member --help'"],
-])('%s is refused', async (line, message, hint) => {
+])('%s is rejected', async (line, message, hint) => {
   expect(await mokv(line)).toEqual({
     exit: 2,
     stdout: '',
