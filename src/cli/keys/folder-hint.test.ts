@@ -25,14 +25,14 @@ describe('a folder in place of a key', () => {
     expect(await node.run(suggested, { typed: 'y\n' })).toMatchObject({ exit: 0 });
   });
 
-  it('does not tell a person OK, or open an editor', async () => {
+  it('does not print OK on a terminal or open an editor', async () => {
     const terminal = { stdin: 'terminal', isTerminal: true, showsMessages: true } as const;
     const stderr = expect.stringContaining('is a folder');
     expect(await node.run('delete cfg/api', terminal)).toEqual({ exit: 0, stdout: '', stderr });
     expect(await node.run('edit cfg/api/', terminal)).toEqual({ exit: 2, stdout: '', stderr });
   });
 
-  it('is not the start of a name', async () => {
+  it('is not inferred from a partial name', async () => {
     expect((await node.run('get cfg/ap')).stderr).toBe('mokv: key "cfg/ap" not found\n');
   });
 });
@@ -49,7 +49,7 @@ describe('a script', () => {
     'delete b -j',
     'delete b --if-exists',
     'ttl a',
-  ])('pays no extra call for %s', async (line) => {
+  ])('makes no extra request for %s', async (line) => {
     cluster.setKeys({ a: '1', 'b/c': '2' });
     await cluster.run(line);
     expect(cluster.calls.filter((method) => /range/i.test(method))).toEqual([]);

@@ -6,7 +6,7 @@ const cluster = commandsForEachTest();
 
 beforeEach(() => cluster.setKeys({ 'a/1': 'x', 'a/2': 'y', 'b/1': 'z', 'c*': 'star', cd: '' }));
 
-/** Runs lines that must all end in the same way. */
+/** Runs each command line and expects the same result. */
 async function expectOfEach(
   lines: readonly string[],
   result: object,
@@ -39,13 +39,13 @@ describe('--prefix and --match', () => {
     }
   });
 
-  it('take a ! that does not begin a set, or has a backslash', async () => {
+  it('accept a ! that is escaped or does not start a character class', async () => {
     cluster.setKeys({ 'e!': '', 'e[!]': '' });
     await expectOfEach(['list --match e[\\!]', 'list --match e[a!]'], { stdout: 'e!\n' });
     await expectOfEach(['list --match e\\[!]'], { stdout: 'e[!]\n' });
   });
 
-  it('find nothing with exit code 3 where one key does', async () => {
+  it('exit with 3 on no match in commands that do so for a missing key', async () => {
     const lines = [
       'get --prefix z',
       'exists --match z*',
@@ -55,7 +55,7 @@ describe('--prefix and --match', () => {
     await expectOfEach(lines, { exit: 3, stdout: '' });
   });
 
-  it('are refused before the cluster is asked', async () => {
+  it('are validated before contacting the cluster', async () => {
     const lines = [
       'get',
       'get --prefix',
@@ -79,11 +79,11 @@ describe('--prefix and --match', () => {
 describe('a pattern in place of a key or a prefix', () => {
   const stderr = expect.stringMatching(/^mokv: .*\nhint: for a pattern: mokv \w+ --match '/);
 
-  it('is refused where an empty answer would mislead', async () => {
+  it('is rejected where an empty result would be misleading', async () => {
     await expectOfEach(['list *', 'count a*', 'export a*'], { exit: 2, stdout: '', stderr });
   });
 
-  it('is refused by delete and watch only to a person', async () => {
+  it('is rejected by delete and watch only in interactive use', async () => {
     const lines = ['watch z* --idle 1ms', 'delete *', 'delete none a/*'];
     const person = { stdin: 'terminal', showsMessages: true };
     await expectOfEach(lines, { exit: 2, stdout: '', stderr }, person);
@@ -93,11 +93,11 @@ describe('a pattern in place of a key or a prefix', () => {
     expect(cluster.store.items.size).toBe(5);
   });
 
-  it('is not found, with the way on', async () => {
+  it('is reported as not found, with a hint', async () => {
     await expectOfEach(['get a*', 'exists a/?', 'ttl a*', 'ttl a* --clear'], { exit: 3, stderr });
   });
 
-  it('succeeds as it stands where that may be meant', async () => {
+  it('is treated literally where that may be intended', async () => {
     const lines = [
       'delete z*',
       'delete a/?',
@@ -113,7 +113,7 @@ describe('a pattern in place of a key or a prefix', () => {
     expect(cluster.store.items.size).toBe(5);
   });
 
-  it('names a key that has a *', async () => {
+  it('selects a key that contains a literal *', async () => {
     expect((await cluster.run('get c*')).stdout).toBe('star');
     expect((await cluster.run('list c*')).stdout).toBe('c*\n');
     expect((await cluster.run('watch c* --initial --count 1')).stdout).toBe('4\tset\tc*\tstar\n');
@@ -122,7 +122,7 @@ describe('a pattern in place of a key or a prefix', () => {
   });
 });
 
-it('an empty list is explained to a person, and to a script only if it may be a mistake', async () => {
+it('an empty list is explained on a terminal, and in scripts only for likely mistakes', async () => {
   expect((await cluster.run('list z')).stderr).toBe('');
   expect((await cluster.run('list z', { isTerminal: true })).stderr).toBe(
     'mokv: there is no key under "z"\n',

@@ -16,7 +16,7 @@ it.each([
   ['ttl --prefix t/', 't/a\nb', 'has a line end', 't/z\tnever\n'],
   ['history --prefix t/', 't/a\nb', 'has a line end', '2\tset\tt/z\t1\n'],
   ['watch t/ --from-rev 1 --count 2 -q -0', 't/a\0b', 'has a NUL byte', '2\tset\tt/z\t1\0'],
-])('%s leaves out %j, and goes on', async (line, key, why, stdout) => {
+])('%s skips %j and continues', async (line, key, why, stdout) => {
   cluster.setKeys({ [key]: '1', 't/z': '1' });
   expect(await cluster.run(line)).toEqual({
     exit: 2,
@@ -25,7 +25,7 @@ it.each([
   });
 });
 
-it('prints every key that cannot be mistaken', async () => {
+it('prints every unambiguous key', async () => {
   cluster.setKeys({ 'a\n\tb': '\0' });
   expect(await cluster.run('list -0')).toEqual({ exit: 0, stdout: 'a\n\tb\0', stderr: '' });
   expect(await cluster.run('list', { isTerminal: true })).toMatchObject({
@@ -35,7 +35,7 @@ it('prints every key that cannot be mistaken', async () => {
   expect(await cluster.run('list -j')).toMatchObject({ exit: 0, stdout: '{"key":"a\\n\\tb"}\n' });
 });
 
-it('lets no value end its record under -0', async () => {
+it('does not let a value terminate its record with -0', async () => {
   cluster.setKeys({ a: '\0b' });
   expect(await cluster.run('list --values -0')).toMatchObject({ exit: 2, stdout: '' });
   expect(await cluster.run('list --values -0 --hex')).toMatchObject({
@@ -44,12 +44,12 @@ it('lets no value end its record under -0', async () => {
   });
 });
 
-it('writes no JSON that steers a terminal', async () => {
+it('escapes terminal control characters in JSON', async () => {
   cluster.setKeys({ a: '\u009b2J\u202e' });
   expect((await cluster.run('get a -j')).stdout).toBe('{"key":"a","value":"\\u009b2J\\u202e"}\n');
 });
 
-it('watch --exec goes on after a key that no variable can hold', async () => {
+it('watch --exec continues past a key that cannot be passed in a variable', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'mokv-exec-'));
   onTestFinished(() => rm(directory, { recursive: true }));
   cluster.setKeys({ 'a\0b': '1', '$(c)\n': '2' });

@@ -5,7 +5,7 @@ const cluster = commandsForEachTest();
 
 beforeEach(() => cluster.store.putRaw(['p/\xff'], Buffer.from('v')));
 
-it('list gives the bytes of a key that is not UTF-8', async () => {
+it('list prints the bytes of a non-UTF-8 key', async () => {
   const { stdout } = await cluster.run(['list', '-o', 'json']);
   expect(JSON.parse(Buffer.from(stdout, 'latin1').toString())).toEqual({
     key: 'p/\ufffd',
@@ -14,7 +14,7 @@ it('list gives the bytes of a key that is not UTF-8', async () => {
 });
 
 it.each(['export', 'list --after p/\ufffd', 'apply - --prefix p/ --prune --yes'])(
-  '%s refuses it by name',
+  '%s rejects the key and reports its name',
   async (line) => {
     expect(await cluster.run(line.split(' '), { stdin: '{"key":"a","value":"1"}' })).toMatchObject({
       exit: 2,

@@ -3,7 +3,7 @@ import { commandsForEachTest } from '../../../test/support/cli/command-cluster.t
 
 const cluster = commandsForEachTest();
 
-it('get and exists take several keys, and name those that are absent', async () => {
+it('get and exists accept multiple keys and report the missing ones', async () => {
   expect(await cluster.run('get a b')).toMatchObject({ exit: 3, stdout: '' });
   cluster.setKeys({ a: '1', b: '2' });
   expect(await cluster.run('get b a')).toEqual({ exit: 0, stdout: 'b\t2\na\t1\n', stderr: '' });

@@ -14,7 +14,7 @@ export const kubectlCommands: ForeignCommands = {
   'config use-context': withCaveat(
     'context use',
     '<context>',
-    "this changes the default context, but not that of a running REPL; see '.context'",
+    "this changes the default context, but does not affect a running REPL; see '.context'",
   ),
   drain: withCaveat('node drain', '<node>', 'this takes a node out of service'),
   uncordon: renamed('node undrain', '<node>'),

@@ -12,7 +12,7 @@ function split(line: string): string[] {
   return wordsOf(splitText(line).commands)[0] ?? [];
 }
 
-/** The line for the shell, with `!` before one that is only shown. */
+/** Returns the translated REPL command, prefixed with `!` if it is only suggested rather than run. */
 function shown(line: string): string | undefined {
   const translation = translate(split(line));
   return translation && `${translation.caveat ? '! ' : ''}${lineInShell(translation)}`;
@@ -67,7 +67,7 @@ function everyTranslation(): (readonly string[])[] {
 }
 
 describe('translate', () => {
-  it('gives only lines that mokv can parse', async () => {
+  it('produces only commands that mokv can parse', async () => {
     const meant = new Map(everyTranslation().map((words) => [words.join(' '), words]));
     const flaws: string[] = [];
     for (const [line, words] of meant) {
@@ -77,7 +77,7 @@ describe('translate', () => {
       );
       for (const [, command] of commandPaths(program)) command.action(() => undefined);
       await program.parseAsync(words, { from: 'user' }).catch((error) => {
-        // The number of operands is up to the user, who is told if it is wrong.
+        // Ignore operand count errors, which come from the user's input rather than the translation.
         if (!/missingArgument|excessArguments/.test(error.code))
           flaws.push(`${line}: ${error.message}`);
       });
@@ -101,7 +101,7 @@ describe('translate', () => {
     'del --prefix a',
     'copy a replace',
     'watch a --from-rev 7',
-  ])('leaves %s to mokv', (line) => {
+  ])('does not translate %s', (line) => {
     expect(shown(line)).toBeUndefined();
   });
 
@@ -119,7 +119,7 @@ describe('translate', () => {
     expect(() => shown(line)).toThrow(message);
   });
 
-  it('leads only to commands and flags that exist, and hides no command of mokv', async () => {
+  it('maps only to existing commands and flags, and shadows no mokv command', async () => {
     const withUsage = [...foreignCommands].filter(([, { usage }]) => usage !== undefined);
     const samples = withUsage.map(([name, { usage = '' }]) => {
       const required = operandsIn(usage).filter((operand) => operand.startsWith('<'));
@@ -142,7 +142,7 @@ describe('translate', () => {
   });
 });
 
-describe('outside of the shell', () => {
+describe('outside the REPL', () => {
   it.each([
     ['GET K', 'get K'],
     ['MEMBER LIST', 'member list'],

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { takingCtrlC } from './take-signal.ts';
 
-it('takes a Ctrl-C that arrives after the end of the program that it stopped', async () => {
+it('intercepts a Ctrl-C that arrives after the program has exited', async () => {
   const [ending, taking] = [vi.fn(), vi.fn()];
   process.on('SIGINT', ending);
   onTestFinished(() => void process.off('SIGINT', ending));

@@ -37,7 +37,7 @@ it('collects changes that are far apart, and stops at --since', async () => {
   expect(await findWindow(client, { ...query, since: 71 }, {})).toMatchObject({ from: 71 });
 });
 
-it('filters by time if the revision of that time is forgotten', async () => {
+it('filters by timestamp if the --since time has been compacted', async () => {
   const { client } = storeWith([], 1);
   const { includes } = await findWindow(client, { ...query, since: { timeMs: 50 } }, {});
   const at = (timeMs: number) =>

@@ -16,7 +16,7 @@ async function records(line: string): Promise<Record<string, unknown>[]> {
     .map((record) => JSON.parse(record));
 }
 
-it('shows authors to a person and in JSON, and keeps plain lines as they are', async () => {
+it('shows authors on a terminal and in JSON, but not in piped output', async () => {
   await node.run(['set', 'a', '1\n2', '-m', 'why\n\x1b[2J']);
   const author = 'TIME  root  "why\\n\\u001b[2J"';
   const shown = `rev 1  ${author}\n  set  a\t1\n\t2\n`;
@@ -32,7 +32,7 @@ it('shows authors to a person and in JSON, and keeps plain lines as they are', a
   }
 });
 
-it('tells an expiry from a revoked lease', async () => {
+it('distinguishes an expiry from a revoked lease', async () => {
   const { id } = await node.kv.grantLease(60_000);
   await node.kv.set('a', '', { leaseId: id });
   await node.kv.revokeLease(id);
@@ -43,7 +43,7 @@ it('tells an expiry from a revoked lease', async () => {
   );
 });
 
-it('has the note of every writing command', async () => {
+it('records the note for every write command', async () => {
   await node.kv.set('a', '1');
   const lines = {
     'import -': (await node.run('get a --meta -j')).stdout,
@@ -62,7 +62,7 @@ it('has the note of every writing command', async () => {
   }
 });
 
-it('joins kept versions and the history, and says where they are cut short', async () => {
+it('merges retained versions with the history, and warns about truncation', async () => {
   await node.kv.retention.set('c/', { versions: 3 });
   await node.kv.set('d/a', '');
   for (const value of '123') await node.kv.set('c/a', value);
@@ -85,7 +85,7 @@ it('joins kept versions and the history, and says where they are cut short', asy
   expect((await node.run('history d/a')).stderr).toMatch(/are forgotten\n.*retention set d\/ /);
 });
 
-it('reads keys as they were at a time, also when the history is gone', async () => {
+it('reads keys as of a time, even after compaction', async () => {
   await node.kv.retention.set('c/', { versions: 3 });
   for (const key of ['c/a', 'c/b']) await node.kv.set(key, 'old');
   const timeMs = (await node.kv.get('c/b')).author?.timeMs ?? 0;

@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 const cluster = commandsForEachTest();
 const behind = new MokvError('UNAVAILABLE', 'n1 is behind', { metadata: { reason: 'behind' } });
 
-it('a terminal gets no control characters, a pipe the exact bytes', async () => {
+it('escapes control characters on a terminal, but not in a pipe', async () => {
   cluster.setKeys({ 'w/a\x1b': '\x1b[2J' });
   const shown = await cluster.run('watch w/ --from-rev 1 --count 1 -q --color never', {
     isTerminal: true,
@@ -17,7 +17,7 @@ it('a terminal gets no control characters, a pipe the exact bytes', async () => 
   expect(exact.stdout).toBe('1\tset\tw/a\x1b\t\x1b[2J\0');
 });
 
-it('ends when it was interrupted, with the exit code of the signal', async () => {
+it("exits with the signal's exit code when interrupted", async () => {
   const interruption = new AbortController();
   const running = cluster.run('watch w/', { signal: interruption.signal });
   await expect.poll(() => cluster.calls).toContain('watch');
@@ -25,7 +25,7 @@ it('ends when it was interrupted, with the exit code of the signal', async () =>
   expect(await running).toMatchObject({ exit: 143, stdout: '' });
 });
 
-it('tells a revision that is forgotten', async () => {
+it('reports a compacted revision', async () => {
   cluster.setKeys({ a: '', b: '' });
   cluster.store.compactedRevision = 2;
   expect(await cluster.run('watch --from-rev 1')).toMatchObject({
@@ -34,7 +34,7 @@ it('tells a revision that is forgotten', async () => {
   });
 });
 
-it('says on stderr when it is out of touch and when it is back, also beside JSON', async () => {
+it('reports disconnects and reconnects on stderr, even with JSON output', async () => {
   let stderr = (): string => '';
   cluster.server.fate = (method) => (method === 'watch' ? behind : 'answer');
   const running = cluster.run('watch w/ --from-rev 1 --count 1 -q -j', {
@@ -55,7 +55,7 @@ it('says on stderr when it is out of touch and when it is back, also beside JSON
 });
 
 describe('--idle', () => {
-  it('ends when the watch has come as far as the cluster, without a change', async () => {
+  it('exits once the watch has caught up without seeing a change', async () => {
     const running = cluster.run('watch w/ --idle 300ms');
     await expect.poll(() => cluster.calls).toContain('watch');
     cluster.setKeys({ other: '' });
@@ -65,10 +65,10 @@ describe('--idle', () => {
     });
   });
 
-  it('waits for a change that was made while the watch had no node', async () => {
+  it('waits for a change made while the watch was disconnected', async () => {
     const reads = () => cluster.calls.filter((method) => method === 'range').length;
     cluster.setKeys({ 'w/a': '1' });
-    // The watch gets through when the time is over, and the command has asked for the revision.
+    // Let the watch connect only after the idle timeout has fired and the command has read the revision.
     cluster.server.fate = (method) => (method === 'watch' && reads() < 2 ? behind : 'answer');
     expect(await cluster.run('watch w/ --from-rev 1 --idle 100ms')).toMatchObject({
       exit: 0,
@@ -76,7 +76,7 @@ describe('--idle', () => {
     });
   });
 
-  it('fails when the cluster cannot say whether something has changed', async () => {
+  it('fails if the cluster revision cannot be read', async () => {
     cluster.server.fate = (method) =>
       method === 'range' && cluster.calls.includes('watch')
         ? new MokvError('NO_LEADER', 'no leader is known')

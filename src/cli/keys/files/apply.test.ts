@@ -14,7 +14,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(directory, { recursive: true }));
 
-it('asks before it deletes, and a no leaves everything as it is', async () => {
+it('prompts before deleting, and changes nothing if declined', async () => {
   cluster.setKeys({ 'p/x': '', 'p/y': '' });
   const words = ['apply', directory, '--prefix', 'p/', '--prune'];
   expect(await cluster.run(words, { typed: 'n\n' })).toMatchObject({
@@ -39,7 +39,7 @@ it('does nothing when there is nothing to do', async () => {
   expect(cluster.calls).not.toContain('txn');
 });
 
-it('keeps the bytes of files, follows links inside, and names the links that it leaves out', async () => {
+it('preserves file bytes, follows internal symlinks, and reports skipped ones', async () => {
   const bytes = Buffer.from('\uFEFFa\r\nb\r', 'utf16le');
   await writeFile(join(directory, '..data'), bytes);
   await symlink('..data', join(directory, 'in'));
@@ -86,7 +86,7 @@ it('does not empty a key whose value YAML reads as syntax', async () => {
   );
 });
 
-it('says what it does not take of an export', async () => {
+it('reports the parts of an export that it ignores', async () => {
   const path = join(directory, 'keys.ndjson');
   await writeFile(path, '{"key":"a","value":"1","ttl_ms":5}\n{"key":"a","value":"2"}\n');
   expect((await cluster.run(['apply', path, '-j'])).stderr).toBe(
@@ -95,7 +95,7 @@ it('says what it does not take of an export', async () => {
   );
 });
 
-it('says so if the input is empty, as after a program that failed', async () => {
+it('warns about empty input, e.g. from a failed program', async () => {
   expect((await cluster.run('diff -')).stderr).toBe('mokv: there is no key in stdin\n');
 });
 
@@ -117,7 +117,7 @@ it('neither empties nor prunes what is null in the file', async () => {
   });
 });
 
-it('does not prune against an export that etcd cut off', async () => {
+it('does not prune against a truncated etcd export', async () => {
   cluster.setKeys({ 'p/z': '1' });
   const stdin = '{"kvs":[{"create_revision":1,"key":"YQ==","value":"Yg=="}],"more":true}';
   expect((await cluster.run('apply - --prefix p/ --prune -y', { stdin })).exit).toBe(2);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runCommand } from '../../../../test/support/cli/command-run.ts';
 import { FakeServer } from '../../../../test/support/server/fake-server.ts';
 
-describe('mokv export from a server of mökv', () => {
+describe('mokv export from a mökv server', () => {
   let home: string;
   let server: FakeServer;
 
@@ -23,7 +23,7 @@ describe('mokv export from a server of mökv', () => {
     await rm(home, { recursive: true });
   });
 
-  it.each(['export', 'list'])('is the way on that %s names', async (command) => {
+  it.each(['export', 'list'])('is suggested by %s', async (command) => {
     const stderr = expect.stringContaining('--keys-from');
     expect(await run(command)).toEqual({ exit: 1, items: [], stderr });
   });
@@ -38,7 +38,7 @@ describe('mokv export from a server of mökv', () => {
     expect(await exportOf('a')).toEqual({ exit: 4, items: ['a=1'], stderr });
   });
 
-  it('fails when a value changes meanwhile', async () => {
+  it('fails if a value changes during the export', async () => {
     server.fate = (method) => {
       if (method === 'list') server.store.put('a', '3');
       return 'answer';
@@ -47,7 +47,7 @@ describe('mokv export from a server of mökv', () => {
     expect(await exportOf('a\nb')).toMatchObject({ exit: 4, stderr });
   });
 
-  it('finds sets and batches in a data directory, between damaged entries', async () => {
+  it('finds sets and batches among corrupt entries in a data directory', async () => {
     const set = '\xa4\0\x0a\x01a';
     const batch = '\xae\x01\0\0\0\0\x01\0\0\0b\0\0\0\0';
     const log = ['', '\xc0', '\xa3\0\x0a\x7f', set, '\xdb\xff\xff\xff\xff', batch, ''].join(

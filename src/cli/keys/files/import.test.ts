@@ -17,8 +17,8 @@ function lines(records: readonly object[]): string {
   return records.map((record) => `${JSON.stringify(record)}\n`).join('');
 }
 
-describe('an export of mokv', () => {
-  it('has texts, bytes and times; the keys of leases are left out', async () => {
+describe('a mokv export', () => {
+  it('preserves text, binary values and TTLs, and skips leased keys', async () => {
     const stdin = lines([
       { key: 'a', value: '1', rev: 7 },
       { key: 'b', value_b64: 'AP8=', ttl_ms: 50_000, expires_at_ms: 1 },
@@ -34,13 +34,13 @@ describe('an export of mokv', () => {
     );
   });
 
-  it('may have null for absent, and a character in two escapes', async () => {
+  it('may contain null fields and escaped surrogate pairs', async () => {
     const line =
       '{"key":"a","value":"\\ud83d\\ude00","value_b64":null,"ttl_ms":null,"lease_id":null}';
     expect(await imported(line)).toEqual({ exit: 0, stderr: '', keys: { a: '\xf0\x9f\x98\x80' } });
   });
 
-  it('is told the fields that are left out', async () => {
+  it('triggers a warning for unknown fields', async () => {
     expect(await imported('{"key":"a","value":"1","expires":5}')).toEqual({
       exit: 0,
       stderr: 'mokv: fields that mokv does not know are left out: "expires"\n',
@@ -63,13 +63,13 @@ describe('an export of mokv', () => {
     ['{"key":"a","value":"1","value":""}', '"value" is given twice'],
     ['{"key":"a","flags":0}', 'value: '],
     ['{"header":"a","footer":"b"}', 'header: '],
-  ])('%s is refused', async (text, message) => {
+  ])('%s is rejected', async (text, message) => {
     const stderr = expect.stringContaining(`mokv: line 3: ${message}`);
     expect(await imported(`\n# mine\n${text}\n`)).toEqual({ exit: 2, stderr, keys: {} });
   });
 });
 
-describe('an export of Consul', () => {
+describe('a Consul export', () => {
   const records = [
     { key: 'app/', flags: 0, value: '' },
     { key: 'app/bytes', flags: 0, value: 'AP8=' },
@@ -123,7 +123,7 @@ describe('an export of Consul', () => {
     expect((await imported(stdin)).stderr).toContain('1 key ("port") decoded to binary');
   });
 
-  it('is refused if only some of it is Base64', async () => {
+  it('is rejected if only some of it is Base64', async () => {
     expect(
       await imported(lines([...records, { key: 'b', flags: 0, value: 'web-1' }])),
     ).toMatchObject({
@@ -133,7 +133,7 @@ describe('an export of Consul', () => {
   });
 });
 
-describe('NDJSON with fields of its own', () => {
+describe('NDJSON with custom fields', () => {
   it.each([
     [[{ key: 'a', value: 'aGk=', flags: 1 }]],
     [[{ key: 'a', flags: 1, value: 'aGk=', owner: 'ann' }]],
@@ -167,7 +167,7 @@ it('reports that keys before a bad record may have been written', async () => {
   );
 });
 
-describe('an export of etcd', () => {
+describe('an etcd export', () => {
   const revisions = { create_revision: 3, mod_revision: 3, version: 1 };
   const empty = { key: 'ZW1wdHk=', ...revisions };
   const kvs = [
@@ -198,7 +198,7 @@ describe('an export of etcd', () => {
     });
   });
 
-  it('goes on after a key that is not UTF-8, and the exit code tells', async () => {
+  it('continues past a non-UTF-8 key and exits with an error', async () => {
     const stdin = JSON.stringify({ header, kvs: [{ key: 'cC//', ...revisions }, ...kvs] });
     expect(await imported(stdin)).toEqual({
       exit: 2,
@@ -209,7 +209,7 @@ describe('an export of etcd', () => {
     });
   });
 
-  it('is refused if a script has decoded only its keys', async () => {
+  it('is rejected if a script has decoded only its keys', async () => {
     expect(await imported(lines([{ key: 'e/x', ...revisions, value: 'AP8=' }]))).toEqual({
       exit: 2,
       stderr: expect.stringContaining('line 1: the key is not Base64'),
@@ -217,7 +217,7 @@ describe('an export of etcd', () => {
     });
   });
 
-  it('empties no key if it was made with --keys-only', async () => {
+  it('does not clear values if it was created with --keys-only', async () => {
     cluster.setKeys({ empty: 'precious' });
     expect(await imported(JSON.stringify({ header, kvs: [empty] }))).toEqual({
       exit: 2,
@@ -226,7 +226,7 @@ describe('an export of etcd', () => {
     });
   });
 
-  it('may have no key, or not all', async () => {
+  it('may be empty or partial', async () => {
     expect(await imported(JSON.stringify({ header }))).toEqual({ exit: 0, stderr: '', keys: {} });
     expect((await imported(JSON.stringify({ header, kvs, more: true }))).stderr).toContain(
       'etcd has more keys',
@@ -234,7 +234,7 @@ describe('an export of etcd', () => {
   });
 
   it.each(['import -', 'apply -', 'snapshot inspect -', 'snapshot restore - --yes'])(
-    '%s names a snapshot of etcd',
+    '%s recognizes an etcd snapshot',
     async (words) => {
       const stdin = Buffer.alloc(4096);
       stdin.write('00000000000000000400000000000000edda0ced0200000000100000', 'hex');

@@ -12,7 +12,7 @@ it.each([
   expect(lineDifferences(before, after)).toEqual(lines);
 });
 
-it('tells no more lines than one text has and the other has not', () => {
+it('reports only the lines that differ', () => {
   const texts = fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 12 });
   fc.assert(
     fc.property(texts, texts, (before, after) => {

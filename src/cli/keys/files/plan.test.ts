@@ -29,14 +29,14 @@ describe('a plan', () => {
     ]);
   });
 
-  it('deletes what nobody desires, but for the keys of leases', () => {
+  it('prunes unwanted keys, except leased ones', () => {
     const before = item('x', '');
     expect(planPruning(desired, itemsOf(item('a', ''), before, item('lock/1', '', 7)))).toEqual([
       { action: 'delete', key: 'x', before },
     ]);
   });
 
-  it('is carried out only where nothing was changed since', () => {
+  it('applies only if no key has changed since planning', () => {
     const plan = planChanges(desired, itemsOf(item('b', 'old'), item('c', '3')));
     expect(transactionsOf(plan)).toEqual([
       {
@@ -53,7 +53,7 @@ describe('a plan', () => {
     ]);
   });
 
-  it('counts the keys, too, because the server does', () => {
+  it('includes key bytes in the size, as the server does', () => {
     const mebibyte = new Uint8Array(1024 * 1024);
     const wanted = new Map([
       ['a', mebibyte],
@@ -62,7 +62,7 @@ describe('a plan', () => {
     expect(transactionsOf(planChanges(wanted, new Map()))).toHaveLength(2);
   });
 
-  it('is cut into transactions that a server takes, with every change once and in order', () => {
+  it("is split into transactions within the server's limits, with each change once and in order", () => {
     const size = fc.integer({ min: 0, max: 200_000 });
     fc.assert(
       fc.property(fc.array(size, { maxLength: 300 }), (values) => {
@@ -83,7 +83,7 @@ function nameOf(index: number): string {
 
 /** A single operation may exceed the limit: it cannot be split. */
 function fits(part: readonly Operation[]): boolean {
-  // The key is in a comparison, too.
+  // The key counts twice, because it also appears in a comparison.
   const sizes = part.map(
     (one) => 2 * nameOf(0).length + (one.type === 'set' ? one.value.length : 0),
   );

@@ -3,7 +3,7 @@ import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 import { siblingKeys } from './sibling-trees.ts';
 
 it.each([
-  // The prefix, keys that show what is meant, the prefix's own keys, and those of siblings.
+  // Columns: prefix, intended keys, the prefix's own keys, sibling keys.
   [
     'c/shop',
     'c/shop/',

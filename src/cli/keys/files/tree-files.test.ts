@@ -61,7 +61,7 @@ it.each([
   });
 });
 
-describe('an export gives the same keys again', () => {
+describe('an export round-trips', () => {
   const runs = { seed: 4096, numRuns: 500 };
   const words = [
     '010',
@@ -125,12 +125,12 @@ describe('an export gives the same keys again', () => {
   const texts = fc.sample(text, runs);
   const items = itemsOf(Object.fromEntries(texts.map((one, at) => [`v/${at}`, one])));
 
-  it('to a shell', () => {
+  it('through a shell', () => {
     const input = `${envOf(items, 'p/')}printf '%s\\0' ${texts.map((_, at) => `"$V_${at}"`).join(' ')}`;
     expect(execFileSync('sh', { input, encoding: 'utf8' }).split('\0')).toEqual([...texts, '']);
   });
 
-  it.each(['1.1', '1.2'] as const)('to a reader of YAML %s with types', (version) => {
+  it.each(['1.1', '1.2'] as const)('through a typed YAML %s parser', (version) => {
     expect(parse(yamlOf(items, 'p/'), { version }).v.map(String)).toEqual(texts);
   });
 });
@@ -160,7 +160,7 @@ describe('with a cluster', () => {
     ['p/ -o env', { 'p/a': '', 'p/b c': '' }, '"p/b c" cannot be a variable'],
     ['p/ -o env', { 'p/a': '\0' }, 'cannot hold the value of "p/a"'],
     ['p -o yaml', { 'p/a': '' }, 'ends without a /'],
-  ])('export %s prints nothing of %j', async (words, keys, message) => {
+  ])('export %s prints nothing for %j', async (words, keys, message) => {
     cluster.setKeys(keys);
     expect(await cluster.run(`export ${words}`)).toEqual({
       exit: 2,
@@ -203,7 +203,7 @@ describe('with a cluster', () => {
     expect((await cluster.run('apply -', { stdin })).stderr).toBe('');
   });
 
-  it('a variable sets the key that it stands for', async () => {
+  it('a variable updates the key that it maps to', async () => {
     cluster.setKeys({ 'p/db/host': 'old', 'p/proxy': '1' });
     const apply = (stdin: string) => cluster.run('apply - --prefix p/ --prune -y', { stdin });
     expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('("p/db/host") will be emptied');
@@ -214,7 +214,7 @@ describe('with a cluster', () => {
     expect((await apply('DB_HOST=x')).stderr).toContain('are both the variable DB_HOST');
   });
 
-  it('apply names what stays of a longer list', async () => {
+  it('apply reports items left over from a longer list', async () => {
     cluster.setKeys({ 'l/0': 'a', 'l/1': 'b' });
     expect((await cluster.run('apply -', { stdin: 'l: [b]' })).stderr).toContain(
       '1 key ("l/1") left over',

@@ -5,12 +5,12 @@ it.each(['db/host', 'db.host', 'db-host', 'DB_HOST'])('calls %s DB_HOST', (key) 
   expect(variableName(key)).toBe('DB_HOST');
 });
 
-it.each(['', '1a', 'a b', 'a=b', 'straße', 'a\n'])('refuses %j by its key', (name) => {
+it.each(['', '1a', 'a b', 'a=b', 'straße', 'a\n'])('rejects %j and reports the key', (name) => {
   const key = `p/${name}`;
   expect(() => byVariableName([{ key }], 'p/')).toThrow(`${JSON.stringify(key)} cannot be`);
 });
 
-it('names both keys that would be one variable', () => {
+it('reports both keys that map to the same variable', () => {
   expect(() => byVariableName([{ key: 'p/a/b' }, { key: 'p/a_b' }], 'p/')).toThrow(
     'the keys "p/a/b" and "p/a_b" are both the variable A_B',
   );

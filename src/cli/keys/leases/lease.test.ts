@@ -27,7 +27,7 @@ it('a lease is granted, shown, renewed and revoked with its keys', async () => {
   }
 });
 
-it('keep-alive goes on until a signal, and leaves the lease', async () => {
+it('keep-alive runs until a signal and does not revoke the lease', async () => {
   await cluster.run('lease grant 1m');
   const interruption = new AbortController();
   const running = cluster.run('lease keep-alive 1', { signal: interruption.signal });
@@ -37,7 +37,7 @@ it('keep-alive goes on until a signal, and leaves the lease', async () => {
   expect((await cluster.run('lease list -o name')).stdout).toBe('1\n');
 });
 
-it('a lock names a key without a lease that is in its way', async () => {
+it('lock reports an unleased key that blocks it', async () => {
   cluster.setKeys({ 'cfg/a': '' });
   expect(await cluster.run('lock cfg --wait 0 -- true')).toMatchObject({
     exit: 4,
@@ -45,7 +45,7 @@ it('a lock names a key without a lease that is in its way', async () => {
   });
 });
 
-it('ttl tells the earlier of the time of a key and that of its lease', async () => {
+it("ttl prints the smaller of the key's TTL and its lease's", async () => {
   await cluster.run('lease grant 10m');
   await cluster.run('set a 1 --lease 1');
   await cluster.run('set b 1 --lease 1 --ttl 1h');

@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 
 const cluster = commandsForEachTest();
 
-it('stops the program and fails when the key of the lock is deleted', async () => {
+it('stops the program and fails when the lock key is deleted', async () => {
   const running = cluster.run('lock a -- sleep 100');
   await expect.poll(() => cluster.calls).toContain('watch');
   for (const key of [...cluster.store.items.keys()]) cluster.store.delete(key);
@@ -26,7 +26,7 @@ it.each([
   expect(cluster.store.items.size).toBe(0);
 });
 
-it('still takes a single word after -- for the value of a candidate', async () => {
+it("still treats a single word after -- as the candidate's value", async () => {
   const ending = new AbortController();
   const running = cluster.run('elect e -- false', { signal: ending.signal });
   await expect.poll(() => cluster.calls).toContain('watch');
@@ -43,7 +43,7 @@ it('points out a flag that was probably meant for the program', async () => {
   expect((await cluster.run('lock a --wait 1s true')).stderr).toBe('');
 });
 
-it('names no holder when --wait is over because the cluster does not answer', async () => {
+it('does not report a holder if --wait expires because the cluster is unreachable', async () => {
   const noLeader = new MokvError('NO_LEADER', 'no leader is known');
   cluster.server.fate = () => (cluster.calls.includes('grantLease') ? noLeader : 'answer');
   expect(await cluster.run('lock a --wait 100ms --timeout 1s -- true')).toMatchObject({

@@ -6,12 +6,12 @@ const cluster = commandsForEachTest();
 it.each([
   ['batch', 'delete a\ndelete b\n', 'mokv: line 2: key "b" did not exist\n'],
   ['txn', 'then: [{op: delete, key: a}, {op: delete, key: b}]', 'mokv: key "b" did not exist\n'],
-])('%s says that a key to delete did not exist', async (name, stdin, stderr) => {
+])('%s reports that a key to delete did not exist', async (name, stdin, stderr) => {
   cluster.setKeys({ a: '1' });
   expect(await cluster.run(name, { stdin })).toMatchObject({ exit: 0, stderr });
 });
 
-it('a transaction of the shell names the operation that failed', async () => {
+it('a REPL transaction reports which operation failed', async () => {
   const { stdout } = await cluster.run('repl', {
     stdin: '.mode json; multi; ttl a --set 1m; exec',
   });

@@ -10,7 +10,7 @@ import { startNode } from '../../../node/embed.ts';
 type Kind = Exclude<keyof mokv.v1.IOperationResult, 'get' | 'kind' | `$${string}`>;
 type Write = readonly [line: string, exit: number, record: object, stdin?: string];
 
-/** A new kind of result does not compile until it has a write here. */
+/** Adding a result kind is a compile error until it has a test case here. */
 const writes: Record<Kind, readonly Write[]> = {
   set: [
     ['lease grant 1h', 0, { lease_id: '1', granted_ttl_ms: 3_600_000 }],

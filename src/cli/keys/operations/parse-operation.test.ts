@@ -64,13 +64,13 @@ describe('an operation', () => {
     [{ op: 'set', key: 'a', if_rev: 1, if_absent: true }, 'one condition is the most'],
     [{ op: 'delete_range', prefix: 'a' }, 'op: '],
     ['get a', 'Invalid input'],
-  ])('%j is refused', (document, message) => {
+  ])('%j is rejected', (document, message) => {
     expect(() => parseOperation(document)).toThrowError(message);
   });
 });
 
 describe('a transaction', () => {
-  it('is read from texts as YAML has them', () => {
+  it('is parsed from YAML string scalars', () => {
     const compares = [
       { key: 'a', rev: '7' },
       { key: 'b', exists: 'FALSE' },
@@ -119,7 +119,7 @@ describe('a transaction', () => {
     [{ compares: [{ key: 'a', exists: true, is: 'less' }] }, 'exists of "a" cannot be less'],
     [{ else: [{ op: 'delete_range', from: 'a', to: null }] }, 'else.0.to: '],
     [{ when: [] }, 'Unrecognized key: "when"'],
-  ])('%j is refused', (document, message) => {
+  ])('%j is rejected', (document, message) => {
     expect(() => parseTransaction(document)).toThrowError(message);
   });
 });

@@ -8,7 +8,7 @@ import { MokvError } from '../../../shared/errors.ts';
 
 const node = nodeForEachTest();
 
-/** Makes one revision. null deletes a key. */
+/** Writes the values in one revision. A null value deletes the key. */
 async function change(values: Readonly<Record<string, string | null>>): Promise<number> {
   const success = Object.entries(values).map(([key, value]) =>
     value === null ? ({ type: 'delete', key } as const) : ({ type: 'set', key, value } as const),
@@ -56,7 +56,7 @@ describe.each(['history', 'kept versions'])('from the %s', (source) => {
     expect((await node.kv.get('c/a')).author?.note).toBe(`undo revision ${bad}`);
   });
 
-  it('puts a prefix back at one revision, which can be undone', async () => {
+  it('reverts a prefix in one revision, which can itself be undone', async () => {
     const bad = await badChange();
     await change({ other: 'x' });
     await revert(`--prefix c/ --to ${bad - 1} -m sorry`);
@@ -77,7 +77,7 @@ describe.each(['history', 'kept versions'])('from the %s', (source) => {
     expect(await values()).toEqual({ 'c/a': '2', 'c/c': '2', 'c/leased': 'x' });
   });
 
-  it('discards later changes only by force', async () => {
+  it('discards later changes only with --force', async () => {
     const bad = await badChange();
     await change({ 'c/a': '3', 'c/d': '3' });
     expect(await revert(`--prefix c/ --undo ${bad}`)).toMatchObject({
@@ -104,7 +104,7 @@ describe.each(['history', 'kept versions'])('from the %s', (source) => {
   });
 });
 
-it('asks, and undoes a revision that wrote a key twice', async () => {
+it('prompts, then undoes a revision that wrote a key twice', async () => {
   await change({ a: '1' });
   const sets = ['a', 'a', 'b'].map((key, at) => ({ type: 'set', key, value: `x${at}` }) as const);
   const { revision } = await node.kv.txn({ success: sets });
@@ -114,7 +114,7 @@ it('asks, and undoes a revision that wrote a key twice', async () => {
   expect(await values()).toEqual({ a: '1' });
 });
 
-it('refuses to undo what it knows only a part of', async () => {
+it('rejects an undo if only part of the change is available', async () => {
   await node.kv.retention.set('c/', { versions: 2 });
   await change({ 'c/a': '1', 'c/b': '1', x: '1' });
   const bad = await change({ 'c/a': '2', 'c/b': '2', x: '2' });
@@ -126,7 +126,7 @@ it('refuses to undo what it knows only a part of', async () => {
   await expectRefusal('revert -y x', 'no revertible change of "x" is known');
 });
 
-it('refuses a range with keys that the user may not read', async () => {
+it('rejects a range with keys that the user cannot read', async () => {
   const bad = await change({ 'c,d/a': '1', secret: '1' });
   const stdin =
     'p, root, cluster, admin\np, root, cluster, observe\np, root, *, produce\np, root, "c,d/*", consume\n';
@@ -137,7 +137,7 @@ it('refuses a range with keys that the user may not read', async () => {
   expect(await values()).toEqual({});
 });
 
-describe('a key that retained versions lack because it had a lease', () => {
+describe('a leased key that is missing from retained versions', () => {
   it.each([
     ['was deleted and created again', [], [null, 'new']],
     ['was overwritten', [], ['new']],
@@ -204,7 +204,7 @@ describe('a command that took several revisions', () => {
     }
   });
 
-  it('loses only one revision to --undo, which says how to undo the rest', async () => {
+  it('has only one revision reverted by --undo, with a hint for the rest', async () => {
     await change(tree(3, 'old'));
     await node.run('delete c/0 c/1 c/2');
     const { stderr } = await node.run('revert -yq --undo 4');
@@ -225,7 +225,7 @@ describe('a command that took several revisions', () => {
     expect(await values()).toEqual({ 'c/a': '1', 'c/other': '3' });
   });
 
-  it('is not undone once its start is forgotten', async () => {
+  it('is not undone once its first revision has been compacted', async () => {
     await change(tree(3, 'old'));
     const changeset = await node.kv.newChangeset();
     await node.kv.delete('c/0', { changeset });
@@ -235,7 +235,7 @@ describe('a command that took several revisions', () => {
     expect(await values()).toEqual({ 'c/1': 'old', 'c/2': 'old' });
   });
 
-  it('says how to continue if its revert is interrupted in the first part', async () => {
+  it('shows how to resume a revert interrupted in its first transaction', async () => {
     const large = (letter: string) => itemsOf(2, letter.repeat(1_100_000));
     for (const letter of 'ab') await node.run('import -', { stdin: JSON.stringify(large(letter)) });
     const { txn } = KvClient.prototype;
@@ -283,7 +283,7 @@ describe('a rename', () => {
   });
 
   it.each(['--to 1', '--force'])(
-    'is half undone by %s, which says how to restore the rest',
+    'is partly undone by %s, with a hint to restore the rest',
     async (flag) => {
       const { stderr } = await node.run(`revert -yq --prefix store/ ${flag}`);
       expect(await values()).toEqual({});
@@ -331,7 +331,7 @@ it.each([
   ['--prefix c/ --to 2', 2],
   ['--prefix c/ --to 1ms', 3],
   ['--undo 1 --force', 0],
-])('shows where revert %s returns to', async (words, revision) => {
+])('shows the target of revert %s', async (words, revision) => {
   for (const step of [{ 'c/a': '1' }, { other: '1' }, { 'c/a': '2' }]) await change(step);
   const { stderr } = await node.run(`revert --dry-run ${words}`);
   const [, shown, time = ''] =
@@ -343,7 +343,7 @@ it.each([
   expect(Date.parse(time)).toBe(to_time_ms - (to_time_ms % 1000));
 });
 
-it('says why it changes nothing', async () => {
+it('explains an empty plan', async () => {
   const why = async (words: string) =>
     /nothing to revert: (.*)/.exec((await node.run(`revert -y ${words}`)).stderr)?.[1];
   for (const value of '1211') await change({ 'c/a': value });
@@ -356,7 +356,7 @@ it('says why it changes nothing', async () => {
   expect(await values()).toEqual({ 'c/a': '1', 'c/earlier': '1' });
 });
 
-it('goes back to the versions of a backup, and does not take its restore for a creation', async () => {
+it('reverts to versions from a backup, and does not mistake the restore for a creation', async () => {
   const directory = mkdtempSync(`${tmpdir()}/mokv-`);
   onTestFinished(() => rmSync(directory, { recursive: true }));
   await node.kv.retention.set('c/', { versions: 5 });
@@ -370,7 +370,7 @@ it('goes back to the versions of a backup, and does not take its restore for a c
   expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1' });
 });
 
-it('refuses bad input', async () => {
+it('rejects invalid input', async () => {
   await change({ a: '1' });
   await change({ a: '2' });
   await expectRefusal('revert a', 'needs a yes');

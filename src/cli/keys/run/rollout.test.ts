@@ -21,7 +21,7 @@ afterEach(async () => {
 
 const at = (name: string): string => join(home, name);
 const read = (name: string): string => (existsSync(at(name)) ? readFileSync(at(name), 'utf8') : '');
-/** The starts of all instances in their order, such as "a1 b1 a2". */
+/** Returns all instance starts in order, e.g. "a1 b1 a2". */
 const starts = (): string[] => read('log').split(/\s+/).filter(Boolean);
 const startsWith = (value: string): string[] => starts().filter((one) => one.slice(1) === value);
 const status = async () => {
@@ -89,7 +89,7 @@ it.each([
   ['crash', [], 'the program exited with code 3'],
   ['ill', ['--start-timeout', '2s'], 'not healthy within 2.0s: --check failed with exit code 1'],
   ['late', ['--min-uptime', '3s'], 'the program exited with code 4'],
-])('tries the value %s on one instance only, which goes back', async (value, flags, reason) => {
+])('tries the value %s on only one instance, which rolls back', async (value, flags, reason) => {
   const instances = await startAll(() => flags);
   await node.kv.set('c/v', value);
   for (const { told } of instances) await told('has halted at s/');
@@ -157,7 +157,7 @@ it('does not cache keys that the program has never been healthy with', async () 
   expect(read('cache')).toBe('');
 });
 
-it('does not blame the values if it is stopped while it drains', async () => {
+it('does not mark the change as failed if stopped while draining', async () => {
   const first = start('a', ['--drain', '1h']);
   await expect.poll(registered).toBe(1);
   await node.kv.set('c/v', '2');
@@ -190,14 +190,14 @@ it('restores the files after a failed reload, and records nothing for a failed -
   expect([read('out'), read('loaded'), await registered()]).toEqual(['1', 'x1', 1]);
 });
 
-it('points at a check that never passes, at the start and after going back', async () => {
+it('reports a check that never passes, at startup and after a rollback', async () => {
   const only = start('a', ['--check', 'false', '--start-timeout', '50ms']);
   await only.told('until --check passes');
   await node.kv.set('c/v', '2');
   await only.told('fails too: not healthy');
 });
 
-it('goes back if the check passes only once', async () => {
+it('rolls back if the check passes only once', async () => {
   const check = `test $V = 1 || { test ! -e ${at('once')} && touch ${at('once')}; }`;
   const only = start('a', ['--check', check, '--start-timeout', '1s']);
   await expect.poll(registered).toBe(1);
@@ -206,7 +206,7 @@ it('goes back if the check passes only once', async () => {
   expect([starts(), await registered()]).toEqual([['a1', 'a2', 'a1'], 1]);
 });
 
-it('names all the permissions that it needs', async () => {
+it('lists all required permissions', async () => {
   await node.permitReading(['c/']);
   expect(await start('a').ended).toMatchObject({
     exit: 5,
@@ -214,7 +214,7 @@ it('names all the permissions that it needs', async () => {
   });
 });
 
-it('does not overwrite a key of somebody else', async () => {
+it('does not overwrite an unrelated key', async () => {
   await node.kv.set('r/status', 'precious');
   expect(await start('a').ended).toMatchObject({
     exit: 2,

@@ -40,7 +40,7 @@ const holds = (name: string, text: string) =>
 const isRegistered = (is: boolean) =>
   until(`the key to be there: ${is}`, () => cluster.store.items.has('s/a') === is || undefined);
 
-/** Splits as a shell does at blanks and single quotes. `~` is the directory of the test. */
+/** Splits a command line on spaces, honoring single quotes. `~` expands to the test directory. */
 function wordsOf(line: string): string[] {
   return [...`run ${line}`.matchAll(/'([^']*)'|\S+/g)].map(([word, text = word]) =>
     text.replaceAll('~', home),
@@ -49,7 +49,7 @@ function wordsOf(line: string): string[] {
 
 const run = (line: string) => cluster.run(wordsOf(line));
 
-/** Returns a function that waits for a note. */
+/** Starts `mokv run` and returns a function that waits for a message on stderr. */
 function start(line: string): (note: string) => Promise<unknown> {
   const ending = new AbortController();
   let notes = { text: '' };
@@ -93,7 +93,7 @@ it.each([
   ['--prefix c/ --dir ~/d --keep-names -- true', 'with files --env'],
   ['--prefix c/ -- ~/in/none', 'no such program'],
   ['--prefix c/ -- ~/in', 'not executable'],
-])('refuses %s, and changes nothing', async (line, message) => {
+])('rejects %s and changes nothing', async (line, message) => {
   await expectRefusal(line, 2, message);
   expect([readdirSync(home), read('in')]).toEqual([['in'], '{{ key.a }}']);
 });
@@ -106,7 +106,7 @@ describe('variables', () => {
     expect(read('log')).toBe(`1 $(new) ${process.env.PATH}\n`);
   });
 
-  it('are of one revision while others write', async () => {
+  it('come from a single revision despite concurrent writes', async () => {
     let round = 0;
     cluster.beforeEachCall(() => {
       round += 1;
@@ -124,7 +124,7 @@ describe('variables', () => {
       'are allowed',
       Object.fromEntries([...'bcdefg'].map((name) => [`c/${name}`, 'x'.repeat(1e5)])),
     ],
-  ])('are refused: %s', async (message, keys) => {
+  ])('are rejected: %s', async (message, keys) => {
     cluster.setKeys(keys);
     await expectRefusal('--prefix c/ -- true', 2, message);
   });
@@ -162,7 +162,7 @@ describe('variables', () => {
     await expectRefusal('--prefix c/ --keep-names -- true', 2, 'take over');
   });
 
-  it('include the credentials of mokv unless those are withheld', async () => {
+  it("include mokv's credentials unless withheld", async () => {
     vi.stubEnv('MOKV_TOKEN', 'secret');
     onTestFinished(() => void vi.unstubAllEnvs());
     for (const flag of ['', '--withhold-credentials'])
@@ -170,7 +170,7 @@ describe('variables', () => {
     expect(read('log')).toBe('[secret]\n[]\n');
   });
 
-  it('are none only if that is allowed', async () => {
+  it('may be empty only with --allow-empty', async () => {
     await expectRefusal('--prefix none/ -- true', 3, '--allow-empty');
     expect((await run('--prefix none/ --allow-empty -- true')).exit).toBe(0);
   });
@@ -184,7 +184,7 @@ describe('a program', () => {
     await holds('log', '15');
   });
 
-  it('outlasts bad keys, no keys, and a change that leads back', async () => {
+  it('keeps running through invalid keys, no keys, and a change back to the old values', async () => {
     const told = start(`--prefix c/ --validate 'test $A != 3' -- ${logging}`);
     await holds('log', '1');
     cluster.setKeys({ 'c/ld/preload': 'x', 'c/a': '2' });
@@ -232,7 +232,7 @@ describe('a program', () => {
     await holds('log', '12');
   });
 
-  it('gets a signal when the new files are there', async () => {
+  it('is signaled once the new files are written', async () => {
     const script =
       'trap "cat ~/d/a >> ~/log" USR1; printf up$A >> ~/log; while sleep 0.05; do :; done';
     start(`--prefix c/ --dir ~/d --signal usr1 -- sh -c '${script}'`);
@@ -296,7 +296,7 @@ describe('files', () => {
     });
   });
 
-  it('of a directory come and go with their keys, beside those of others', async () => {
+  it('in a directory are added and removed with their keys, leaving unrelated files alone', async () => {
     const line = '--prefix c/ --once --dir ~/d --mode 640';
     for (const [old, next] of [
       ['a', 'b'],
@@ -316,7 +316,7 @@ describe('files', () => {
   });
 
   it.each(['../x', 'b/../../x', '/x', '..data', 'b//x', './x', 'b/', 'a/x', 'x\n'])(
-    'are refused for the name %j',
+    'are rejected for the name %j',
     async (name) => {
       cluster.setKeys({ [`c/${name}`]: 'x' });
       await expectRefusal('--prefix c/ --once --dir ~/d', 2, 'the key "c/');
@@ -325,7 +325,7 @@ describe('files', () => {
   );
 });
 
-it('starts from its own, private copy, and only if the cluster is away', async () => {
+it('starts from its own private cache, and only if the cluster is unreachable', async () => {
   const line = '--prefix c/ --cache ~/copy --once --template ~/in';
   await run(line);
   expect(modeOf('copy')).toBe(0o600);
@@ -342,7 +342,7 @@ it('starts from its own, private copy, and only if the cluster is away', async (
   await expectRefusal(line, 6, 'another user');
 });
 
-it('keeps a key while the check succeeds, whatever becomes of it or its lease', async () => {
+it('keeps a key registered while the check passes, even if the key or lease is lost', async () => {
   const told = start(
     "--register s/a --ttl 1s --check 'test -e ~/up || { echo ill; false; }' -- sleep 100",
   );
@@ -368,7 +368,7 @@ it('tolerates failed checks below the threshold', async () => {
   expect(cluster.calls.filter((call) => call === 'grantLease')).toHaveLength(1);
 });
 
-it('does not register in the place of a key that is meant to last', async () => {
+it('does not register over a permanent key', async () => {
   await cluster.run('set s/a precious');
   expect(await cluster.run('run --register s/a -- true')).toMatchObject({
     exit: 2,

@@ -12,12 +12,12 @@ describe('delete of named keys', () => {
     ['a typo --dry-run', 'would delete 1 key\n', 'mokv: key "typo" not found\n'],
     ['typo -q', '', ''],
     ['typo -j', '{"keys":["typo"],"deleted":0,"rev":2}\n', ''],
-  ])('%s says how many there were', async (words, stdout, stderr) => {
+  ])('%s reports how many keys existed', async (words, stdout, stderr) => {
     cluster.setKeys({ a: '', b: '' });
     expect(await cluster.run(`delete ${words}`)).toEqual({ exit: 0, stdout, stderr });
   });
 
-  it('says so in a cluster that was never written to', async () => {
+  it('reports the count in a cluster that was never written to', async () => {
     expect((await cluster.run('delete a')).stderr).toContain('0 keys deleted');
   });
 
@@ -32,7 +32,7 @@ describe('delete of named keys', () => {
 });
 
 describe('delete of a pattern', () => {
-  it('asks, and deletes more keys than a transaction takes', async () => {
+  it('prompts, then deletes more keys than fit in one transaction', async () => {
     for (let index = 0; index < 130; index += 1) cluster.store.put(`s/${index}/tmp`, '');
     cluster.setKeys({ 's/1/kept': '' });
     expect((await cluster.run('delete --match s/*/tmp --dry-run')).stdout).toBe(
@@ -61,7 +61,7 @@ describe('delete of a pattern', () => {
 });
 
 describe('delete of a range', () => {
-  it('asks with the number of keys and the first of them', async () => {
+  it('prompts with the key count and sample keys', async () => {
     cluster.setKeys({ 'x/1': '', 'x/2': '', 'x/3': '', 'x/4': '', y: '' });
     expect(await cluster.run('delete --prefix x/', { typed: 'y\n' })).toEqual({
       exit: 0,
@@ -71,7 +71,7 @@ describe('delete of a range', () => {
     expect([...cluster.store.items.keys()]).toEqual(['y']);
   });
 
-  it('changes nothing after a no', async () => {
+  it('changes nothing if declined', async () => {
     cluster.setKeys({ a: '', b: '', c: '' });
     expect(await cluster.run('delete --range a c', { typed: 'n\n' })).toMatchObject({
       exit: 9,
@@ -82,7 +82,7 @@ describe('delete of a range', () => {
     expect(cluster.store.items.size).toBe(3);
   });
 
-  it('asks about one key, but not about none, or when the answer is given', async () => {
+  it('prompts for a single key, but not for zero keys or with --yes', async () => {
     cluster.setKeys({ 'x/1': '', 'y/1': '', 'y/2': '' });
     const stderr = '';
     expect(await cluster.run('delete --prefix x/', { typed: 'y\n' })).toMatchObject({
@@ -101,7 +101,7 @@ describe('delete of a range', () => {
   });
 
   it.each(['--prefix x/', '--all', '--range a b', '--prefix x/ --no-input'])(
-    '%s without anybody to answer does not ask the cluster either',
+    '%s fails before contacting the cluster if it cannot prompt',
     async (flags) => {
       expect(await cluster.run(`delete ${flags}`)).toMatchObject({ exit: 2, stdout: '' });
       expect(cluster.calls).toEqual([]);
@@ -121,20 +121,20 @@ describe('delete of a range', () => {
       ['delete', 'a', 'b', '--request-id', 'x'],
       'mokv: --if-rev and --request-id are about one key',
     ],
-  ])('%j is refused', async (words, message) => {
+  ])('%j is rejected', async (words, message) => {
     const { exit, stderr } = await cluster.run(words);
     expect({ exit, message: stderr.split('\n')[0] }).toEqual({ exit: 2, message });
     expect(cluster.calls).toEqual([]);
   });
 });
 
-/** Encodes text as test runs return output: one character for each byte. */
+/** Encodes text like captured test output: one character per byte. */
 function latin1(text: string): string {
   return Buffer.from(text).toString('latin1');
 }
 
 describe('delete -r', () => {
-  it('asks, and deletes folders but not their siblings', async () => {
+  it('prompts, then deletes folders but not their siblings', async () => {
     cluster.setKeys({ app: '', 'app/a': '', 'apple/a': '', 'web/a': '' });
     expect(await cluster.run('delete -r app')).toMatchObject({ exit: 2 });
     expect(await cluster.run('delete -r app web/ -y')).toMatchObject({ exit: 0 });

@@ -3,14 +3,14 @@ import { commandsForEachTest } from '../../../../test/support/cli/command-cluste
 
 const cluster = commandsForEachTest();
 
-it('counts up and down with 64 bits, and once for a request id', async () => {
+it('increments and decrements 64-bit values, once per request ID', async () => {
   const lines = ['incr n', 'incr n -3', 'incr n 9007199254740995 --request-id a'];
   let printed = '';
   for (const line of [...lines, ...lines.slice(2)]) printed += (await cluster.run(line)).stdout;
   expect(printed).toBe('1\n-2\n9007199254740993\n9007199254740993\n');
 });
 
-it('refuses what is no number, and changes nothing', async () => {
+it('rejects non-numeric input and changes nothing', async () => {
   await cluster.run('set n x');
   expect((await cluster.run('incr n')).exit).toBe(4);
   expect((await cluster.run('incr m 1.5')).exit).toBe(2);

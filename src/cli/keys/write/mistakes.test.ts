@@ -44,7 +44,7 @@ it.each([
   ['repl get a', '', "mokv repl -c 'get a'"],
   ['history', '', 'missing argument: KEY'],
   ['import -', '{\n "db": {"host": "h"}\n}', "'mokv apply FILE'"],
-])('%s suggests what works', async (line, stdin, hint) => {
+])('%s suggests a working command', async (line, stdin, hint) => {
   const stderr = expect.stringContaining(hint);
   expect(await node.run(line, { stdin })).toEqual({ exit: 2, stdout: '', stderr });
 });

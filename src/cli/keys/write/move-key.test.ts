@@ -27,13 +27,13 @@ describe('copy and rename', () => {
     expect(cluster.store.applied).toHaveLength(2);
   });
 
-  it('say that a key was replaced', async () => {
+  it('report that a key was replaced', async () => {
     cluster.setKeys({ a: '1', b: '2' });
     expect((await cluster.run('rename a b --overwrite')).stderr).toBe('mokv: "b" was replaced\n');
     expect((await cluster.run('list --values')).stdout).toBe('b\t1\n');
   });
 
-  it('keep the time to live, a copy only when it is told to', async () => {
+  it('preserve the TTL, for a copy only with --keep-ttl', async () => {
     await cluster.run('set a 1 --ttl 1h');
     await cluster.run('copy a kept --keep-ttl');
     expect((await cluster.run('copy a stays')).stderr).toContain('the copy does not');
@@ -73,14 +73,14 @@ describe('a source that changes between the read and the transaction', () => {
     expect(await moveKey(racingClient(), move)).toMatchObject({ revision: 4 });
   });
 
-  it('is refused when its revision was given', async () => {
+  it('is rejected if an expected revision was specified', async () => {
     await expect(moveKey(racingClient(), { ...move, revision: 1 })).rejects.toMatchObject({
       code: 'CONDITION_FAILED',
     });
   });
 });
 
-describe('a source whose time is over by the clock of the node that answers a get', () => {
+describe('a source that has expired according to the node serving the get', () => {
   const move = { from: 'a', to: 'b', keepsSource: false, overwrite: false };
   const source = { key: 'a', expiresAtMs: 1, remainingMs: 0, leaseId: 0 } as ItemRead;
 
@@ -93,13 +93,13 @@ describe('a source whose time is over by the clock of the node that answers a ge
     return { writes, txn, get: async () => source };
   }
 
-  it('keeps the time that the leader names', async () => {
+  it('keeps the TTL reported by the leader', async () => {
     const client = clientOfLeader(5000);
     await moveKey(client, move);
     expect(client.writes).toMatchObject([{ key: 'b', ttlMs: 5000 }, { type: 'delete' }]);
   });
 
-  it('stays if none is left', async () => {
+  it('is not moved if no TTL remains', async () => {
     const client = clientOfLeader(0);
     await expect(moveKey(client, move)).rejects.toThrow('"a" has no time left');
     expect(client.writes).toEqual([]);

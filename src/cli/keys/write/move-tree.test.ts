@@ -7,7 +7,7 @@ const meta = async (key: string) => JSON.parse((await cluster.run(`get ${key} --
 
 beforeEach(() => cluster.setKeys({ 'a/x': '1', 'a/y/z': '2', ab: '' }));
 
-/** Somebody writes when the plan is made, just before its transaction. */
+/** Simulates a concurrent write between planning and the transaction. */
 function comeBetween(values: Readonly<Record<string, string>>): void {
   cluster.beforeEachCall(() => {
     if (cluster.calls.at(-1) === 'txn') cluster.setKeys(values);
@@ -26,7 +26,7 @@ it('copies a folder at one revision, and has nothing to do the second time', asy
   });
 });
 
-it('replaces and deletes what diff shows, after a yes', async () => {
+it('replaces and deletes the keys shown by diff, after confirmation', async () => {
   cluster.setKeys({ 'b/x': '0', 'b/old': '' });
   const plan = '~ b/x\t"0" -> "1"\n+ b/y/z\t"2"\n- b/old\t""\n';
   const line = 'copy -r a b --overwrite --prune --color never';
@@ -63,7 +63,7 @@ it.each([
   expect(cluster.calls).not.toContain('txn');
 });
 
-it.each(['a/x', 'b/x', 'b/y/z'])('moves nothing if somebody changes %s meanwhile', async (key) => {
+it.each(['a/x', 'b/x', 'b/y/z'])('moves nothing if %s is modified concurrently', async (key) => {
   cluster.setKeys({ 'b/x': '1' });
   comeBetween({ [key]: 'theirs' });
   expect(await cluster.run('rename -r a b -y')).toMatchObject({
@@ -74,13 +74,13 @@ it.each(['a/x', 'b/x', 'b/y/z'])('moves nothing if somebody changes %s meanwhile
   expect(keys()).toContain('a/y/z');
 });
 
-it('leaves a key that is created meanwhile, and names it', async () => {
+it('skips and reports a key created concurrently', async () => {
   comeBetween({ 'a/new': '' });
   expect((await cluster.run('rename -r a b -y')).stderr).toContain('("a/new") created meanwhile');
   expect(keys()).toEqual(['a/new', 'ab', 'b/x', 'b/y/z']);
 });
 
-it('never moves, replaces, prunes or exports the key of a lease', async () => {
+it('never moves, replaces, prunes or exports a leased key', async () => {
   const lease = (await cluster.run('lease grant 1h')).stdout.trim();
   await cluster.run(`set a/x 1 --lease ${lease}`);
   expect((await cluster.run('export a/ -o yaml')).stdout).toBe('"y":\n  z: 2\n');
@@ -91,7 +91,7 @@ it('never moves, replaces, prunes or exports the key of a lease', async () => {
   expect((await cluster.run('copy -r b a --overwrite -y')).stderr).toContain('belongs to a lease');
 });
 
-it('keeps a time to live as it does for one key', async () => {
+it('handles TTLs the same way as for a single key', async () => {
   await cluster.run('set a/x 1 --ttl 1h');
   expect((await cluster.run('copy -r a b')).stderr).toContain('("a/x") copied without the time');
   expect((await meta('b/x')).ttl_ms).toBeUndefined();
@@ -100,7 +100,7 @@ it('keeps a time to live as it does for one key', async () => {
   expect((await meta('d/x')).ttl_ms / 3_600_000).toBeCloseTo(1, 1);
 });
 
-it('says that a large tree takes several revisions, and goes on after a conflict', async () => {
+it('warns that a large tree needs several revisions, and resumes after a conflict', async () => {
   cluster.setKeys({ 'a/x': 'x'.repeat(2 ** 20), 'a/y/z': 'z'.repeat(2 ** 20) });
   comeBetween({ 'b/y/z': 'theirs' });
   expect((await cluster.run('rename -r a b -y')).stderr).toMatch(

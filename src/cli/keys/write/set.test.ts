@@ -6,7 +6,7 @@ import { run } from '../../run.ts';
 
 const cluster = commandsForEachTest();
 
-it.each(['', 'terminal'])('set k=v with the stdin %j names the right form', async (stdin) => {
+it.each(['', 'terminal'])('set k=v with stdin %j suggests the correct syntax', async (stdin) => {
   expect(await cluster.run('set k=v', { stdin })).toEqual({
     exit: 2,
     stdout: '',
@@ -15,7 +15,7 @@ it.each(['', 'terminal'])('set k=v with the stdin %j names the right form', asyn
   expect(cluster.calls).toEqual([]);
 });
 
-it('/dev/null is no value', async () => {
+it('/dev/null is not accepted as a value', async () => {
   const context = commandContext(['set', 'a']);
   const stdin = createReadStream('', { fd: openSync('/dev/null', 'r'), autoClose: false });
   onTestFinished(() => void stdin.close());
@@ -23,7 +23,7 @@ it('/dev/null is no value', async () => {
   expect(context.stderr.text).toContain('there is no value for the key "a"');
 });
 
-it('an empty pipe is a value, with a note unless - names it', async () => {
+it('an empty pipe is accepted as a value, with a note unless - is passed', async () => {
   expect((await cluster.run('set a', { stdin: '' })).stderr).toContain('stdin was empty');
   expect((await cluster.run('set b -', { stdin: '' })).stderr).toBe('');
   expect((await cluster.run(['set', 'c=d', ''])).stderr).toBe('');
@@ -31,7 +31,7 @@ it('an empty pipe is a value, with a note unless - names it', async () => {
   expect(cluster.store.applied).toEqual(['set a ', 'set b ', 'set c=d ', 'set e=f g']);
 });
 
-it('a command of a shell finds no value in a stdin that another one has read', async () => {
+it('a REPL command reports a missing value if stdin was already consumed', async () => {
   expect(await cluster.run(['repl', '-c', 'set a; set b'], { stdin: '1' })).toMatchObject({
     exit: 2,
     stderr: expect.stringContaining('there is no value for the key "b"'),

@@ -3,7 +3,7 @@ import { commandsForEachTest } from '../../../../test/support/cli/command-cluste
 
 const cluster = commandsForEachTest();
 
-it('every command counts the time to live by the clock of the cluster', async () => {
+it("every command computes TTLs from the cluster's clock", async () => {
   await cluster.run('set a 1 --ttl 10m');
   const expiresAtMs = cluster.store.items.get('a')?.expiresAtMs ?? 0;
   const clock = vi.spyOn(cluster.store, 'timeMs', 'get').mockReturnValue(expiresAtMs - 42_000);
@@ -20,7 +20,7 @@ it('every command counts the time to live by the clock of the cluster', async ()
   }
 });
 
-it('changes the keys under a prefix after a yes', async () => {
+it('changes the keys under a prefix after confirmation', async () => {
   cluster.setKeys({ 'a/1': '', 'a/2': '', b: '' });
   expect(await cluster.run('ttl --prefix a/ --set 90s', { typed: 'y\n' })).toEqual({
     exit: 0,

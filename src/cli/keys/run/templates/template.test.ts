@@ -30,7 +30,7 @@ it.each([
   ['{% increment key %}{% increment key %}', '01'],
   ['{{ folder.none | json }}', '{"name":"none","key":{},"keys":[],"folder":{},"folders":[]}'],
   ['{{ env.PATH }}', process.env.PATH],
-])('fills in %j', async (text, result) => {
+])('renders %j', async (text, result) => {
   expect(await fill(text)).toBe(result);
 });
 
@@ -286,7 +286,7 @@ describe('order', async () => {
     expect(await namesOf('keys', ['1', '3', '10', 'default'])).toEqual(['1', '3', '10', 'default']);
   });
 
-  it('is by text for other names', async () => {
+  it('is lexicographic for other names', async () => {
     const names = [
       '10-a',
       '9-a',
