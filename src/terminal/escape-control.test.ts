@@ -17,7 +17,7 @@ describe('escapeBytes', () => {
     expect(escapeBytes(Buffer.from([0x41, 0xc3, 0x28, 0xff, 0x0a]))).toBe('A\\xc3(\\xff\n');
   });
 
-  it('never gives a terminal anything to obey', () => {
+  it('never emits terminal control sequences', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(escapeBytes(bytes)).not.toMatch(/[^\P{Cc}\n\t]/u);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { PastedText, PasteFilter, type TypedInput } from './paste.ts';
 
 describe('PasteFilter', () => {
-  it('passes keys on as they come, Escape and arrows too', () => {
+  it('forwards keys immediately, including Escape and arrows', () => {
     const filter = new PasteFilter();
     const keys = ['g', '\x1b', '\x1b[A', '\x03', '値'];
     expect(keys.flatMap((text) => filter.push(text))).toEqual(
@@ -11,7 +11,7 @@ describe('PasteFilter', () => {
     );
   });
 
-  it('gives a paste as one, with the keys around it', () => {
+  it('returns a paste as one input, between the surrounding keys', () => {
     expect(new PasteFilter().push('a\x1b[200~get a\nget b\n\x1b[201~b')).toEqual([
       { type: 'keys', text: 'a' },
       { type: 'paste', text: 'get a\nget b\n' },
@@ -19,9 +19,9 @@ describe('PasteFilter', () => {
     ]);
   });
 
-  it('does so however the terminal cuts it', () => {
+  it('handles any chunk boundaries', () => {
     const whole = 'x\x1b[200~get a\rget\x1b[2 b\x1b[201~y\x1b[200~z\x1b[201~';
-    // Not within the two characters that are a key of their own.
+    // Don't split within a start marker's first two characters, which would be read as a key press.
     const cuts = fc
       .array(fc.nat(whole.length), { maxLength: 6 })
       .map((places) =>
@@ -60,7 +60,7 @@ function joined(inputs: readonly TypedInput[]): TypedInput[] {
   return result;
 }
 
-/** Escape, and Alt with a bracket. */
+/** Whether the text ends with Escape or Alt-[. */
 function endsInKey(text: string): boolean {
   return text.endsWith('\x1b') || text.endsWith('\x1b[');
 }
@@ -80,7 +80,7 @@ describe('PastedText', () => {
     expect(pasted.expand(shown)).toBe(shown);
   });
 
-  it('shows the name of what is too long, or not complete, and gives it back', () => {
+  it('shows a placeholder for long or incomplete text, and expands it', () => {
     const pasted = new PastedText();
     const long = Array.from({ length: 100 }, (_, index) => `get $& ${index}`).join('\n');
     expect(pasted.shown(`${long}\n`)).toBe('[paste 1: 100 lines]');

@@ -49,7 +49,7 @@ describe('splitText', () => {
     expect(splitText(text).open).toBe(open);
   });
 
-  it('says where a word stands', () => {
+  it('reports the offsets of each word', () => {
     expect(splitText('get  "a b').commands).toEqual([
       [
         { value: 'get', start: 0, end: 3 },
@@ -58,7 +58,7 @@ describe('splitText', () => {
     ]);
   });
 
-  it('reads back whatever words it is given', () => {
+  it('round-trips arbitrary words', () => {
     const words = fc.array(fc.array(fc.string({ unit: 'binary' }), { minLength: 1 }), {
       minLength: 1,
     });

@@ -18,7 +18,7 @@ describe('printable', () => {
     expect(printable(text, of)).toBe(shown);
   });
 
-  it('leaves nothing that a terminal obeys or that moves other text', () => {
+  it('leaves no control or bidirectional characters', () => {
     fc.assert(
       fc.property(anyText, charset, (text, of) => {
         const shown = printable(text, of);
@@ -44,7 +44,7 @@ describe('clip and padTo', () => {
     ]);
   });
 
-  it('never give more cells than there are, and padTo gives them all', () => {
+  it('never exceed the width, and padTo fills it exactly', () => {
     fc.assert(
       fc.property(anyText, fc.nat(60), charset, (text, width, of) => {
         const shown = printable(text, of);

@@ -42,7 +42,7 @@ describe('JSON', () => {
     ]);
   });
 
-  it('is recognised by any head, and changes only in white space', () => {
+  it('is detected from any prefix, and only its whitespace changes', () => {
     const documents = fc.array(fc.jsonValue()).map((one) => JSON.stringify(one));
     fc.assert(
       fc.property(documents, fc.nat(), (json, cut) => {
@@ -55,7 +55,7 @@ describe('JSON', () => {
   });
 });
 
-it('YAML is coloured as it stands', () => {
+it('YAML is highlighted without reformatting', () => {
   const yaml = '# db\nport:  80 # http\nhosts:\n- name: "a #1"\n  run: |\n    x: 1\nlast: 1';
   expect(toned(value(yaml, yaml.length - 5)).slice(0, -1)).toEqual([
     'dim<# db>',
@@ -94,7 +94,7 @@ it.each([
   expect(texts(value(text), 36, format)).toEqual(lines);
 });
 
-it('a value that was cut within a character ends before it', () => {
+it('a value truncated mid-character omits that character', () => {
   expect(texts(value('ab値', 4))).toEqual(['ab', '(the first 4 of 5 bytes)']);
 });
 

@@ -6,7 +6,7 @@ function value(text: string | Uint8Array, sizeBytes?: number) {
   return { head, sizeBytes: sizeBytes ?? head.length };
 }
 
-it('previewText gives text on one line, and only the size of what is none', () => {
+it('previewText shows text on one line, and only the size of binary values', () => {
   expect(previewText(value('a\nb'))).toBe('a b');
   expect(previewText(value(Uint8Array.of(0xff)))).toBe('1 byte of no text');
 });

@@ -18,33 +18,33 @@ const calm = arrive(state, exampleNowMs, [
   { type: 'cluster', value: { ...exampleCluster, alarms: [] } },
 ]);
 
-describe('the segments of the header', () => {
-  it('tell where it looks, who leads, how sure the cluster is and what may be done', () => {
+describe('header segments', () => {
+  it('show the cluster, leader, quorum and write mode', () => {
     expect(header(calm, 140)).toBe(
       'mokv top  prod ▸ n1  leader n1  term 7  commit 48213  quorum 2/3, can lose 0  writes 415/s p99 3.1ms  ⟳2s  READ-ONLY',
     );
   });
 
-  it('lose what matters least when there is no room', () => {
+  it('are dropped by priority when space runs out', () => {
     expect(header(calm, 80)).toBe(
       'prod ▸ n1  leader n1  quorum 2/3, can lose 0  writes 415/s p99 3.1ms  READ-ONLY',
     );
     expect(header(calm, 20)).toBe('prod ▸ n1  leader n1');
   });
 
-  it('say how old it is, when it tries again, and why', () => {
+  it('show the age of stale data, the next retry and the error', () => {
     const stale = arrive(calm, exampleNowMs + 7000, [
       { type: 'disconnected', reason: 'connection refused', retryAtMs: exampleNowMs + 9000 },
     ]);
     expect(header(stale, 60)).toBe('prod ▸ n1  STALE 7s, retry in 2s (connection refused)  ⟳2s');
   });
 
-  it('say which moment is shown when it is frozen', () => {
+  it('show the displayed time when frozen', () => {
     const frozen = arrive(reduce(calm, { type: 'freezeToggled' }), exampleNowMs + 41_000, []);
     expect(header(frozen, 40)).toContain('FROZEN 00:41');
   });
 
-  it('are never wider than they may be', () => {
+  it('never exceed the width', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.nat(150), (name, width) => {
         const named = { ...state, setup: { ...state.setup, clusterName: name } };
@@ -56,20 +56,20 @@ describe('the segments of the header', () => {
   });
 });
 
-it('oneLine says the least that there is to know', () => {
+it('oneLine shows a minimal summary', () => {
   expect(oneLine(state, 40)).toBe('leader n1 t7 2/3 lag 111 415w/s');
   expect(oneLine({ ...state, cluster: { latest: undefined, failure: undefined } }, 9)).toBe(
     'connected',
   );
 });
 
-it('quorumText names a quorum that is lost', () => {
+it('quorumText reports a lost quorum', () => {
   expect(quorumText({ voters: 3, healthy: 1, needed: 2, canLose: -1, isKnown: true })).toBe(
     'quorum LOST 1/3, needs 2',
   );
 });
 
-it('failureText tells a right that is missing from an answer that did not come', () => {
+it('failureText distinguishes a permission error from a missing response', () => {
   const denied = arrive(state, exampleNowMs, [
     { type: 'failure', part: 'events', failure: { type: 'denied', message: 'not for \x1b you' } },
   ]);
@@ -85,11 +85,11 @@ it('failureText tells a right that is missing from an answer that did not come',
   expect(failureText(state.keys, state)).toBeUndefined();
 });
 
-describe('while no node answers', () => {
+describe('while no node is reachable', () => {
   const lostMs = exampleNowMs + 5000;
   const lost = { type: 'disconnected', reason: 'refused', retryAtMs: lostMs } as const;
 
-  it('the header counts from the last answer, and names no leader or quorum', () => {
+  it('the header counts from the last response, and shows no leader or quorum', () => {
     const dev = { ...calm, setup: { ...calm.setup, host: 'dev' } } as const;
     const stale = arrive(dev, lostMs, [{ type: 'cluster', value: exampleCluster }, lost]);
     const text = textOf(headerProps(stale).line);

@@ -21,7 +21,7 @@ describe('the first frame', () => {
     ['200x60', 'color'],
   ] as const;
 
-  it.each(cases)('at %s with %s is as it was agreed on', async (size, look) => {
+  it.each(cases)('at %s with %s matches the golden file', async (size, look) => {
     const [columns = 0, rows = 0] = size.split('x').map(Number);
     const { colors, charset } = looks[look];
     const state = exampleDashboard({ size: { columns, rows }, setup: { charset } });
@@ -35,7 +35,7 @@ describe('the first frame', () => {
 describe('the terminal', () => {
   const state = exampleDashboard({ size: { columns: 80, rows: 24 } });
 
-  it('reports the mouse until M is pressed, and not while it is lent', async () => {
+  it('reports the mouse until M is pressed, except while another program has it', async () => {
     const editor = Promise.withResolvers<number>();
     const shell = exampleShell([]);
     const { terminal, press, end } = await startExampleScreen(state, {

@@ -15,14 +15,14 @@ beforeEach(async () => {
 
 afterEach(() => rm(directory, { recursive: true }));
 
-it('gives the next session what this one typed, the newest first', async () => {
+it('persists across sessions, newest entry first', async () => {
   const history = await History.open(path);
   for (const line of ['get a', 'get b', 'get b', '', 'get a']) await history.add(line);
   expect(history.entries).toEqual(['get a', 'get b', 'get a']);
   expect((await History.open(path)).entries).toEqual(['get a', 'get b', 'get a']);
 });
 
-it('is for its owner alone, also when the file was open to others', async () => {
+it('restricts the file to its owner, even if it was readable by others', async () => {
   await (await History.open(path)).add('get a');
   expect((await stat(path)).mode & 0o777).toBe(0o600);
   const open = join(directory, 'open');
@@ -31,7 +31,7 @@ it('is for its owner alone, also when the file was open to others', async () => 
   expect((await stat(open)).mode & 0o777).toBe(0o600);
 });
 
-it('keeps an entry of several lines as one that means the same', async () => {
+it('stores a multiline entry as an equivalent single line', async () => {
   const history = await History.open(path);
   await history.add('set k "two\nlines"\nget k # comment\n');
   expect(await readFile(path, 'utf8')).toBe('set k "two\\nlines"; get k\n');
@@ -49,7 +49,7 @@ it.each([
   'get a; gossip keys -q use 9vTT+6eu5Vfm8Vj3dYzQsw==',
   'gosip keys remove 9vTT+6eu5Vfm8Vj3dYzQsw==',
   `set k ${'v'.repeat(10_001)}`,
-])('remembers %j in memory alone', async (line) => {
+])('keeps %j in memory only', async (line) => {
   const history = await History.open(path);
   await history.add(line);
   await history.add('get a');
@@ -57,7 +57,7 @@ it.each([
   expect(await readFile(path, 'utf8')).toBe('get a\n');
 });
 
-it('takes secrets out of a file that has some', async () => {
+it('removes secrets from an existing file', async () => {
   const open = join(directory, 'old');
   await writeFile(open, 'get a\ngossip keys install 9vTT+6eu5Vfm8Vj3dYzQsw==\nget b\n');
   expect((await History.open(open)).entries).toEqual(['get b', 'get a']);
@@ -70,7 +70,7 @@ it('keeps nothing without a path', async () => {
   expect(history.entries).toEqual(['get a']);
 });
 
-it('cuts a file that has grown too long', async () => {
+it('trims a file that has grown too long', async () => {
   const long = join(directory, 'long');
   await writeFile(long, Array.from({ length: 2001 }, (_, index) => `get ${index}\n`).join(''));
   const history = await History.open(long);
@@ -81,7 +81,7 @@ it('cuts a file that has grown too long', async () => {
   expect(history.entries.length).toBe(1000);
 });
 
-it('says which file it cannot use', async () => {
+it('reports which file it cannot use', async () => {
   await expect(History.open(directory)).rejects.toThrow(MokvError);
   await expect(History.open(directory)).rejects.toThrow(`cannot read ${directory}`);
 });

@@ -37,13 +37,13 @@ async function run(line: string, mayWrite = false, terminal: Partial<LineTermina
   return { exit, lines };
 }
 
-describe('a line of the shell', () => {
-  it('runs with what it prints line by line', async () => {
+describe('a REPL line', () => {
+  it('streams its output line by line', async () => {
     server.store.put('a', 'one\n\x1b[2Jtwo');
     expect(await run('get a')).toEqual({ exit: 0, lines: ['one', '\\x1b[2Jtwo'] });
   });
 
-  it('gives tones to notes, values and errors', async () => {
+  it('styles notes, values and errors', async () => {
     server.store.put('j', '{"a":1}');
     const lines: Line[] = [];
     await run('kv get j; get gone', false, { onLine: (line) => lines.push(line) });
@@ -58,7 +58,7 @@ describe('a line of the shell', () => {
     );
   });
 
-  it('stores no JSON that has lost its quotes', async () => {
+  it('rejects JSON that would lose its quotes', async () => {
     expect((await run('set bare {"a":1}', true)).lines[0]).toContain('lose its double quotes');
     expect(server.store.items.has('bare')).toBe(false);
     await run(`set bare '{"a":1}'`, true);
@@ -74,13 +74,13 @@ describe('a line of the shell', () => {
     ]);
   });
 
-  it('tells of its own attempts, and of no others', async () => {
+  it('reports only its own RPC attempts', async () => {
     const attempts: string[] = [];
     await run('set t 1; get t -v', true, { onAttempt: ({ method }) => attempts.push(method) });
     expect(attempts).toEqual(['/api.KV/Set', '/api.KV/Get']);
   });
 
-  it('gives the exact bytes to a program, with the cluster of the shell', async () => {
+  it("pipes the exact bytes to a program, which inherits the REPL's cluster", async () => {
     server.store.put('p', Buffer.of(0xff, 0x1b));
     server.store.put('|', 'bar');
     expect(
@@ -95,7 +95,7 @@ describe('a line of the shell', () => {
     ]);
   });
 
-  it('ends reads with their reader, but no changes', async () => {
+  it('cancels reads but not writes when the reader exits', async () => {
     let calls = 0;
     await run('50 set h 1 | true', true, {
       onAttempt: () => {
@@ -106,13 +106,13 @@ describe('a line of the shell', () => {
     expect(await run('1000000 get h | head -1', true)).toEqual({ exit: 0, lines: ['1'] });
   });
 
-  it('stops a program when it is stopped', async () => {
+  it('stops the program when canceled', async () => {
     const stop = new AbortController();
     const terminal = { signal: stop.signal, onLine: () => stop.abort('SIGINT') };
     expect((await run('help | head -1; sleep 600', true, terminal)).exit).toBeGreaterThan(128);
   });
 
-  it('goes on after ; up to the first failure', async () => {
+  it('continues after ; until the first failure', async () => {
     server.store.put('b', '1');
     expect(await run('mokv get b; get gone; get b')).toEqual({
       exit: 3,
@@ -120,7 +120,7 @@ describe('a line of the shell', () => {
     });
   });
 
-  it('changes nothing while nothing may be written', async () => {
+  it('changes nothing in read-only mode', async () => {
     const { exit, lines } = await run('set c 1');
     expect([exit, lines.join()]).toEqual([2, expect.stringContaining('W allows changes')]);
     expect((await run('.READONLY off; set c 1')).lines).toEqual([
@@ -152,7 +152,7 @@ describe('a line of the shell', () => {
     ['set d 1; delete x && get a', 'unsupported shell syntax "&&"'],
     ['set d', 'value'],
     ['set d -', 'no value'],
-  ])('%s is refused', async (line, said) => {
+  ])('%s is rejected', async (line, said) => {
     const { exit, lines } = await run(line, true);
     expect([exit, lines.join()]).toEqual([2, expect.stringContaining(said)]);
     expect(server.store.items.has('d')).toBe(false);

@@ -15,7 +15,7 @@ describe('runScript', () => {
     ['with line ends of Windows', ['get a\r\nget b\r\nget "c\nd"\r\nget e'], []],
     ['with CR, after a comment', ['get a # mine\rget b\rget "c\nd"\rget e'], []],
     ['with a backslash before CRLF', ['get \\\r\na\r\nget b\r\nget "c\nd"\r\nget e'], []],
-  ])('takes a script %s', async (_, chunks) => {
+  ])('accepts a script %s', async (_, chunks) => {
     expect(await linesRun(chunks)).toEqual([
       [['get', 'a']],
       [['get', 'b']],
@@ -24,12 +24,12 @@ describe('runScript', () => {
     ]);
   });
 
-  it('takes UTF-16, and keeps the line ends in quotes', async () => {
+  it('accepts UTF-16 and preserves line endings in quotes', async () => {
     const bytes = Buffer.from("\uFEFFset é '1\r2\r\n3'\r\n", 'utf16le');
     expect(await linesRun(Readable.from([bytes]))).toEqual([[['set', 'é', '1\r2\r\n3']]]);
   });
 
-  it('takes bytes that are cut within a character', async () => {
+  it('accepts chunks that split a character', async () => {
     const bytes = Buffer.from('get ü\n');
     async function* pieces(): AsyncGenerator<Uint8Array> {
       yield bytes.subarray(0, 5);
@@ -158,7 +158,7 @@ describe('a script', () => {
     ['multi; set a 2; .readonly on; EXEC', 'read-only'],
     ['multi\nset a 2\nSETNX b 1\nexec', 'the transaction is discarded'],
     ['mset a 2 --dry-run', 'cannot stand in a transaction'],
-  ])('refuses %j and sends nothing', async (stdin, stderr) => {
+  ])('rejects %j and sends nothing', async (stdin, stderr) => {
     expect(await repl(['--continue'], { stdin })).toEqual({
       exit: 2,
       stdout: '',
@@ -172,7 +172,7 @@ describe('a script', () => {
     expect((await runCommand(['repl', '-c', 'get a; get a'], { environment })).stdout).toBe('11');
   });
 
-  it('answers exists in words at a terminal only', async () => {
+  it('prints yes or no for exists only on a terminal', async () => {
     const stdin = 'exists a; EXISTS none';
     expect(await repl([], { stdin, isTerminal: true })).toMatchObject({
       exit: 3,
@@ -195,7 +195,7 @@ describe('a script', () => {
     for (const word of ['multi', 'exec', '.readonly', 'Ctrl-R']) expect(stdout).toContain(word);
   });
 
-  it('goes on after errors with --continue and ends with the first of them', async () => {
+  it('continues after errors with --continue and exits with the first error code', async () => {
     expect(await repl(['--continue'], { stdin: 'get none\nget a\nnonsense\nget a' })).toEqual({
       exit: 3,
       stdout: '1\n1',
@@ -206,7 +206,7 @@ describe('a script', () => {
     });
   });
 
-  it('runs commands about different keys at the same time with --continue, and prints in order', async () => {
+  it('runs commands on different keys concurrently with --continue, and prints in order', async () => {
     const script = ['set b 1', 'get none', 'get a', 'set b 2', 'get b'].join('\n');
     expect(await repl(['--continue'], { stdin: script })).toEqual({
       exit: 3,
@@ -223,7 +223,7 @@ describe('a script', () => {
     });
   });
 
-  it('writes what a terminal obeys only for a terminal', async () => {
+  it('writes escape sequences only to a terminal', async () => {
     server.store.put('bin', Buffer.from([0x1b, 255]));
     expect((await repl([], { stdin: 'get bin' })).stdout).toBe('\x1b\xff');
   });

@@ -15,7 +15,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(directory, { recursive: true }));
 
-it('come back, for their user alone', async () => {
+it('are restored, and readable only by their owner', async () => {
   const settings = { ...defaultSettings(), mode: 'json', 'complete keys': 'off' } as const;
   await writeSettings(path, settings);
   expect(await readSettings(path)).toEqual(settings);
@@ -33,7 +33,7 @@ it('may be written by hand', async () => {
   expect(await readSettings(file)).toEqual({ ...defaultSettings(), timing: 'on', mode: 'table' });
 });
 
-it('name the file when it says what is no setting', async () => {
+it('report the file name for an invalid setting', async () => {
   const file = join(directory, 'replrc');
   await writeFile(file, 'get a\n');
   await expect(readSettings(file)).rejects.toThrow(`${file}: there is no setting "get"`);

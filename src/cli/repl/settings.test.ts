@@ -16,13 +16,13 @@ describe('settings', () => {
     [['mode'], 'mode takes one of auto, plain, table, json, ndjson'],
     [['mode', 'xml'], 'mode takes one of auto, plain, table, json, ndjson'],
     [['mode', 'json', 'now'], 'mode takes one of auto, plain, table, json, ndjson'],
-  ])('%j is refused and changes nothing', (words, message) => {
+  ])('%j is rejected and changes nothing', (words, message) => {
     const settings = defaultSettings();
     expect(() => applySetting(settings, words)).toThrow(message);
     expect(settings).toEqual(defaultSettings());
   });
 
-  it('are saved as the commands that make them again, but for those of the session', () => {
+  it('are saved as dot commands, except for session-only settings', () => {
     const settings = defaultSettings();
     expect(settingLines(settings)).toBe('');
     for (const words of ['mode table', 'complete keys off', 'readonly on']) {

@@ -4,7 +4,7 @@ import { environmentFor } from './shell-environment.ts';
 
 const variables = { ...readEnvironment(), context: 'dev', endpoints: 'v:1', cert: 'v.pem' };
 
-it('flags of the shell stand before the variables', () => {
+it('REPL flags override environment variables', () => {
   expect(environmentFor(variables, { addr: 'f:1', key: 'f.pem' })).toEqual({
     ...variables,
     endpoints: 'f:1',
@@ -12,7 +12,7 @@ it('flags of the shell stand before the variables', () => {
   });
 });
 
-it('a context that a flag names stands before all variables of a connection', () => {
+it('a context flag overrides all connection variables', () => {
   expect(environmentFor(variables, { context: 'prod' })).toEqual({
     ...variables,
     context: 'prod',

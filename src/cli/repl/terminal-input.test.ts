@@ -22,7 +22,7 @@ describe('TerminalInput', () => {
     await settled();
   });
 
-  it('passes keys on, a line at a time and Tab alone', async () => {
+  it('forwards keys one line at a time, and Tab separately', async () => {
     await press('get\ta\rget b\r');
     expect(seen).toEqual(['get', '\t', 'a\r']);
     input.release();
@@ -30,7 +30,7 @@ describe('TerminalInput', () => {
     expect(seen).toEqual(['get', '\t', 'a\r', 'get b\r']);
   });
 
-  it('keeps keys and pastes while it is held', async () => {
+  it('buffers keys and pastes while held', async () => {
     input.hold();
     await press('a');
     await press('\x1b[200~b\nc\x1b[201~d');
@@ -50,7 +50,7 @@ describe('TerminalInput', () => {
     expect(seen).toEqual(['interrupt', 'd']);
   });
 
-  it('puts characters together that arrive in pieces', async () => {
+  it('reassembles characters split across chunks', async () => {
     const bytes = Buffer.from('値');
     await press(bytes.subarray(0, 1));
     await press(bytes.subarray(1));
@@ -63,7 +63,7 @@ describe('TerminalInput', () => {
   }
 });
 
-/** Streams hand on what they have within a turn of the event loop or two. */
+/** Waits for streams to flush, which takes one or two event loop ticks. */
 async function settled(): Promise<void> {
   for (let turn = 0; turn < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }

@@ -3,7 +3,7 @@ import { Chalk } from 'chalk';
 import { expect, it } from 'vitest';
 import { TerminalOutput } from './terminal-output.ts';
 
-it('knows what stands on the last line, whoever wrote it', () => {
+it('tracks the last line across stdout and stderr', () => {
   const terminal = new PassThrough();
   const screen = new TerminalOutput(terminal, terminal, new Chalk());
   screen.stdout.write('one\ntwo');

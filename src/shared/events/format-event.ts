@@ -43,6 +43,24 @@ function reword(event: CatalogEvent): string | undefined {
       const users = event.code === 'restored' ? '' : ' and the users';
       return `${event.actor} restored ${count(event.keys, 'key')}${users} from a snapshot at revision ${event.revision}`;
     }
+    case 'voting-enabled':
+      return `${event.node} can now vote`;
+    case 'campaigning':
+      return `${event.node} started an election in term ${event.term}`;
+    case 'slow-write':
+      return `a log write and fsync took ${event.duration_ms} ms`;
+    case 'entries-lost':
+      return `${event.peer} lost log entries: it acknowledged index ${event.acknowledged}, but its last index is ${event.index}`;
+    case 'peer-outdated':
+      return `${event.peer} does not support cluster version ${event.version}: upgrade mokv on that node`;
+    case 'foreign-cluster':
+      return `ignoring ${event.peer} at ${event.address}: it belongs to ${event.other}, not cluster ${event.cluster}`;
+    case 'self-removed':
+      return `${event.peer} reports that this node was removed from the cluster: stop the node, or re-add it with 'mokv member add'`;
+    case 'audit-failed':
+      return `cannot write audit records: ${event.message}`;
+    case 'audit-resumed':
+      return 'audit logging resumed';
     case 'alarm-cleared':
       return `alarm cleared: ${event.message}`;
     default:

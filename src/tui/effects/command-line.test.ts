@@ -27,7 +27,7 @@ function typed(): string | undefined {
   return at.store.getState().ui.prompt?.text;
 }
 
-it('keeps its prompt, and what was typed and answered', async () => {
+it('keeps its prompt, commands and output', async () => {
   await at.press(':get a\r', 'count\r', ':q');
   expect(await at.shows('output of count')).toMatch(/> get a.*output of get a.*> count.*> q/s);
   await at.press(esc);
@@ -60,12 +60,12 @@ it('shows the folder of cd, and applies it only to typed lines', async () => {
   await expect.poll(() => ran).toEqual(['cd false', 'delete true', 'delete true']);
 });
 
-it('says which node has answered, in the role that the node names, and which was tried before', async () => {
+it('shows the responding node, its reported role, and the nodes tried before it', async () => {
   await at.press(':failover\r');
   expect(await at.shows('tried n1')).toMatch(/> failover +tried n1 {2}n2 leader +[\d.]+m?s/);
 });
 
-it('shows the beginning of a long answer, scrolls, and grows', async () => {
+it('shows the start of long output, scrolls, and grows', async () => {
   await at.press(':many\r');
   expect(await at.shows('43 more below')).toMatch(/cfg\/.*> many.*row +1 /s);
   await at.press('\x1b[6~'.repeat(12));
@@ -84,7 +84,7 @@ it('stops a command on Ctrl-C, and runs the next one after it', async () => {
   expect(await at.shows('output of get a')).toMatch(/> stream +stopped/);
 });
 
-it('lets no command wait for the cost of a change that was cancelled', async () => {
+it('does not block commands on the preview of a canceled change', async () => {
   const state = at.store.getState();
   await at.end();
   const shell = exampleShell([]);
@@ -120,7 +120,7 @@ it.each([
   'GET Welcome',
   'rename Web v2',
   'count a',
-])('takes %j also when it is typed into a pane', async (line) => {
+])('accepts %j typed into a pane', async (line) => {
   await at.press('Wjj', `${line}\r`);
   expect(await at.shows(`output of ${line}`)).toContain('▸greeting');
   expect(at.store.getState().ui).toMatchObject({ dialog: undefined, writes: 'on' });
@@ -153,7 +153,7 @@ it.each([
   'version',
   'count',
   'incr user:rm a',
-])('takes %j from a pane as a whole, and takes back what its letters did', async (line) => {
+])('moves %j from a pane to the console, and undoes the shortcuts it triggered', async (line) => {
   const { writes, keys } = at.store.getState().ui;
   await at.press(`${line}\r`);
   await expect.poll(() => at.asked).toEqual([`run ${line}`]);
@@ -185,7 +185,7 @@ it.each([
   },
 );
 
-it('goes through the earlier lines that begin with what is typed, or contain it', async () => {
+it('recalls history entries that start with or contain the input', async () => {
   await at.press(':', up, up);
   expect(typed()).toBe('get cfg/a');
   await at.press(down, down);
@@ -196,7 +196,7 @@ it('goes through the earlier lines that begin with what is typed, or contain it'
   expect(typed()).toBe('get cfg/a');
 });
 
-it('completes as far as the candidates agree, shows them, and says what may follow', async () => {
+it('completes the common prefix, lists candidates, and shows hints', async () => {
   await at.press(':get c\t');
   await at.shows('2:  alpha  also');
   expect(typed()).toBe('get cfg/al');
@@ -211,7 +211,7 @@ it.each([
   ['changes 1m cfg/', { view: 'changes', watch: { prefix: 'cfg/', fromRevision: 47_614 } }],
   ['LOCKS', { view: 'locks', prompt: undefined }],
   ['clear', { console: { rows: [] } }],
-])('takes %j for itself', async (line, ui) => {
+])('handles %j as a dashboard command', async (line, ui) => {
   await at.press(`:${line}\r`);
   expect(at.store.getState().ui).toMatchObject(ui);
   expect(at.asked).toEqual([]);

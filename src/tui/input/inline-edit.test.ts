@@ -45,7 +45,7 @@ it.each(['\x1b', '\x1b[D\r'])('returns from the confirmation to the text with %j
   expect(commands()).toEqual([]);
 });
 
-it('keeps the text when the change is refused', async () => {
+it('keeps the text when the change is rejected', async () => {
   await at.press(':multi\r');
   await at.shows('output of multi');
   await expect.poll(() => at.store.getState().ui.console.activity).toBe('idle');

@@ -33,7 +33,7 @@ it.each([
   expect(namesOf(text)).toEqual(names);
 });
 
-it('takes no part of what a terminal answers for a key, however it is cut', () => {
+it('never parses part of a terminal reply as a key, however it is split', () => {
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...answers)), fc.nat(), (sent, cut) => {
       const text = `a${sent.join('')}b`;

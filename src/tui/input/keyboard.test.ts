@@ -29,7 +29,7 @@ function receive(chunks: readonly string[], pauseMs: number): void {
 }
 
 it.each(['\x1b[<0;10;5M', '\x1b[M *%'])(
-  'never takes a part of %j for a key, wherever it stalls',
+  'never parses part of %j as a key, wherever it stalls',
   (report) => {
     for (let cut = 1; cut < report.length; cut += 1) {
       seen.length = 0;
@@ -51,7 +51,7 @@ it('ignores releases, other buttons and coordinates that are not ASCII', () => {
   expect(seen).toEqual(['q']);
 });
 
-it('still takes [ for a key after Esc', () => {
+it('still treats [ as a key after Esc', () => {
   receive(['\x1b', '[', '['], 5000);
   expect(seen).toEqual(['escape', '[', '[']);
 });

@@ -44,7 +44,7 @@ describe('keys', () => {
     return screen;
   }
 
-  /** As the source would when the pane is opened or asks anew. */
+  /** Delivers a page of keys, as the data source would when the pane opens or its query changes. */
   function answerKeys({ store }: ExampleScreen): void {
     const updates = keysUpdate(store.getState());
     store.dispatch({ type: 'received', nowMs: exampleNowMs, updates });
@@ -60,7 +60,7 @@ describe('keys', () => {
     expect(store.getState().ui.view).toBe('sessions');
   });
 
-  it('move the selection, also when they come in one piece', async () => {
+  it('move the selection, even when they arrive in one chunk', async () => {
     const { press, store, shows } = await start();
     await press('jjk\x1b[B');
     expect(store.getState().ui.lists.nodes.selectedId).toBe('n3');
@@ -86,14 +86,14 @@ describe('keys', () => {
     expect(await shows('Keys  /cfg')).toContain('searching');
   });
 
-  it('are not what a terminal answers', async () => {
+  it('are not confused with terminal replies', async () => {
     const { press, store } = await start();
     const before = store.getState();
     await press('\x1b[?1;2c', '\x1b]11;rgb:0000/', '0000/0000\x07');
     expect(store.getState()).toBe(before);
   });
 
-  it('sort by a chosen column and turn the order around', async () => {
+  it('sort by a chosen column and reverse the order', async () => {
     const { press, store, shows } = await start();
     await press('s');
     await shows('Sort by');
@@ -146,7 +146,7 @@ describe('keys', () => {
     await expect.poll(() => terminal.text()).toContain('into the background; fg comes back');
   });
 
-  it('put what is pasted into the line that is typed, and take it for nothing else', async () => {
+  it('insert pasted text into the prompt, and never treat it as shortcuts', async () => {
     const { press, store } = await start({ writes: 'on' });
     await press('\x1b[200~x\rq\x1b[201~');
     expect(store.getState().ui.dialog).toBeUndefined();
@@ -180,7 +180,7 @@ describe('keys', () => {
     expect(asked).toEqual([]);
   });
 
-  it('ask before a change, with Cancel as the answer of Enter', async () => {
+  it('confirm before a change, with Cancel as the default', async () => {
     const { press, asked, shows, store } = await start({ writes: 'on' });
     await press('j', 't');
     await shows('Transfer leadership to n2?');
@@ -190,7 +190,7 @@ describe('keys', () => {
     expect(asked).toEqual([]);
   });
 
-  it('do what was chosen with an arrow, and say what came of it', async () => {
+  it('apply a change confirmed with an arrow key, and show the result', async () => {
     const { press, asked, shows } = await start({ writes: 'on' });
     await press('jj', 'x');
     await shows('Remove n3 from the cluster');
@@ -201,7 +201,7 @@ describe('keys', () => {
     expect(asked).toEqual(['run member remove -y --dry-run n3', 'run member remove -y n3']);
   });
 
-  it('have the name of the cluster typed in production', async () => {
+  it('require typing the cluster name in production', async () => {
     const { press, asked, shows } = await start({ writes: 'on', isProduction: true });
     await press('t');
     await shows('type the name of the cluster, prod');
@@ -223,7 +223,7 @@ describe('keys', () => {
     expect(at.asked.at(-1)).toBe('run delete --if-rev 48213 greeting');
   });
 
-  it('save the frame as text and what is known as JSON', async () => {
+  it('save the frame as text and the state as JSON', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'mokv-save-'));
     const at = await start({}, { saveDirectory: directory });
     const frame = at.terminal.text();
@@ -310,7 +310,7 @@ describe('keys', () => {
   it.each([
     ['multi', 'in a transaction'],
     ['stream', 'a command is running'],
-  ])('change nothing behind %s in the console', async (line, refusal) => {
+  ])('change nothing after %s in the console', async (line, refusal) => {
     const at = await onGreeting();
     await at.press(`:${line}\r`, esc);
     await at.shows('q quit');
@@ -319,14 +319,14 @@ describe('keys', () => {
     expect(at.asked).toEqual([`run ${line}`]);
   });
 
-  it('change nothing while the past is shown, also from the menu of a node', async () => {
+  it('change nothing while frozen, even from the node menu', async () => {
     const { press, shows, store } = await start({ writes: 'on' });
     await press('zx', enter);
     await shows('frozen: z shows the present');
     expect(store.getState().ui.dialog).toBeUndefined();
   });
 
-  it('wait for the hits of a search before they act on one', async () => {
+  it('wait for search results before acting on one', async () => {
     const at = await start({ writes: 'on' });
     await at.press('/g\rjjC');
     expect(at.store.getState().ui.prompt).toBeUndefined();
@@ -334,7 +334,7 @@ describe('keys', () => {
     await at.shows('copy to: greeting');
   });
 
-  it('have the name typed in production for a small change, too', async () => {
+  it('require the cluster name in production even for a small change', async () => {
     const at = await onGreeting({ isProduction: true });
     await at.press('T', '1s', enter);
     await at.shows('type the name of the cluster');
@@ -344,7 +344,7 @@ describe('keys', () => {
     await at.shows('output of ttl --set 1s greeting');
   });
 
-  it('lend the terminal to one editor, however often they ask for it', async () => {
+  it('open only one editor, however often they are pressed', async () => {
     const at = await onGreeting();
     await at.press('e\re\r');
     await at.shows('output of edit greeting');
@@ -353,7 +353,7 @@ describe('keys', () => {
     expect(at.terminal.isAlternate).toBe(true);
   });
 
-  it('do not take a name that is not UTF-8 for the key that it looks like', async () => {
+  it('do not confuse a non-UTF-8 name with a key that looks the same', async () => {
     const at = await onGreeting();
     const page = at.store.getState().keys.latest?.value;
     const entries = [{ type: 'group', prefix: 'a\ufffd/', keys: 1 }] as const;
@@ -364,7 +364,7 @@ describe('keys', () => {
     expect(at.asked).toEqual([]);
   });
 
-  it('connect anew on Ctrl-R', async () => {
+  it('reconnect on Ctrl-R', async () => {
     const refresh = vi.fn();
     const { press, shows } = await start({}, { source: { ...exampleSource([]), refresh } });
     await press('\x12');
@@ -372,7 +372,7 @@ describe('keys', () => {
     expect(refresh).toHaveBeenCalledOnce();
   });
 
-  it('leave on "q"', async () => {
+  it('quit on "q"', async () => {
     const { ended, terminal } = await start();
     expect(terminal.isAlternate).toBe(true);
     terminal.press('q');
@@ -384,7 +384,7 @@ describe('keys', () => {
 });
 
 describe('a lost connection', () => {
-  it('leaves the last frame, dimmed below the line that says so', async () => {
+  it('keeps the last frame, dimmed, below a stale header', async () => {
     const size = { columns: 80, rows: 24 };
     const lost = arrive(exampleDashboard({ size }), exampleNowMs + 7000, [
       {

@@ -20,7 +20,7 @@ import { mouseActions } from './mouse-actions.ts';
 const small = exampleDashboard({ size: { columns: 80, rows: 24 }, writes: 'on' });
 const large = exampleDashboard({ size: { columns: 120, rows: 40 }, writes: 'on' });
 
-/** Where the text is drawn first. */
+/** Returns the screen position of the first occurrence of `text`. */
 function cellOf(state: DashboardState, text: string): Omit<MouseEvent, 'type'> {
   const lines = screenText(state).split('\n');
   const row = lines.findIndex((line) => line.includes(text));

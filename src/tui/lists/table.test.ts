@@ -60,7 +60,7 @@ describe('fitTable', () => {
     expect(table(3)).toEqual(['NA…', 'pe…', 'Ap…', 'me…']);
   });
 
-  it('has its wide columns only when they are wanted', () => {
+  it('shows wide columns only in wide mode', () => {
     expect(table(80, { wide: true })[0]).toBe('NAME   WEIGHT  COLOUR  NOTE');
   });
 
@@ -82,7 +82,7 @@ describe('fitTable', () => {
     ]);
   });
 
-  it('never draws a line that is wider than it may be', () => {
+  it('never exceeds the width', () => {
     const text = fc.string({ unit: 'binary', maxLength: 30 });
     const fruit = fc.record({
       name: text,
@@ -113,7 +113,7 @@ describe('sortRows', () => {
     [{ column: 'WEIGHT', direction: 'down' }, ['melon', 'pear', 'Apple']],
     [{ column: 'NAME', direction: 'up' }, ['Apple', 'melon', 'pear']],
     [{ column: 'gone', direction: 'up' }, ['pear', 'Apple', 'melon']],
-  ] as const)('by %j gives %j, what is unknown last', (sort, names) => {
+  ] as const)('by %j returns %j, with unknown values last', (sort, names) => {
     expect(sortRows(rows, columns, sort).map(({ name }) => name)).toEqual(names);
   });
 });

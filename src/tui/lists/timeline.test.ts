@@ -12,7 +12,7 @@ const recorded = readFileSync(
   .split('\n')
   .filter((line) => /^\d/.test(line));
 
-it('tells of starts, failures, transfers, a lost quorum and changes of members', () => {
+it('reports starts, failures, transfers, quorum loss and membership changes', () => {
   expect(told(recorded)).toMatchInlineSnapshot(`
     [
       "n1, n2, n3 started",
@@ -65,7 +65,7 @@ it('builds the same timeline from the fields of a new node, without reading its 
   );
 });
 
-it('has each event behind exactly one line, wherever the events begin or end', () => {
+it('assigns each event to exactly one entry, for any range of events', () => {
   const all = eventsOf(recorded);
   for (const events of all.flatMap((_, at) => [all.slice(at), all.slice(0, at)])) {
     const timeline = buildTimeline(events);
@@ -76,14 +76,14 @@ it('has each event behind exactly one line, wherever the events begin or end', (
   }
 });
 
-it('keeps the id of a line while it grows', () => {
+it("keeps an entry's ID as it grows", () => {
   const [before, after] = [8600, 15_000].map(
     (ms) => buildTimeline(eventsOf(recorded).filter(({ timeMs }) => timeMs < startMs + ms))[0],
   );
   expect(before).toMatchObject({ id: after?.id, text: 'n1, n2 lost touch with the leader n3' });
 });
 
-it('claims no exact outage when older nodes do not say when they last heard the leader', () => {
+it('reports no exact outage when older nodes omit their last leader contact', () => {
   const timeline = told(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
   expect(timeline).toContain('n2 stopped answering; n3 leads since 14:00:30');
   expect(timeline).toContain('n1 leads since 14:02:13, after over 16 s without a leader');
@@ -107,7 +107,7 @@ it('does not count the time for which one follower was cut off as an outage', ()
   ]);
 });
 
-it('believes no paused follower that it has just heard a leader that is long gone', () => {
+it('ignores stale heartbeats reported by a paused follower', () => {
   expect(
     told([
       '0|n1,n2|leader|n1 leads term 2||term=2&leader=n1',
@@ -124,7 +124,7 @@ it('believes no paused follower that it has just heard a leader that is long gon
   ]);
 });
 
-it('names no duration whose only witness was behind', () => {
+it('omits a duration reported only by a lagging node', () => {
   expect(
     told([
       '0|n2|leader|n1 leads term 2||term=2&leader=n1',
@@ -135,7 +135,7 @@ it('names no duration whose only witness was behind', () => {
   ).toContain('n2 leads since 14:00:09');
 });
 
-it('does not say of a leader that has started again that it stopped answering', () => {
+it('does not report a restarted leader as unreachable', () => {
   expect(
     told([
       '0|n2|leader|n1 leads term 2||term=2&leader=n1',
@@ -146,7 +146,7 @@ it('does not say of a leader that has started again that it stopped answering', 
   ).toEqual(['n1 leads', 'n1 started', 'n2 leads since 14:00:09']);
 });
 
-it('counts repeats, ends alarms, and passes on what it does not know', () => {
+it('counts repeats, clears alarms, and passes unknown events through', () => {
   expect(
     told([
       '1|n1|denied|user "a" was denied Get||peer=h:1&user=a',
@@ -167,7 +167,7 @@ it('counts repeats, ends alarms, and passes on what it does not know', () => {
   ]);
 });
 
-/** Both lists have the oldest first. */
+/** Input and output are both oldest first. */
 function told(lines: readonly string[]): string[] {
   return buildTimeline(eventsOf(lines))
     .map(({ text }) => text)

@@ -21,7 +21,7 @@ describe('a frame', () => {
     process.env.TZ = 'UTC';
   });
 
-  it('fits into its terminal, whatever that is, and has nothing that a terminal would obey', () => {
+  it('fits any terminal size and contains no control sequences', () => {
     fc.assert(
       fc.property(anySituation, (state) => {
         const { columns, rows } = state.ui.size;
@@ -32,7 +32,7 @@ describe('a frame', () => {
           expect(line).not.toMatch(state.setup.charset === 'ascii' ? /[^ -~]/ : /\p{Cc}/u);
         }
         if (columns < 40 || rows < 18 || state.ui.dialog !== undefined) return;
-        // No pane has pushed another one aside, or has written over a border.
+        // Check that no pane displaced another or overwrote a border.
         expect(lines.join('\n')).toMatch(/^[╭┏+#]. \[1] Nodes.*^[╭┏+#]. Console/ms);
         for (const line of lines.slice(2, -1)) expect(line).toMatch(/^[╭│╰┏┃┗+|#].*[╮│╯┓┃┛+|#]$/u);
       }),
@@ -40,17 +40,17 @@ describe('a frame', () => {
     );
   });
 
-  it.each(['80x24', '120x40'])('of every view at %s is as it was agreed on', async (size) => {
+  it.each(['80x24', '120x40'])('of every view at %s matches the golden file', async (size) => {
     const frames = views.map((view) => textOf(inView(sized(size), view)).join('\n'));
     await expect(asFile(frames)).toMatchFileSnapshot(`golden/views-${size}.txt`);
   });
 
-  it.each(['50x12'])('with room for one pane at %s is as it was agreed on', async (size) => {
+  it.each(['50x12'])('with room for one pane at %s matches the golden file', async (size) => {
     const frames = views.map((view) => textOf(inView(sized(size), view)).join('\n'));
     await expect(asFile(frames)).toMatchFileSnapshot(`golden/views-${size}.txt`);
   });
 
-  it('of details, help, output and dialogs is as it was agreed on', async () => {
+  it('of details, help, output and dialogs matches the golden file', async () => {
     const state = inView(sized('80x24'), 'keys');
     const key = { type: 'key', key: 'lock\n', format: 'auto', scroll: 0 } as const;
     const change = deleteFolder('cfg/');
@@ -105,7 +105,7 @@ describe('a frame', () => {
     await expect(asFile(frames)).toMatchFileSnapshot('golden/panes-80x24.txt');
   });
 
-  it('says in the pane that it concerns what right is missing, and shows the others', () => {
+  it('shows a permission error in the affected pane only', () => {
     const message = 'batch may not list "*"';
     const denied = arrive(inView(sized('80x24'), 'keys'), exampleNowMs, [
       { type: 'failure', part: 'keys', failure: { type: 'denied', message } },
@@ -134,7 +134,7 @@ function asFile(frames: readonly string[]): string {
   return `${frames.join(`\n\n${'='.repeat(20)}\n\n`)}\n`;
 }
 
-/** Of any size and state, with names that would like to be obeyed. */
+/** Arbitrary sizes and states, with names that contain control sequences. */
 const anySituation: fc.Arbitrary<DashboardState> = fc
   .record({
     columns: fc.integer({ min: 1, max: 220 }),

@@ -19,7 +19,7 @@ const text = Array.from({ length: 90 }, (_, at) =>
 const value = previewOf(Buffer.from(text), 4096);
 const facts = { revision: 1, leaseId: 0, expiresAtMs: undefined, value };
 
-/** At 80x24 without colors, with the one key as the result of this search. */
+/** Opens an 80x24 screen without colors, with a single key as the search result. */
 async function searched(filter: string): Promise<ExampleScreen> {
   const state = withFilter(exampleDashboard({ size: { columns: 80, rows: 24 } }), filter);
   const entries = [{ type: 'key', key, changedAtMs: undefined, ...facts } as const];

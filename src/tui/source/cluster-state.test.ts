@@ -70,7 +70,7 @@ function heardOf(change: {
 }
 
 describe('clusterStateOf', () => {
-  it('takes what the leader says of the others and what each says of itself', () => {
+  it("combines the leader's view with each node's own status", () => {
     const cluster = clusterStateOf(heardOf({}), nowMs);
     expect(cluster).toMatchObject({
       connectedId: 'n2',
@@ -107,7 +107,7 @@ describe('clusterStateOf', () => {
     });
   });
 
-  it('knows of a silent node what the leader knows, and what it said last of itself', () => {
+  it("uses the leader's view and the last known status for an unreachable node", () => {
     const silent = failed(answered({ ...follower, nodeId: 'n10', certificateExpiryMs: 77 }));
     const { nodes, alarms } = clusterStateOf(heardOf({ nodes: { n10: silent } }), nowMs);
     expect(nodes[2]).toMatchObject({
@@ -122,19 +122,19 @@ describe('clusterStateOf', () => {
     expect(alarms).toEqual(['n10, a voter, is unreachable', 'one more failure stops the cluster']);
   });
 
-  it('counts as lag what a node has not applied, and not what was written since it answered', () => {
+  it('counts unapplied entries as lag, but not writes since the node responded', () => {
     const n2 = answered({ ...follower, commitIndex: 40, appliedIndex: 37 });
     expect(clusterStateOf(heardOf({ nodes: { n2 } }), nowMs).nodes[1]?.lag).toBe(3);
   });
 
-  it('shows how far each follower is', () => {
+  it("shows each follower's progress", () => {
     expect(clusterStateOf(heardOf({}), nowMs).peers).toEqual([
       expect.objectContaining({ id: 'n2', state: 'pipeline', lag: 0, progress: 1 }),
       expect.objectContaining({ id: 'n10', state: 'snapshot', lag: 75, progress: 0.25 }),
     ]);
   });
 
-  it('marks who is in the pool only and who is in the configuration only', () => {
+  it('marks gossip-only and Raft-only nodes', () => {
     const members = [member('n1'), member('n2'), member('n4')];
     const { nodes } = clusterStateOf(heardOf({ members }), nowMs);
     expect(nodes.map(({ id, ghost, problem }) => [id, ghost, problem])).toEqual([
@@ -145,7 +145,7 @@ describe('clusterStateOf', () => {
     ]);
   });
 
-  it('believes the leader of the newest term, and counts who answers when there is none', () => {
+  it('trusts the leader with the highest term, and counts responding nodes if there is none', () => {
     const deposed = answered({ ...leader, nodeId: 'n10', term: 6, leaderId: 'n10' });
     expect(clusterStateOf(heardOf({ nodes: { n10: deposed } }), nowMs).leaderId).toBe('n1');
     const lost = { ...follower, leaderId: '', role: 'candidate', term: 9 };
@@ -160,7 +160,7 @@ describe('clusterStateOf', () => {
   });
 });
 
-describe('the pane of nodes', () => {
+describe('the nodes pane', () => {
   function rowOf(id: string, results: PollResults): string {
     const cluster = clusterStateOf(results, nowMs);
     const row = cluster.nodes.find((node) => node.id === id);
@@ -175,18 +175,18 @@ describe('the pane of nodes', () => {
     expect(rowOf('n10', heardOf({ members }))).toBe('✗ - failed - - last heard 3 s ago');
   });
 
-  it('shows no leader when no node answers', () => {
+  it('shows no leader when no node responds', () => {
     const nodes = { n1: failed(answered(leader)), n2: failed(answered(follower)) };
     const results = { ...heardOf({ first: leader, nodes }), isStale: true };
     expect(rowOf('n1', results)).toBe('✗ - - - - last heard 1 s ago');
   });
 
-  it('does not give up a node that answers the leader', () => {
+  it('does not mark a node as lost while it responds to the leader', () => {
     const results = heardOf({ first: leader, nodes: { n2: failed(answered(follower)) } });
     expect(rowOf('n2', results)).toBe('! follower alive 100 0 does not answer here');
   });
 
-  it('takes from the leader itself since when it leads', () => {
+  it("uses the leader's own election time", () => {
     const events = ['n2', 'n1'].map((nodeId, second) => {
       const timeMs = new Date(2026, 0, 1, 14, 2, second).getTime();
       return eventOf(
@@ -208,7 +208,7 @@ describe('the pane of nodes', () => {
     { cause: 'busy: its event loop is 300ms late', loopDelayUs: 300_000 },
     { cause: '10 entries behind, far away: 180ms from n1', rttMs: 180 },
     { cause: '10 entries behind' },
-  ])('says of a node that lags: $cause', ({ cause, own, peer, loopDelayUs = 0, rttMs = 1 }) => {
+  ])('explains a lagging node: $cause', ({ cause, own, peer, loopDelayUs = 0, rttMs = 1 }) => {
     const peers = [{ id: 'n2', matchIndex: 90, lastContactMs: 5, behind: true, ...peer }];
     const nodes = {
       n1: answered({ ...leader, peers }),

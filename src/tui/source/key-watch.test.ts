@@ -36,7 +36,7 @@ it('gives up a replay that is larger than the present value suggests', async () 
   expect(await open().versions()).toHaveLength(11);
 });
 
-it('shows no failure when the cluster forgets what is being read', async () => {
+it('shows no error when the history is compacted during a read', async () => {
   write(3, 1);
   const { calls, failures, versions } = open();
   calls.watch.mockImplementationOnce(async function* () {
@@ -54,7 +54,7 @@ function write(count: number, sizeBytes: number): void {
     context.cluster.store.putAll([['a', 'x'.repeat(sizeBytes)]]);
 }
 
-/** The key comes from a server, and the rest of the cluster is a fake. `versions` starts the source. */
+/** Uses a real server for the key and a fake for the rest of the cluster. Calling `versions` starts the source. */
 function open() {
   const real = context.client();
   const calls = {

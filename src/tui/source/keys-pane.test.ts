@@ -63,7 +63,7 @@ it('jumps to a key where it is listed, and goes up to the top', async () => {
   expect(await place({ type: 'prefixLeft' })).toEqual(['/', '']);
 });
 
-it('shows where a value has what is searched, and follows its changes', async () => {
+it('shows the match in a value, and follows its changes', async () => {
   const { client, rows } = browse({ 'a/b': 'the database is\n  at DB1', db1: 'no' }, '=db1');
   await expect.poll(rows).toEqual(['a/b ..DB1']);
   await client.set('db1', 'db1');
@@ -72,7 +72,7 @@ it('shows where a value has what is searched, and follows its changes', async ()
   await expect.poll(rows).toHaveLength(1);
 });
 
-it('misses no change of a flood, and catches up in one go', async () => {
+it('misses no change in a burst, and catches up in one batch', async () => {
   const { client, watch, rows } = browse({ 'a/1': '', 'b/1': '', c: '' });
   await expect.poll(rows).toHaveLength(3);
   await client.set('c', 'seen');
@@ -83,7 +83,7 @@ it('misses no change of a flood, and catches up in one go', async () => {
   expect(watch).toHaveBeenCalledTimes(2);
 });
 
-it('lights a folder at once and for a while, and about once a second while changes go on', async () => {
+it('highlights a changed folder immediately, then about once per second while changes continue', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const client = new FakeSourceClient();
@@ -110,7 +110,7 @@ it('lights a folder at once and for a while, and about once a second while chang
   expect(rows()).toEqual(['a/ * 1 key']);
 });
 
-/** The keys come from a server, and the rest of the cluster is a fake. */
+/** Uses a real server for the keys and a fake for the rest of the cluster. */
 function browse(keys: Record<string, string>, search = '') {
   context.cluster.store.putAll(Object.entries(keys));
   const client = context.client();
@@ -142,7 +142,7 @@ function start(client: SourceClient, filter: string) {
     ending.abort();
     return running;
   });
-  /** Resolves with the selected name, when the page for the action is there. */
+  /** Dispatches the action, waits for its page to load, and returns the selected name. */
   const act = async (action: Action): Promise<string> => {
     store.dispatch(action);
     return until('the page', () => {

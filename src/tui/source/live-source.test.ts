@@ -26,7 +26,7 @@ beforeEach(() => {
       writes: 'off',
     }),
   );
-  // A view without keys.
+  // Start in a view that does not load keys.
   store.dispatch({ type: 'viewChosen', view: 'events' });
   source = new LiveSource({ client, store, subscriptionsOf });
   ending = new AbortController();
@@ -67,7 +67,7 @@ const unavailable = new MokvError('UNAVAILABLE', 'connection refused');
 const denied = new MokvError('PERMISSION_DENIED', 'ops may not observe the cluster');
 
 describe('the cluster', () => {
-  it('comes from every node, with the time to each of them', async () => {
+  it('is polled from every node, with round-trip times', async () => {
     start();
     const nodes = await shows('every node', (state) => {
       const rows = nodesOf(state);
@@ -83,7 +83,7 @@ describe('the cluster', () => {
     expect(store.getState().connection).toEqual({ type: 'live' });
   });
 
-  it('does not wait for a node that is silent', async () => {
+  it('does not wait for an unresponsive node', async () => {
     client.failures.set('statusAt n3', 'silence');
     client.failures.set('members', 'silence');
     start();
@@ -105,7 +105,7 @@ describe('the cluster', () => {
     expect(row.problem).toBe('does not answer here');
   });
 
-  it('stays when the connection is lost, and says why; whoever asks anew is not kept waiting', async () => {
+  it('is kept with the error when the connection is lost, and a refresh skips the backoff', async () => {
     start();
     await shows('a cluster', (state) => nodesOf(state)[0]);
     client.failures.set('status', unavailable);
@@ -114,7 +114,7 @@ describe('the cluster', () => {
     );
     expect(connection.reason).toBe('connection refused');
     expect(nodesOf(store.getState()).length).toBe(3);
-    // By now the pauses have become long.
+    // Wait for enough retries that the backoff is long.
     await until(
       'some attempts',
       () => client.asked.filter((one) => one === 'status').length > 3 || undefined,
@@ -124,7 +124,7 @@ describe('the cluster', () => {
     await shows('that it is live', (state) => state.connection.type === 'live' || undefined);
   });
 
-  it('says which right is missing when none of it may be seen', async () => {
+  it('reports the missing permission when access is denied', async () => {
     client.failures.set('status', denied);
     start();
     const failure = await shows('the failure', ({ cluster }) => cluster.failure);
@@ -151,7 +151,7 @@ describe('the cluster', () => {
 });
 
 describe('load and events', () => {
-  it('come from all nodes, with what was before', async () => {
+  it('come from all nodes, including history', async () => {
     client.load.get('n1')?.push(bucket(1), bucket(2));
     client.load.get('n2')?.push(bucket(2));
     client.happened.get('n2')?.push(event('n2', 1, 'n1 leads'));
@@ -169,7 +169,7 @@ describe('load and events', () => {
     ]);
   });
 
-  it('go on behind a failure with what was missed, and nothing twice', async () => {
+  it('resume after a failure without gaps or duplicates', async () => {
     const nowSecond = Math.floor(Date.now() / 1000);
     client.load.get('n1')?.push(bucket(nowSecond - 3));
     client.happened.get('n1')?.push(event('n1', 1, 'first'), event('n1', 2, 'second'));
@@ -189,7 +189,7 @@ describe('load and events', () => {
     expect(told.map(({ text }) => text)).toEqual(['first', 'second', 'third']);
   });
 
-  it('that are denied say so in their pane, and the others go on', async () => {
+  it('show a denial in their own pane without affecting the others', async () => {
     client.failures.set('events', denied);
     client.load.get('n1')?.push(bucket(1));
     start();
@@ -200,7 +200,7 @@ describe('load and events', () => {
     expect([load.failure, cluster.failure]).toEqual([undefined, undefined]);
   });
 
-  it('that come too fast are held to the newest', async () => {
+  it('are limited to the newest when they arrive too fast', async () => {
     start();
     await until('the stream', () => client.openStreams >= 6 || undefined);
     const many = Array.from({ length: 20_000 }, (_, at) => event('n1', at + 1, `event ${at}`));
@@ -219,7 +219,7 @@ describe('the keys', () => {
     store.dispatch({ type: 'resized', columns: 80, rows: 24 });
   });
 
-  it('are asked for when they are shown, a page of them, and left when they are not', async () => {
+  it('are fetched one page at a time, and only while visible', async () => {
     store.dispatch({ type: 'valuesToggled' });
     start();
     await until('the other streams', () => client.openStreams === 6 || undefined);
@@ -237,7 +237,7 @@ describe('the keys', () => {
     await until('its end', () => client.openStreams === 6 || undefined);
   });
 
-  it('show a change, however many there are, with few pages', async () => {
+  it('reflect any number of changes with few page reads', async () => {
     store.dispatch({ type: 'viewChosen', view: 'keys' });
     start();
     await shows('the page', ({ keys }) => keys.latest);
@@ -256,7 +256,7 @@ describe('the keys', () => {
     expect(pages.length).toBeLessThan(10);
   });
 
-  it('have their values, cut', async () => {
+  it('include truncated values', async () => {
     client.put('k000', 'x'.repeat(10_000));
     store.dispatch({ type: 'viewChosen', view: 'keys' });
 
@@ -268,7 +268,7 @@ describe('the keys', () => {
     expect(entry.type === 'key' && entry.value?.head.length).toBe(4096);
   });
 
-  it('come from the end when that is wanted, in their order', async () => {
+  it('can be read from the end, in order', async () => {
     store.dispatch({ type: 'viewChosen', view: 'keys' });
     start();
     await shows('the page', ({ keys }) => keys.latest);
@@ -280,7 +280,7 @@ describe('the keys', () => {
     expect(page.entries.at(-1)).toMatchObject({ key: 'k499' });
   });
 
-  it('are searched on the server, all of them, in any case and wherever the user is', async () => {
+  it('are searched on the server, ignoring case and the current folder', async () => {
     client.put('z/App[CFG]1', 'v');
     store.dispatch({ type: 'viewChosen', view: 'keys' });
     store.dispatch({ type: 'prefixEntered', prefix: 'cfg/' });
@@ -295,14 +295,14 @@ describe('the keys', () => {
     expect(await search('k*499')).toEqual(['k499']);
   });
 
-  it('are read around one that is to be shown', async () => {
+  it('are read around the key to show', async () => {
     store.dispatch({ type: 'keyShown', key: 'k300' });
     start();
     expect(await shows('the page', shownPage)).toMatchObject({ earlier: true, more: true });
     expect(selectedEntry(store.getState())).toMatchObject({ key: 'k300' });
   });
 
-  it('show what changed while the screen was frozen, when it goes on', async () => {
+  it('catch up when a frozen screen resumes', async () => {
     store.dispatch({ type: 'viewChosen', view: 'keys' });
     start();
     await shows('the page', (state) => state.cluster.latest && shownPage(state)?.total);
@@ -314,7 +314,7 @@ describe('the keys', () => {
       .toMatchObject({ key: 'a-new-one' });
   });
 
-  it('that are denied say so in their pane', async () => {
+  it('show a denial in their pane', async () => {
     client.failures.set('range', denied);
     store.dispatch({ type: 'viewChosen', view: 'keys' });
     start();
@@ -325,7 +325,7 @@ describe('the keys', () => {
 });
 
 describe('the changes', () => {
-  it('begin with the oldest that the cluster remembers, and say that earlier ones are missing', async () => {
+  it('start at the oldest retained revision, and report that earlier changes are missing', async () => {
     const metadata = { compacted_revision: '40', revision: '50' };
     client.failures.set('watch a/ from 8', new MokvError('COMPACTED', 'forgotten', { metadata }));
     const previous = client.put('a/x', 'old', 3);
@@ -353,7 +353,7 @@ describe('the changes', () => {
 });
 
 describe('the locks', () => {
-  it('are found by their leases, of mokv and of etcd, and are held by the oldest key', async () => {
+  it('are found through mokv and etcd leases, and are held by the oldest key', async () => {
     const places = [
       { key: 'job/26', leaseId: 26, createRevision: 9, isVisible: true },
       { key: 'job/3', leaseId: 3, createRevision: 5, isVisible: false },
@@ -380,7 +380,7 @@ describe('the locks', () => {
 });
 
 describe('details', () => {
-  it('of a key hold its past and its changes, each once', async () => {
+  it('of a key include its history and new changes, without duplicates', async () => {
     const item = { ...client.put('a', 'one', 5), createRevision: 3 };
     client.past.push({ ...item, modRevision: 3 }, item);
     const detail = { type: 'key', key: 'a', format: 'auto', scroll: 0 } as const;
@@ -402,7 +402,7 @@ describe('details', () => {
     expect(versions).toEqual(['6 expired', '5 set', '3 set']);
   });
 
-  it('of a node and the end of the log of the leader are asked while they are shown', async () => {
+  it("of a node, and the leader's log tail, are polled while visible", async () => {
     store.dispatch({ type: 'viewChosen', view: 'raft' });
     store.dispatch({ type: 'detailOpened', detail: { type: 'node', id: 'n2', scroll: 0 } });
     start();
@@ -417,7 +417,7 @@ describe('details', () => {
   });
 });
 
-it('nothing runs on behind the end', async () => {
+it('nothing keeps running after shutdown', async () => {
   store.dispatch({ type: 'viewChosen', view: 'keys' });
   start();
   await until('every stream', () => client.openStreams === 7 || undefined);
@@ -430,7 +430,7 @@ it('nothing runs on behind the end', async () => {
   expect(client.asked.length).toBe(length);
 });
 
-it('what is no expected failure ends it', async () => {
+it('an unexpected error stops the source', async () => {
   client.cluster.status = () => Promise.reject(new TypeError('a bug'));
   running = source.run(ending.signal).catch((error) => expect(error).toBeInstanceOf(TypeError));
   await running;

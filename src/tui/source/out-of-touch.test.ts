@@ -15,7 +15,7 @@ it.each([
     { type: 'detailOpened', detail: { type: 'key', key: 'a', format: 'auto', scroll: 0 } },
   ],
   ['changes', { type: 'changesShown', prefix: 'a', since: { type: 'revision', revision: 1 } }],
-] as const)('the pane %s says so while its watch is out of touch', async (part, opening) => {
+] as const)('the %s pane shows an error while its watch is disconnected', async (part, opening) => {
   const { store, client } = startSource({ type: 'viewChosen', view: 'events' }, opening);
   const isStale = (): boolean => staleAgeMs(store.getState(), part) !== undefined;
   await until('the data', () => store.getState()[part].latest);
@@ -29,8 +29,8 @@ it.each([
   await until('current data', () => !isStale() || undefined);
 });
 
-describe('the pane of keys', () => {
-  /** A change makes it read its page, which is answered only after `answer`. */
+describe('the keys pane', () => {
+  /** Triggers a page read that blocks until `answer` is called. */
   async function waitingPane() {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
@@ -50,7 +50,7 @@ describe('the pane of keys', () => {
     return { client, range, change, answer, failure: () => store.getState().keys.failure };
   }
 
-  it('says so while its page is late', async () => {
+  it('reports a slow page read', async () => {
     const { answer, failure } = await waitingPane();
     expect(failure()?.message).toBe('still waiting for the keys');
     await answer();
@@ -65,7 +65,7 @@ describe('the pane of keys', () => {
     expect(range).toHaveBeenCalledTimes(2);
   });
 
-  it('reads at once when its watch is in touch again', async () => {
+  it('reloads immediately when its watch reconnects', async () => {
     const { client, range, answer } = await waitingPane();
     await answer();
     client.contacts[0]?.onInTouch?.();

@@ -18,7 +18,7 @@ it('opens without a quorum on stale reads, and recovers by itself', async () => 
   start();
   await shows(/Keys .*STALE 3m.*cfg\/ .*STALE 3m.*\n.*cfg\/.* port +8080/);
 
-  // Its watch never starts.
+  // The key's watch cannot start without a quorum.
   const detail = { type: 'key', key: 'cfg/port', format: 'auto', scroll: 0 } as const;
   store.dispatch({ type: 'detailOpened', detail });
   await shows(/cfg\/port .*STALE 3m.*\n.*version 1[\s\S]*8080/);
@@ -30,7 +30,7 @@ it('opens without a quorum on stale reads, and recovers by itself', async () => 
   expect(await shows(/^(?![\s\S]*STALE)[\s\S]*port +9090/)).toContain('leader n1');
 });
 
-it('keeps the visited folders and their values when no node answers', async () => {
+it('keeps the visited folders and their values when no node responds', async () => {
   const { client, store, shows, start } = dashboard();
   start();
   await shows(/leader n1[\s\S]*port +8080/);
@@ -49,7 +49,7 @@ it('keeps the visited folders and their values when no node answers', async () =
   expect(screenText(store.getState())).not.toContain('8080');
 });
 
-it('keeps newer data when only a node that is behind answers', async () => {
+it('keeps newer data when only a lagging node responds', async () => {
   const { client, store, shows, start } = dashboard();
   client.put('cfg/port', '9090', 5);
   client.put('cfg/new', 'fresh', 4);

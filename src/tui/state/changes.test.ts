@@ -28,7 +28,7 @@ it.each([
   'NX',
   '#a; delete other',
   `"'\\ \n`,
-])('takes %j for a name and a value, and for nothing else', async (text) => {
+])('treats %j as a literal name and value', async (text) => {
   cluster.setKeys({ other: 'stays', [`${text}/x`]: '' });
   const make = async ({ command, cost }: Change) => {
     const before = await stored();

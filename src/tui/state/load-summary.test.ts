@@ -33,7 +33,7 @@ describe('loadSummary', () => {
     expect(loadSummary(stateWith({}), undefined, 10)).toBeUndefined();
   });
 
-  it('adds the nodes up second by second, and weighs their medians', () => {
+  it('sums the nodes per second, and weights their medians', () => {
     const state = stateWith({
       n1: [bucket(996, sets(30, { errors: 3, maxUs: 9000 })), bucket(998, sets(10))],
       n2: [bucket(998, sets(30, { p50Us: 500, p99Us: 900 })), bucket(999)],
@@ -78,18 +78,18 @@ describe('loadSummary', () => {
     expect(writtenOf(transactions)?.counts).toEqual([4]);
   });
 
-  it('is of one node when one is named', () => {
+  it('covers only the given node', () => {
     const state = stateWith({ n1: [bucket(999, sets(5))], n2: [bucket(999, sets(7))] });
     expect(loadSummary(state, 'n2', 1)?.all.perSecond).toBe(7);
     expect(loadSummary(state, 'n9', 1)).toBeUndefined();
   });
 
-  it('does not wait for a node that has fallen silent', () => {
+  it('does not wait for a node that has stopped reporting', () => {
     const state = stateWith({ n1: [bucket(900, sets(5))], n2: [bucket(999, sets(7))] });
     expect(loadSummary(state, undefined, 1)?.endSecond).toBe(999);
   });
 
-  it('ends at the moment that is frozen', () => {
+  it('ends at the frozen time', () => {
     const state = stateWith({ n1: [bucket(990, sets(5)), bucket(999, sets(7))] });
     const position = { type: 'frozen', frozenAtMs: 995_000 } as const;
     const frozen = { ...state, ui: { ...state.ui, position } };

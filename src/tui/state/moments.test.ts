@@ -2,7 +2,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { exampleDashboard, exampleNowMs } from '../../../test/support/tui/example-dashboard.ts';
 import { parseMoment, startOf, timeOfRevisions } from './moments.ts';
 
-// In the example it is 12:04:00, and there were ten revisions in each second up to 48,213.
+// The fixture's time is 12:04:00, with ten revisions per second up to revision 48,213.
 const state = exampleDashboard({ size: { columns: 80, rows: 24 } });
 
 beforeAll(() => {
@@ -22,20 +22,20 @@ it.each([
   expect(parseMoment(text, exampleNowMs)).toEqual(moment);
 });
 
-it('begins after the revision that the nodes had then, whatever the clock of this machine says', () => {
+it("starts after the nodes' revision at that time, regardless of the local clock", () => {
   for (const nowMs of [exampleNowMs, exampleNowMs + 3_600_000]) {
     expect(startOf({ ...state, nowMs }, { type: 'ago', ms: 60_000 }).fromRevision).toBe(47_614);
   }
 });
 
-it('leaves nothing out for a moment that is too long ago', () => {
+it('includes all changes when the time is too far back', () => {
   expect(startOf(state, { type: 'ago', ms: 3_600_000 })).toEqual({
     fromRevision: 1,
     since: 'all that are remembered',
   });
 });
 
-it('knows the second of a revision as far back as the nodes do', () => {
+it("maps revisions to times as far back as the nodes' data goes", () => {
   const timeOf = timeOfRevisions(state);
   expect([48_213, 48_204, 48_203, 1].map(timeOf)).toEqual([
     exampleNowMs,

@@ -6,11 +6,11 @@ import { type ConsoleRow, type ConsoleState, type DashboardState, withUi } from 
 
 const limits = {
   rowsMax: 5000,
-  /** The borders of a pane and a blank on each side. */
+  /** The pane's border plus one space of padding on each side. */
   marginCells: 4,
 } as const;
 
-/** The commands and their answers. */
+/** Reducers for console commands and their output. */
 export const consoleReducers = {
   commandStarted: (state, { line, folder }) =>
     withConsole(withUi(state, { notice: undefined }), {
@@ -31,7 +31,7 @@ export const consoleReducers = {
   },
   consoleNoted: (state, { title, lines }) => {
     const { rows, activity } = state.ui.console;
-    // What a running command prints must stay below its line.
+    // Insert the message above a running command, so that the command's output stays directly below it.
     const at = activity === 'idle' ? rows.length : lastCommand(rows);
     const noted = rows.toSpliced(at, 0, { line: title, route: [] }, ...rowsOf(state, lines));
     return withConsole(state, {
@@ -58,12 +58,15 @@ export function commandLine(text: string, folder = ''): Line {
   return [...plain(consolePrompt(folder), 'leader'), ...plain(text.trim(), 'strong')];
 }
 
-/** The width at which the answers are wrapped. */
+/** The width at which command output is wrapped. */
 export function consoleColumns({ ui }: DashboardState): number {
   return Math.max(ui.size.columns - limits.marginCells, 2);
 }
 
-/** How many rows are above a console of this height. A running command shows its end, a long answer its beginning. */
+/**
+ * Returns the console's scroll offset. By default, follows a running command's output and shows finished output from
+ * its start.
+ */
 export function consoleTop({ rows, scroll, activity }: ConsoleState, height: number): number {
   const from = scroll ?? (activity === 'idle' ? lastCommand(rows) : rows.length);
   return Math.max(Math.min(from, rows.length - height), 0);
@@ -84,7 +87,10 @@ export function lastCommand(rows: readonly ConsoleRow[]): number {
   return rows.findLastIndex(({ route }) => route !== undefined);
 }
 
-/** Drops the oldest rows. An answer that is longer than all keeps its command, and says that it is not whole. */
+/**
+ * Drops the oldest rows. If one command's output exceeds the limit, keeps the command line and adds a truncation
+ * notice.
+ */
 function bounded(rows: readonly ConsoleRow[]): readonly ConsoleRow[] {
   const at = lastCommand(rows);
   const kept = rows.slice(-limits.rowsMax);

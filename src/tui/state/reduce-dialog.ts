@@ -10,7 +10,7 @@ export const dialogReducers = {
     return withUi(state, { dialog: { ...dialog, chosen } });
   },
   changeProposed: (state, { change }) => {
-    // In production, the typed name of the cluster is the answer.
+    // In production, Confirm is preselected because the user must also type the cluster name.
     const unconfirmed = state.ui.prompt === undefined ? 'cancel' : 'none';
     const choice = state.setup.isProduction || change.opensEditor ? 'confirm' : unconfirmed;
     return withUi(state, {

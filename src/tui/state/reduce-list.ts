@@ -4,7 +4,7 @@ import type { Movement, Reducers } from './actions.ts';
 import { listOf, shownEntries } from './lists.ts';
 import { type DashboardState, type ListView, withList, withNotice, withUi } from './state.ts';
 
-/** Selects and sorts rows, and moves through the keys. */
+/** Reducers for row selection, sorting and key navigation. */
 export const listReducers = {
   selectionMoved: (
     state,
@@ -27,7 +27,7 @@ export const listReducers = {
   },
 } satisfies Partial<Reducers>;
 
-/** Goes up and selects the folder that was left. Returns the same state at the top. */
+/** Moves to the parent folder and selects the folder just left. Does nothing at the root. */
 export function withParentPrefix(state: DashboardState): DashboardState {
   const { prefix } = state.ui.keys;
   if (prefix === '') return state;
@@ -74,14 +74,14 @@ function moved(
   return view === 'keys' ? withAnchorFor(next, { index, to, page }) : next;
 }
 
-/** After a click the list stands still while the cursor moves toward the middle, and scrolls otherwise. */
+/** After a click, moving toward the middle of the pane moves the cursor, and moving away from it scrolls the list. */
 function towardMiddle(row: number | undefined, by: number, page: number): number | undefined {
   if (row === undefined) return undefined;
   const middle = Math.floor(page / 2);
   return Math.min(Math.max(row + by, Math.min(row, middle)), Math.max(row, middle));
 }
 
-/** Undefined while the page with the first or last key is still missing. */
+/** Returns the first or last key's row ID, or undefined if its page is not loaded yet. */
 function shownEnd(state: DashboardState, to: 'first' | 'last'): string | undefined {
   const page = state.keys.latest?.value;
   const isThere = to === 'first' ? page?.earlier === false : page?.more === false;
@@ -104,9 +104,7 @@ export function movedIndex(
   return Math.min(Math.max(from + steps[to], 0), length - 1);
 }
 
-/**
- * Near the end of the loaded page, the next page is requested so that half of the old one stays.
- */
+/** Near either end of the loaded page, requests the adjacent page, overlapping the current page by half. */
 function withAnchorFor(
   state: DashboardState,
   { index, to, page }: { readonly index: number; readonly to: Movement; readonly page: number },
@@ -128,7 +126,7 @@ function withAnchorFor(
   return anchor === undefined ? state : withUi(state, { keys: { ...state.ui.keys, anchor } });
 }
 
-/** The name at this index, or in place of one that is not UTF-8 another at which the page still moves on. */
+/** Returns the name at `index` or, if it is not UTF-8, a nearby valid name that still advances the page. */
 function anchorNear(names: readonly string[], index: number): string {
   const candidates = [
     ...names.slice(Math.min(index, 1), index + 1).reverse(),
@@ -147,7 +145,7 @@ function sorted(state: DashboardState, view: ListView, column: string | undefine
 
 function reversed(state: DashboardState, view: ListView): DashboardState {
   const { sort } = state.ui.lists[view];
-  if (sort === undefined) return withNotice(state, 'info', 's chooses what to sort by first');
+  if (sort === undefined) return withNotice(state, 'info', 'choose a sort column with s first');
   const direction = sort.direction === 'up' ? 'down' : 'up';
   return withList(state, view, { sort: { ...sort, direction } });
 }

@@ -16,13 +16,13 @@ import {
   withUi,
 } from './state.ts';
 
-/** The view Changes begins with all that the nodes know the time of. */
+/** The Changes view's default start, just within the 15 minutes for which nodes can map times to revisions. */
 const recently: Moment = { type: 'ago', ms: 14 * 60_000 };
 
 /** The possible poll intervals in milliseconds. */
 const intervalsMs = [500, 1000, 2000, 5000, 10_000, 30_000, 60_000] as const;
 
-/** Changes the shown pane, the shown moment and the scroll position. */
+/** Reducers for the active pane, the displayed time and the scroll position. */
 export const paneReducers = {
   resized: (state, action) =>
     withUi(state, { size: { columns: action.columns, rows: action.rows } }),
@@ -92,7 +92,7 @@ function dismiss(state: DashboardState): DashboardState {
   return position.type === 'frozen' ? withUi(state, { position: { type: 'live' } }) : state;
 }
 
-/** A watch that is not pinned ends with its view. */
+/** Switches views. Leaving the Changes view closes its watch unless the watch is pinned. */
 function withView(state: DashboardState, view: View): DashboardState {
   const { watch } = state.ui;
   const isKept = watch?.isPinned || view === state.ui.view;
@@ -118,7 +118,7 @@ function withPinnedWatch(state: DashboardState, prefix: string): DashboardState 
   return withUi({ ...state, changes: nothing }, { watch });
 }
 
-/** In its own view the watch goes on. */
+/** Unpins the watch. It keeps running only if the Changes view is open. */
 function withoutPin(state: DashboardState): DashboardState {
   const { view, watch } = state.ui;
   return withUi(state, {
@@ -149,7 +149,7 @@ function nextLoadNode({ ui, load }: DashboardState): string | undefined {
   return ui.loadNodeId === undefined ? ids[0] : ids[ids.indexOf(ui.loadNodeId) + 1];
 }
 
-/** Clears the old data, which belong to another node or key. A hit of a value search opens at its match. */
+/** Opens a detail pane, clearing the previous node's or key's data. A value search result opens at its match. */
 function openedDetail(state: DashboardState, detail: Detail): DashboardState {
   const part = detail.type === 'node' ? 'nodeDetail' : 'keyDetail';
   return withSearch(withUi({ ...state, [part]: nothing }, { detail }), soughtValue(state));
@@ -175,7 +175,7 @@ function scrolled(state: DashboardState, scrolling: Scrolling): DashboardState {
     case 'help':
       return withUi(state, { dialog: { type: 'help', scroll } });
     case 'console': {
-      // At its end the console follows a running command again.
+      // Scrolling to the bottom resumes following a running command's output.
       const follows = console.activity !== 'idle' && scroll >= scrolling.lines - scrolling.page;
       return withUi(state, { console: { ...console, scroll: follows ? undefined : scroll } });
     }

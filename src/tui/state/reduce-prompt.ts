@@ -1,7 +1,7 @@
 import type { Reducers } from './actions.ts';
 import { type DashboardState, type Prompt, type Purpose, withList, withUi } from './state.ts';
 
-/** The line that the user types. */
+/** Reducers for the input prompt. */
 export const promptReducers = {
   promptOpened: (state, action) => opened(state, action.purpose, action.text),
   promptEdited: (state, action) => {
@@ -33,7 +33,7 @@ export function withoutPrompt(state: DashboardState, { purpose }: Prompt): Dashb
   return purpose.type === 'filter' ? withFilter(closed, purpose.before) : closed;
 }
 
-/** Another search of the keys begins at its first hit. */
+/** Sets the current list's filter. A new key search starts at its first match. */
 export function withFilter(state: DashboardState, filter: string): DashboardState {
   const { view, lists, keys } = state.ui;
   if (view === 'load' || lists[view].filter === filter) return state;
@@ -42,7 +42,7 @@ export function withFilter(state: DashboardState, filter: string): DashboardStat
   return withList(atFirst, view, { filter, selectedId: undefined });
 }
 
-/** Searches the open detail from its top. */
+/** Starts a search from the top of the open detail pane. */
 export function withSearch(state: DashboardState, text: string): DashboardState {
   const { detail } = state.ui;
   if (detail === undefined || (detail.search?.text ?? '') === text) return state;

@@ -11,7 +11,7 @@ function shortOf(events: readonly EventRow[]): readonly string[] {
 }
 
 describe('mergeEvents', () => {
-  it('joins what several nodes tell at about the same time, with the cause that one knows', () => {
+  it('merges near-simultaneous reports from several nodes, keeping the cause', () => {
     const merged = mergeEvents(
       [told('n2', 1000, 'n1 leads')],
       [told('n3', 5000, 'n1 leads'), told('n1', 900, 'n1 leads', 'a majority')],
@@ -20,7 +20,7 @@ describe('mergeEvents', () => {
     expect(merged[0]?.cause).toBe('a majority');
   });
 
-  it('keeps apart what happens later, what one node tells twice, and other texts', () => {
+  it('does not merge later reports, repeats from one node, or different texts', () => {
     const merged = mergeEvents(
       [told('n1', 1000, 'n1 leads')],
       [told('n1', 1001, 'n1 leads'), told('n2', 20_000, 'n1 leads'), told('n2', 1002, 'n2 leads')],
@@ -33,7 +33,7 @@ describe('mergeEvents', () => {
     ]);
   });
 
-  it('takes one that comes again for the same', () => {
+  it('deduplicates a redelivered event', () => {
     const event = told('n1', 1000, 'n1 leads');
     expect(mergeEvents([event], [event])).toEqual([event]);
   });
@@ -49,7 +49,7 @@ describe('mergeEvents', () => {
   });
 });
 
-it('keeps a join behind the failure that it ends', () => {
+it('keeps a join after the failure that it resolves', () => {
   const events = [
     ['n3', 'member-join'],
     ['n1', 'member-failed'],

@@ -9,15 +9,15 @@ import { subscriptionsOf } from './subscriptions.ts';
 
 const limits = {
   recordedMs: 15 * 60_000,
-  /** States that follow sooner are shown but not recorded. */
+  /** Minimum interval between recorded states. More frequent updates are shown but not recorded. */
   recordingGapMs: 900,
   bucketsMax: 900,
   eventsMax: 1000,
-  /** Reports of the same event by several nodes are at most so far apart. */
+  /** Maximum gap between different nodes' reports of the same event. */
   sameMs: 10_000,
 } as const;
 
-/** Applies one update of the source. */
+/** Applies one update from the data source. */
 export function reduceUpdate(state: DashboardState, update: Update): DashboardState {
   const { nowMs } = state;
   switch (update.type) {
@@ -59,7 +59,10 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
   }
 }
 
-/** `sameAtMs` is when the same data on the screen was last current, which the cache does not know. */
+/**
+ * Wraps a value as a resource. For cached data, `sameAtMs` is when the displayed copy was last up to date, which the
+ * cache does not track.
+ */
 function loaded<Value>(
   value: Value,
   atMs: number,
@@ -73,7 +76,10 @@ function loaded<Value>(
   return { latest: { value, isStale: true, ...age }, failure: undefined };
 }
 
-/** Another cluster starts over, and so does a new leader with a quorum: it may have been recovered from older data. */
+/**
+ * Tracks the highest term, index and revision seen. Resets for a different cluster, or for a new leader with a quorum,
+ * since the cluster may have been recovered from older data.
+ */
 function newestOf(
   known: DashboardState['newest'],
   { clusterId, term, commitIndex, revision, leaderId, quorum }: ClusterState,
@@ -94,7 +100,10 @@ function withRevision(state: DashboardState, { revision = 0 }: Freshness): Dashb
   return revision > newest.revision ? { ...state, newest: { ...newest, revision } } : state;
 }
 
-/** Watched data stays current without updates, so its age counts from the start of an outage. */
+/**
+ * Refreshes the timestamps of watched data, which is up to date even without updates, so that its age counts from the
+ * start of an outage.
+ */
 function withWatchesCurrentAt(atMs: number, state: DashboardState): DashboardState {
   if (outageOf(state) !== undefined || state.ui.position.type === 'frozen') return state;
   const subscribed = subscriptionsOf(state);
@@ -106,13 +115,13 @@ function withWatchesCurrentAt(atMs: number, state: DashboardState): DashboardSta
   return { ...state, ...Object.fromEntries(confirmed) };
 }
 
-/** A frozen screen takes only the first answer for a list. */
+/** While frozen, a list accepts its first response and ignores later updates. */
 function isHeld(state: DashboardState, part: Part): boolean {
   const isList = ['raft', 'changes', 'leases', 'sessions'].includes(part);
   return isList && state.ui.position.type === 'frozen' && state[part].latest !== undefined;
 }
 
-/** When the selected key is gone, the one that takes its place is selected. */
+/** Applies a new page of keys. If the selected key is gone, selects the entry that replaced it. */
 function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): DashboardState {
   const sameAtMs = shownPage(state) && state.keys.latest?.atMs;
   const next = { ...state, keys: loaded(page, state.nowMs, freshness, sameAtMs) };
@@ -137,7 +146,7 @@ function withPage(state: DashboardState, page: KeysPage, freshness: Freshness): 
   return heir ? withList(next, 'keys', { selectedId: entryId(heir) }) : next;
 }
 
-/** Whether a jump has led into a folder that the level above lists as its only key. */
+/** Whether a jump landed in a single-key ":" folder, which its parent lists as that key instead of as a folder. */
 function isUnlistedFolder({ query: { anchor, prefix }, total }: KeysPage): boolean {
   return anchor.type === 'around' && total === 1 && prefix.endsWith(delimiters.softDelimiter);
 }
@@ -152,7 +161,7 @@ function recorded(
   return [...recordings.filter(({ atMs }) => atMs >= oldestMs), cluster];
 }
 
-/** Removes the load of a node that has sent nothing for as long as the series can be. */
+/** Appends a node's load buckets, and drops nodes with no data left in the retention window. */
 function withBuckets(
   { load }: DashboardState,
   nodeId: string,
@@ -167,7 +176,7 @@ function withBuckets(
   return new Map([...all].filter(([, series]) => series.some(isKept)));
 }
 
-/** While the screen is frozen, the keys pane is only filled after a new request. */
+/** While frozen, the keys pane accepts a page only for a new query. */
 function acceptsPage({ ui, keys }: DashboardState, { query }: KeysPage): boolean {
   if (ui.position.type === 'live') return true;
   const shown = keys.latest?.value.query;
@@ -178,7 +187,7 @@ function stale(
   { connection, cluster, nowMs }: DashboardState,
   disconnection: Disconnection,
 ): DashboardState['connection'] {
-  // Failed polls also update the cluster state, so its own time is not that of an answer.
+  // Use the last response time, because failed polls also update the cluster state's timestamp.
   const answeredAtMs = cluster.latest?.value.heard.statusAtMs ?? nowMs;
   const sinceMs = connection.type === 'live' ? answeredAtMs : connection.sinceMs;
   return { ...disconnection, type: 'stale', sinceMs };
@@ -218,14 +227,19 @@ function byTime(left: EventRow, right: EventRow): number {
   return left.timeMs - right.timeMs;
 }
 
-/** Two equal reports of one node are two events, unless they have the same id. */
+/**
+ * Whether two reports are the same event. Identical reports from one node are separate events unless their IDs match.
+ */
 function isSame(first: EventRow, second: EventRow): boolean {
   if (first.id === second.id) return true;
   if (Math.abs(second.timeMs - first.timeMs) > limits.sameMs) return false;
   return !second.seenBy.every((teller) => first.seenBy.includes(teller));
 }
 
-/** A node that finds another again ends its own report of the failure, whoever has found that one before. */
+/**
+ * Whether this join follows the same reporter's failure report for the node. If so, it is a recovery and must not be
+ * merged with an earlier join.
+ */
 function followsFailure(
   { type, fields, seenBy: [node = ''] }: EventRow,
   since: readonly EventRow[],

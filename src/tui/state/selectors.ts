@@ -7,8 +7,8 @@ import type { DashboardState } from './state.ts';
 const limits = { rowsMin: 10, rowsMax: 200 } as const;
 
 /**
- * The shown state of the cluster: the latest or, when frozen, that of the chosen moment. Undefined
- * before the first answer.
+ * Returns the cluster state to display: the latest, or the selected recording when frozen. Undefined before the first
+ * response.
  */
 export function shownCluster({
   ui,
@@ -20,7 +20,7 @@ export function shownCluster({
   return recordings.findLast(({ atMs }) => atMs <= frozenAtMs) ?? recordings[0];
 }
 
-/** The shown moment, in Unix milliseconds. */
+/** The displayed point in time, in Unix milliseconds. */
 export function shownAtMs({ ui, nowMs }: DashboardState): number {
   return ui.position.type === 'live' ? nowMs : ui.position.frozenAtMs;
 }
@@ -36,7 +36,7 @@ export function shownEvents(state: DashboardState): readonly EventRow[] {
   return known.toReversed();
 }
 
-/** Whether the cluster answers and has no problem that `mokv doctor` would report. */
+/** Whether the cluster is reachable and has no problems that `mokv doctor` would report. */
 export function isHealthy(state: DashboardState): boolean {
   return unhealthyReason(state) === undefined;
 }
@@ -47,12 +47,12 @@ export function unhealthyReason(state: DashboardState): string | undefined {
   if (connection.type === 'stale') return connection.reason;
   if (state.cluster.failure !== undefined) return state.cluster.failure.message;
   const cluster = shownCluster(state);
-  return cluster === undefined ? 'nothing has been heard of the cluster' : cluster.alarms[0];
+  return cluster === undefined ? 'no response from the cluster' : cluster.alarms[0];
 }
 
 const timelines = new WeakMap<object, readonly TimelineEntry[]>();
 
-/** The newest entry comes first. It is rebuilt only when the events or the shown moment have changed. */
+/** Returns the timeline, newest entry first. Cached until the events or the displayed time change. */
 export function shownTimeline(state: DashboardState): readonly TimelineEntry[] {
   const source = state.ui.position.type === 'live' ? state.events : state.ui.position;
   const timeline = timelines.get(source) ?? buildTimeline(shownEvents(state));
@@ -60,26 +60,26 @@ export function shownTimeline(state: DashboardState): readonly TimelineEntry[] {
   return timeline;
 }
 
-export const forbidden = 'read-only: start mokv top without --read-only to change something';
+export const forbidden = 'read-only: restart mokv top without --read-only to make changes';
 
-/** Why a single key may change nothing now; undefined when it may. */
+/** Returns why write shortcuts are currently blocked, or undefined if they are allowed. */
 export function refusalOfChanges({ ui }: DashboardState): string | undefined {
   if (ui.writes === 'forbidden') return forbidden;
-  if (ui.writes === 'off') return 'W allows changes with single keys';
+  if (ui.writes === 'off') return 'press W to enable write shortcuts';
   if (ui.console.activity !== 'idle') return 'a command is running: Ctrl-C stops it';
-  if (ui.position.type === 'frozen') return 'frozen: z shows the present, which changes are about';
+  if (ui.position.type === 'frozen') return 'frozen: press z to resume before making changes';
   return undefined;
 }
 
-/** Why a typed command may change nothing now. It needs `W` only in production. */
+/** Returns why console commands cannot write, or undefined if they can. They require `W` only in production. */
 export function refusalOfCommands({ ui, setup }: DashboardState): string | undefined {
   if (ui.writes === 'forbidden') return forbidden;
   return ui.writes === 'off' && setup.isProduction
-    ? 'this is production: Esc, then W allows changes'
+    ? 'production: press Esc, then W to allow writes'
     : undefined;
 }
 
-/** What Ctrl-C does: it cancels the innermost thing, and quits only when there is none. */
+/** Ctrl-C cancels the innermost activity, and quits only if there is nothing to cancel. */
 export function interruptVerb({
   ui: { dialog, prompt, console, watch },
 }: DashboardState): 'cancel' | 'stop' | 'clear' | 'unwatch' | 'quit' {
@@ -102,7 +102,7 @@ export function hasViewFocus({ ui }: DashboardState): boolean {
   return ui.dialog === undefined && ui.prompt?.purpose.type !== 'command';
 }
 
-/** A search goes through all keys, wherever the user is in the tree. */
+/** Builds the keys pane's query. A search covers all keys, regardless of the current folder. */
 export function keysQuery({ ui: { keys, lists, size } }: DashboardState): KeysQuery {
   const rows = Math.min(Math.max(size.rows, limits.rowsMin), limits.rowsMax);
   const search = lists.keys.filter;
@@ -111,7 +111,7 @@ export function keysQuery({ ui: { keys, lists, size } }: DashboardState): KeysQu
   return { prefix: scope.prefix, layout: scope.layout, search, anchor, rows, values };
 }
 
-/** What the shown keys were searched for in their values; empty without such a search. */
+/** Returns the text of the active value search, or an empty string if there is none. */
 export function soughtValue({ ui }: DashboardState): string {
   const search = searchOf(ui.lists.keys.filter);
   return ui.view === 'keys' && search.in === 'values' ? search.text : '';
@@ -122,7 +122,7 @@ export function peekedScroll({ ui: { peek } }: DashboardState, id: string): numb
   return peek?.id === id ? peek.scroll : undefined;
 }
 
-/** The versions that the open key lists, the newest first. The present one alone makes no list. */
+/** Returns the open key's versions, newest first. Empty if only the current version is known. */
 export function listedVersions({ ui, keyDetail }: DashboardState): readonly KeyVersion[] {
   const known = keyDetail.latest?.value;
   const isOpen = ui.detail?.type === 'key' && known?.key === ui.detail.key;

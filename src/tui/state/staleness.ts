@@ -2,7 +2,7 @@ import type { Consistency } from '../../client/kv-api.ts';
 import type { Part } from './model.ts';
 import type { DashboardState } from './state.ts';
 
-/** Each node reports these by itself, so they stay current without a quorum. */
+/** Resources that each node reports locally, so they stay up to date without a quorum. */
 const nodeLocalParts: ReadonlySet<Part> = new Set(['cluster', 'load', 'events', 'nodeDetail']);
 
 /** Why the cluster cannot serve linearizable reads; undefined while it can. */
@@ -16,7 +16,7 @@ export function outageOf({
   return isLeaderless ? 'leaderless' : undefined;
 }
 
-/** A linearizable read would only wait out an outage, whereas any surviving node answers a stale one. */
+/** Uses stale reads during an outage: any surviving node can serve them, whereas linearizable reads would block. */
 export function consistencyOf(state: DashboardState): Consistency {
   return outageOf(state) === undefined ? 'linearizable' : 'stale';
 }

@@ -15,19 +15,19 @@ export interface DashboardState extends Resources {
   readonly nowMs: number;
   readonly setup: Setup;
   readonly connection: ConnectionState;
-  /** The furthest that the cluster was seen to be. A node that returns during an outage may be behind it. */
+  /** The highest term, index and revision seen so far. A node that returns during an outage may report lower values. */
   readonly newest: Pick<ClusterState, 'clusterId' | 'term' | 'commitIndex' | 'revision'>;
 
-  /** States of the last 15 minutes, oldest first, at most one for each second. */
+  /** Cluster states from the last 15 minutes, oldest first, at most about one per second. */
   readonly recordings: readonly ClusterState[];
   readonly ui: UiState;
 }
 
 /** Values that do not change while the dashboard runs. */
 export interface Setup {
-  /** The name of the context. If it is empty, the header shows the cluster ID. */
+  /** The context name. If empty, the header shows the cluster ID. */
   readonly clusterName: string;
-  /** On a production cluster, the user must type the name of the cluster to confirm a change. */
+  /** In production, the user must type the cluster name to confirm a change. */
   readonly isProduction: boolean;
   readonly charset: Charset;
   readonly host?: DashboardHost['type'] | undefined;
@@ -36,7 +36,7 @@ export interface Setup {
 type ConnectionState =
   | { readonly type: 'connecting'; readonly sinceMs: number }
   | { readonly type: 'live' }
-  /** The last state stays on the screen. */
+  /** Disconnected. The last known state stays on the screen. */
   | ({ readonly type: 'stale'; readonly sinceMs: number } & Disconnection);
 
 export interface Disconnection {
@@ -59,7 +59,7 @@ export const views = [
 ] as const;
 export type View = (typeof views)[number];
 
-/** The name of a view with the key that chooses it, as in "[4] Keys". */
+/** Returns a view's name with its shortcut, e.g. "[4] Keys". */
 export function viewTitle(view: View): string {
   return `[${views.indexOf(view) + 1}] ${view.charAt(0).toUpperCase()}${view.slice(1)}`;
 }
@@ -71,46 +71,48 @@ interface UiState {
   readonly view: View;
   readonly size: { readonly columns: number; readonly rows: number };
   readonly intervalMs: number;
-  /** Whether single keys may change something, which `W` switches. With `forbidden` nothing may. */
+  /** Whether write shortcuts are enabled, toggled with `W`. `forbidden` (--read-only) blocks all writes. */
   readonly writes: 'off' | 'on' | 'forbidden';
   readonly position: Position;
-  /** Undefined: all nodes together. */
+  /** The node shown in the load view, or undefined for all nodes combined. */
   readonly loadNodeId: string | undefined;
   readonly lists: Readonly<Record<ListView, ListState>>;
   readonly keys: KeysUi;
-  /** What the view Changes shows. While it is pinned, the other views show it, too. */
+  /** The watch shown in the Changes view. A pinned watch also appears in the other views. */
   readonly watch: (WatchQuery & { readonly isPinned: boolean }) | undefined;
   readonly wide: boolean;
   /** The focused pane fills the screen. */
   readonly isZoomed: boolean;
-  /** While it is off, the terminal selects text with the mouse. */
+  /** Mouse reporting. Turning it off restores the terminal's own text selection. */
   readonly mouse: 'on' | 'off';
-  /** How far the wheel has scrolled a pane that has no cursor. `id` names the pane and its content. */
+  /** The wheel scroll offset of a pane that has no cursor. `id` identifies the pane and its content. */
   readonly peek: { readonly id: string; readonly scroll: number } | undefined;
   readonly detail: Detail | undefined;
   readonly dialog: Dialog | undefined;
-  /** With the purpose `command`, the console has the focus. It stays open below the dialog that confirms it. */
+  /**
+   * The open prompt. A `command` prompt means that the console has focus. A prompt stays open behind its confirmation
+   * dialog.
+   */
   readonly prompt: Prompt | undefined;
   readonly console: ConsoleState;
-  /** One line that replaces the footer for some seconds. */
+  /** A one-line message that replaces the footer for a few seconds. */
   readonly notice: Notice | undefined;
 }
 
-/** `frozenAtMs` is the shown moment; `[` and `]` move it from recording to recording. */
+/** `frozenAtMs` is the displayed time. `[` and `]` step it through the recorded states. */
 type Position =
   | { readonly type: 'live' }
   | { readonly type: 'frozen'; readonly frozenAtMs: number };
 
 interface ListState {
-  /** Undefined, or an id that is gone, selects the first row. */
+  /** The first row is selected if this is undefined or no longer in the list. */
   readonly selectedId: string | undefined;
-  /** The screen row that a click has put the cursor on. Undefined: the middle one. */
+  /** The cursor's screen row after a click. Defaults to the middle row. */
   readonly cursorRow?: number | undefined;
-  /** Undefined: the natural order of the list. */
+  /** If undefined, the list keeps its natural order. */
   readonly sort: { readonly column: string; readonly direction: 'up' | 'down' } | undefined;
   /**
-   * `text`, `!text` for rows without it, or `column:text`. For the keys it is what the server
-   * searches for. Empty shows all rows.
+   * `text`, `!text` to exclude, or `column:text`. In the keys view, this is a server-side search. Empty shows all rows.
    */
   readonly filter: string;
 }
@@ -123,7 +125,7 @@ interface KeysUi {
 }
 
 export type Detail = {
-  /** The number of lines above the pane. */
+  /** The scroll offset in lines. */
   readonly scroll: number;
   readonly search?: TextSearch | undefined;
 } & (
@@ -132,14 +134,14 @@ export type Detail = {
       readonly type: 'key';
       readonly key: string;
       readonly format: ValueFormat;
-      /** The revision of the version that the cursor is on. */
+      /** The selected version's revision. */
       readonly selected?: number | undefined;
     }
 );
 
 export interface TextSearch {
   readonly text: string;
-  /** Which match is the current one, modulo their number. */
+  /** The current match's index, modulo the match count. */
   readonly index: number;
   /** The pane shows the current match until the user scrolls. */
   readonly isFollowed: boolean;
@@ -154,24 +156,27 @@ export type Dialog =
 export interface Confirmation {
   readonly type: 'confirm';
   readonly change: Change;
-  /** What the line for the cost of the change has printed. */
+  /** The output of the change's preview command. */
   readonly cost: readonly Line[] | undefined;
-  /** In production, this must be the name of the cluster. */
+  /** The confirmation text, which must match the cluster name in production. */
   readonly typed: string;
-  /** Typed text begins with `none`, so that Enter cannot discard it. Enter makes that `required`. */
+  /**
+   * Starts as `none` if there is a draft, so that Enter cannot discard it. Enter then sets `required`, which prompts
+   * for an explicit choice.
+   */
   readonly choice: 'none' | 'required' | 'cancel' | 'confirm';
 }
 
-/** A line that the user types. */
+/** The state of a text input. */
 export interface Prompt {
   readonly purpose: Purpose;
   readonly text: string;
   /** Position in characters (code points) from the start. */
   readonly cursor: number;
-  /** Shown after the text: what may follow, or why the text is refused. */
+  /** Shown after the text: an argument hint or a validation error. */
   readonly hint: string;
   readonly isRefused?: boolean;
-  /** What Tab has found, when that is more than one word. */
+  /** Tab completion candidates, if there is more than one. */
   readonly candidates: readonly string[];
 }
 
@@ -179,9 +184,9 @@ export type Purpose =
   /** `filter` is for a list and `find` for a detail. `before` is the previous text, which Esc restores. */
   | { readonly type: 'filter' | 'find'; readonly before: string }
   | { readonly type: 'command' }
-  /** `since` is for the moment of Changes. */
+  /** `since` prompts for the Changes view's start time. */
   | { readonly type: 'since' | 'newKey' }
-  /** Without a revision the key is new. `notes` say why the last attempt to save has failed. */
+  /** `revision` is undefined for a new key. `notes` explain why the last save failed. */
   | {
       readonly type: 'value';
       readonly key: string;
@@ -192,20 +197,20 @@ export type Purpose =
 
 export interface ConsoleState {
   readonly rows: readonly ConsoleRow[];
-  /** While a command is `asking`, the next line is its answer. */
+  /** While `asking`, the next input line answers the command's prompt. */
   readonly activity: 'idle' | 'running' | 'asking';
-  /** The number of rows above the pane; undefined until the user scrolls. */
+  /** The scroll offset in rows. Undefined until the user scrolls. */
   readonly scroll: number | undefined;
-  /** Whether it covers the view while it has the focus. */
+  /** Whether the console expands over the view while it has focus. */
   readonly isLarge: boolean;
-  /** The prefix that `cd` has chosen; empty at the root. */
+  /** The current folder, as set by `cd`. Empty at the root. */
   readonly folder: string;
 }
 
 export interface ConsoleRow {
-  /** An answer is wrapped at the width that the screen had. */
+  /** Output is wrapped to the screen width at the time it was printed. */
   readonly line: Line;
-  /** Only the row of a command has it: who has answered, and how fast. */
+  /** The node that served the command, and its latency. Set only on command rows. */
   readonly route?: Line;
 }
 
@@ -220,7 +225,7 @@ export interface Notice {
 export const nothing: Resource<never> = { latest: undefined, failure: undefined };
 const plainList: ListState = { selectedId: undefined, sort: undefined, filter: '' };
 
-/** The state before the first answer. The default size is that of a terminal that reports none. */
+/** Creates the state before the first response. The size defaults to 80x24 for terminals that do not report one. */
 export function initialState({
   setup,
   nowMs,
@@ -303,7 +308,7 @@ export function withList(
   return withUi(state, { lists: { ...state.ui.lists, [view]: list } });
 }
 
-/** Shows a line that disappears after some seconds. */
+/** Shows a notice that disappears after a few seconds. */
 export function withNotice(
   state: DashboardState,
   severity: Notice['severity'],

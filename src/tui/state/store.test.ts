@@ -29,7 +29,7 @@ function clusterAt(atMs: number, change: Partial<ClusterState> = {}): ClusterSta
   return { ...exampleCluster, atMs, ...change };
 }
 
-describe('what arrives', () => {
+describe('incoming data', () => {
   it('is recorded once a second and for 15 minutes', () => {
     let later = state;
     for (let ms = 500; ms <= 1_000_000; ms += 500) {
@@ -42,7 +42,7 @@ describe('what arrives', () => {
     expect((times.at(-1) ?? 0) - (times[0] ?? 0)).toBe(900_000);
   });
 
-  it('keeps what a pane shows when no more comes, until something comes', () => {
+  it("keeps a pane's contents after a failure until new data arrives", () => {
     const failure = { type: 'failed', message: 'no leader' } as const;
     const failed = arrive(state, exampleNowMs, [{ type: 'failure', part: 'keys', failure }]);
     expect(failed.keys).toEqual({ ...state.keys, failure });
@@ -52,7 +52,7 @@ describe('what arrives', () => {
     ).toBeUndefined();
   });
 
-  it('tells since when the connection is gone from the last cluster on', () => {
+  it('dates a lost connection from the last cluster update', () => {
     const gone = { type: 'disconnected', reason: 'refused', retryAtMs: 0 } as const;
     const stale = arrive(state, exampleNowMs + 3000, [gone]);
     const later = arrive(stale, exampleNowMs + 9000, [{ ...gone, retryAtMs: 7 }]);
@@ -84,7 +84,7 @@ describe('what arrives', () => {
     expect([...(muchLater.load.latest?.value.keys() ?? [])]).toEqual(['n3']);
   });
 
-  it('takes the notice away when its time is over', () => {
+  it('clears an expired notice', () => {
     const noticed = played(state, {
       type: 'noticed',
       notice: { text: 'done', severity: 'info' },
@@ -95,7 +95,7 @@ describe('what arrives', () => {
 });
 
 describe('freezing', () => {
-  it('shows the moment while the present is recorded, and steps between recordings', () => {
+  it('shows the frozen state while recording continues, and steps between recordings', () => {
     const frozen = played(state, { type: 'freezeToggled' });
     const later = arrive(frozen, exampleNowMs + 5000, [
       { type: 'cluster', value: clusterAt(exampleNowMs + 5000, { term: 9 }) },
@@ -110,14 +110,14 @@ describe('freezing', () => {
     expect(played(forth, { type: 'freezeToggled' }).ui.position).toEqual({ type: 'live' });
   });
 
-  it('leaves out events of later, and keeps the page of keys', () => {
+  it('hides later events and keeps the page of keys', () => {
     const back = played(state, { type: 'stepped', by: -1 });
     expect(listOf(back, 'events').ids.length).toBeLessThan(listOf(state, 'events').ids.length);
     const page = { ...(state.keys.latest?.value as KeysPage), revision: 99 };
     expect(arrive(back, exampleNowMs, [{ type: 'keys', value: page }]).keys).toBe(back.keys);
   });
 
-  it('sorts and selects as ever', () => {
+  it('still sorts and selects', () => {
     const frozen = played(
       state,
       { type: 'freezeToggled' },
@@ -132,7 +132,7 @@ describe('freezing', () => {
 });
 
 describe('rows', () => {
-  it('stay selected by what they are when the order changes', () => {
+  it('stay selected by ID when the order changes', () => {
     const selected = played(
       state,
       { type: 'selectionMoved', to: 'down', page: 5 },
@@ -145,7 +145,7 @@ describe('rows', () => {
     });
   });
 
-  it('are filtered while the filter is typed; Esc brings the filter back that was before', () => {
+  it('are filtered while typing, and Esc restores the previous filter', () => {
     const typed = played(
       state,
       { type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' },
@@ -200,7 +200,7 @@ describe('keys', () => {
     expect(played(deep, { type: 'prefixLeft' }, { type: 'prefixLeft' }).ui.keys.prefix).toBe('');
   });
 
-  it('move the page on near its end, so that half of it stays', () => {
+  it('load the next page near the end, overlapping by half', () => {
     const names = Array.from({ length: 20 }, (_, at) => `k${`${at}`.padStart(2, '0')}`);
     const page = withPage(played(keys, { type: 'keysLayoutToggled' }), names);
     const moved = played(page, ...Array(15).fill({ type: 'selectionMoved', to: 'down', page: 10 }));
@@ -212,7 +212,7 @@ describe('keys', () => {
     expect(subscriptionsOf(back).keys?.anchor).toEqual({ type: 'before', key: 'k19' });
   });
 
-  it('have a last one, which is selected when its page has come', () => {
+  it('select the last key once its page has loaded', () => {
     const end = played(withPage(keys, ['a', 'b']), {
       type: 'selectionMoved',
       to: 'last',
@@ -233,12 +233,12 @@ describe('keys', () => {
     expect(selectedEntry(withPage(second, ['a', 'c']))).toMatchObject({ key: 'c' });
   });
 
-  it('go to the last page when all keys behind the anchor are gone', () => {
+  it('go to the last page when all keys after the anchor are gone', () => {
     const empty = withPage(keys, [], { earlier: true, more: false });
     expect(empty.ui.keys.anchor).toEqual({ type: 'last' });
   });
 
-  it('tell a key from the group of the same name', () => {
+  it('distinguish a key from a folder with the same name', () => {
     const group = { type: 'group', prefix: 'a/', keys: 2 } as const;
     const entry = selectedEntry(withPage(keys, ['a/']));
     expect(entry).toMatchObject({ type: 'key', key: 'a/' });
@@ -246,7 +246,7 @@ describe('keys', () => {
   });
 });
 
-it('a change learns its cost only while its own dialog is open', () => {
+it('a change receives its preview only while its own dialog is open', () => {
   const change = { title: 'Remove n3', command: 'member remove n3' };
   const asked = played(state, { type: 'changeProposed', change });
   const cost = [plain('2 voters then')];
@@ -285,7 +285,7 @@ describe('panes', () => {
     expect(positions).toEqual([1, 15, 15, 0].map((scroll) => ({ type: 'help', scroll })));
   });
 
-  it('keep the end of a very long answer below its command, and say so', () => {
+  it('keep the end of very long output below its command, with a truncation notice', () => {
     const printed = (text: string): Action => ({
       type: 'commandPrinted',
       lines: [plain(text)],
@@ -316,7 +316,7 @@ describe('panes', () => {
     expect(other.keyDetail.latest).toBeUndefined();
   });
 
-  it('come around with Tab, and the interval stops at its ends', () => {
+  it('cycle with Tab, and the interval stops at its limits', () => {
     expect(played(state, { type: 'viewStepped', by: -1 }).ui.view).toBe('sessions');
     const slow = played(state, ...Array(9).fill({ type: 'intervalChanged', by: 1 }));
     expect(slow.ui.intervalMs).toBe(60_000);

@@ -11,7 +11,7 @@ import type { DashboardState } from './state.ts';
 export interface DashboardStore {
   getState(): DashboardState;
   dispatch(action: Action): void;
-  /** @returns a function that ends the subscription. */
+  /** @returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
 }
 
@@ -50,7 +50,7 @@ const reducers: Reducers = {
   ...consoleReducers,
 };
 
-/** The type parameter tells the compiler that the reducer and the action belong together. */
+/** The type parameter lets TypeScript correlate the reducer with its action type. */
 function reduceAs<Type extends Action['type']>(
   type: Type,
   state: DashboardState,

@@ -6,7 +6,7 @@ import { keysQuery } from './selectors.ts';
 import { consistencyOf } from './staleness.ts';
 import type { DashboardState } from './state.ts';
 
-/** What the source requests besides the data that are always shown. */
+/** Data to fetch in addition to the cluster status, load and events, which are always fetched. */
 export interface Subscriptions {
   readonly keys?: KeysQuery | undefined;
   readonly folder?: FolderQuery | undefined;
@@ -22,15 +22,15 @@ export interface FolderQuery extends Pick<KeysQuery, 'prefix' | 'rows' | 'values
   readonly consistency: Consistency;
 }
 
-/** For output without panes. */
+/** Used for plain-text output, which has no panes. */
 export const noSubscriptions: Subscriptions = {};
 
-/** Such a terminal also shows the load and the events or, while they are the view, the keys. */
+/** Whether the terminal is large enough to show the load and events panes alongside the main view. */
 export function isRoomy({ columns, rows }: DashboardState['ui']['size']): boolean {
   return columns >= 100 && rows >= 30;
 }
 
-/** What the screen shows decides on the subscriptions. */
+/** Derives the subscriptions from the visible panes. */
 export function subscriptionsOf(state: DashboardState): Subscriptions {
   const { view, detail, size, watch } = state.ui;
 
@@ -38,7 +38,7 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
   const query = keysQuery(state);
   const hasPreview = view === 'keys' || view === 'nodes';
   const entry = hasPreview ? selectedEntry(state) : undefined;
-  // A user who may not observe the cluster learns of an outage only through the keys.
+  // For a user who cannot read the cluster status, stale keys are the only sign of an outage.
   const consistency = state.keys.latest?.isStale ? 'stale' : consistencyOf(state);
   return {
     folder:

@@ -50,7 +50,7 @@ function clusterSentences(
       : [
           leaderId === undefined
             ? `no leader in term ${term}`
-            : `${leaderId} leads in term ${term}`,
+            : `${leaderId} is the leader in term ${term}`,
         ]),
     ...(before !== undefined && quorumText(before.quorum) === quorumText(quorum)
       ? []
@@ -64,7 +64,10 @@ function clusterSentences(
   ];
 }
 
-/** A problem stays the same one when its text changes, for example because it counts seconds. */
+/**
+ * Returns the problems not in `known`. Ignores their text, which can change for the same problem, e.g. as seconds
+ * elapse.
+ */
 function missingIn(known: readonly Finding[], findings: readonly Finding[]): Finding[] {
   const keyOf = ({ code, subjects, severity }: Finding): string =>
     `${code} ${subjects} ${severity}`;
@@ -87,6 +90,6 @@ function nodeSentences(before: NodeRow | undefined, after: NodeRow): readonly st
 function eventSentences(before: DashboardState, after: DashboardState): readonly string[] {
   const known = new Set((before.events.latest?.value ?? []).map(({ id }) => id));
   const added = (after.events.latest?.value ?? []).filter(({ id }) => !known.has(id));
-  // Events before the start are no changes.
+  // Skip the first batch, which contains events from before the dashboard started.
   return before.events.latest === undefined ? [] : added.map((one) => `event: ${formatEvent(one)}`);
 }

@@ -14,7 +14,7 @@ import type { DashboardState } from '../state/state.ts';
 
 const limits = { eventsMax: 15, loadSeconds: 60 } as const;
 
-/** The whole state on one page, in lines of at most `width` cells. */
+/** Renders the full state as plain text, in lines of at most `width` cells. */
 export function snapshotText(
   state: DashboardState,
   width: number,
@@ -71,7 +71,7 @@ function ratesText({ perSecond, p50Us, p99Us, maxUs, errorShare }: Rates): strin
   return `${rate}p50 ${p50} p99 ${p99} max ${max} errors ${formatShare(errorShare)}`;
 }
 
-/** The state as JSON; `cluster` is null before the first answer. */
+/** Returns the state for JSON output. `cluster` is null before the first response. */
 export function snapshotRecord(state: DashboardState): object {
   const { connection, nowMs } = state;
   const cluster = shownCluster(state);
@@ -149,7 +149,7 @@ function nodeRecord(row: NodeRow): object {
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, value ?? null]));
 }
 
-/** Null without data. */
+/** Returns null if there is no load data. */
 function loadRecord(state: DashboardState): object | null {
   const summary = loadSummary(state, undefined, limits.loadSeconds);
   if (summary === undefined) return null;

@@ -10,7 +10,7 @@ import { snapshotRecord, snapshotText } from './page.ts';
 import { headerEvery, statHeader, statLine } from './stat-lines.ts';
 
 const limits = {
-  /** After the first answer, slower nodes get so much time to answer, too. */
+  /** How long to wait for slower nodes after the first response. */
   settleMs: 2000,
 } as const;
 
@@ -23,10 +23,7 @@ export interface TextOptions {
   readonly isTerminal: boolean;
 }
 
-/**
- * Waits for the first answer, and then for a moment for the other nodes. Resolves with false when
- * there is no answer in time.
- */
+/** Waits for the first response, then briefly for the other nodes. Resolves with false if nothing responds in time. */
 export async function whenAnswered(
   { store, signal }: Pick<TextOptions, 'store' | 'signal'>,
   timeoutMs: number,
@@ -50,7 +47,7 @@ export async function whenAnswered(
   return true;
 }
 
-/** Prints one page. */
+/** Prints a single snapshot. */
 export async function printOnce(options: TextOptions, columns: number): Promise<void> {
   const state = options.store.getState();
   const text =
@@ -60,7 +57,7 @@ export async function printOnce(options: TextOptions, columns: number): Promise<
   await options.print(`${text}\n`);
 }
 
-/** Prints a line in each interval until `count` lines are printed or the signal aborts. */
+/** Prints one line per interval until `count` lines are printed or the signal aborts. */
 export async function printBatch(
   options: TextOptions,
   { count, header }: { readonly count: number; readonly header: 'shown' | 'hidden' },
@@ -92,10 +89,7 @@ export async function printChanges(options: TextOptions): Promise<void> {
   }
 }
 
-/**
- * Resolves with true when the state meets the condition; with false after the time or at the
- * signal.
- */
+/** Resolves with true once the state satisfies the predicate, or with false on timeout or abort. */
 async function whenState(
   { store, signal }: Pick<TextOptions, 'store' | 'signal'>,
   timeoutMs: number,

@@ -13,7 +13,7 @@ import type { DashboardState } from '../state/state.ts';
 
 const limits = { loadSeconds: 60 } as const;
 
-/** The header is repeated after so many lines. */
+/** Number of lines between repeated headers. */
 export const headerEvery = 20;
 
 interface StatColumn {
@@ -42,9 +42,7 @@ export function statHeader(): string {
   return columns.map(({ name, width }) => name.padStart(width)).join(' ');
 }
 
-/**
- * The state on one line below `statHeader`. Unknown values are "-", and problems stand at the end.
- */
+/** Formats the state as one row under `statHeader`. Unknown values are "-", and problems are appended. */
 export function statLine(state: DashboardState): string {
   const { charset } = state.setup;
   const cells = columns.map(({ text, width }) => {

@@ -16,7 +16,7 @@ const state = exampleDashboard({ size: { columns: 80, rows: 24 }, setup: { chars
 const at = formatTimeOfDay;
 
 describe('snapshotText', () => {
-  it('holds the cluster on one page', () => {
+  it('shows the cluster on one page', () => {
     expect(snapshotText(state, 160)).toEqual([
       'mokv top  prod > n1  leader n1  term 7  commit 48213  quorum 2/3, can lose 0  ! n3 does not answer  writes 415/s p99 3.1ms  every 2s  READ-ONLY',
       '',
@@ -40,7 +40,7 @@ describe('snapshotText', () => {
     ]);
   });
 
-  it('is never wider than it may be, and obeys nobody', () => {
+  it('never exceeds the width or emits control sequences', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.nat(120), (text, width) => {
         const [node] = exampleCluster.nodes;
@@ -59,14 +59,14 @@ describe('snapshotText', () => {
 });
 
 describe('statLine', () => {
-  it('stands below its header', () => {
+  it('aligns with its header', () => {
     expect([statHeader(), statLine(state)]).toEqual([
       '    TIME   LEADER  TERM    COMMIT QUORUM    LAG   KEYS   MEM  SET/s  GET/s  OPS/s    P99 ERRORS',
       `${at(exampleNowMs)}       n1     7     48213    2/3    111    20k   84M    415   1.7k   2.1k  3.1ms  0.0 % ! n3 does not answer`,
     ]);
   });
 
-  it('says how old it is, and knows nothing before anything was heard', () => {
+  it('shows its age, and no values before the first response', () => {
     const gone = { type: 'disconnected', reason: 'refused', retryAtMs: 0 } as const;
     expect(statLine(arrive(state, exampleNowMs + 7000, [gone]))).toContain('0.0 % STALE 7s !');
     const nothing = { latest: undefined, failure: undefined };
@@ -75,7 +75,7 @@ describe('statLine', () => {
   });
 });
 
-it('snapshotRecord says the same for programs', () => {
+it('snapshotRecord returns the same data as JSON', () => {
   expect(snapshotRecord(state)).toMatchObject({
     time_ms: exampleNowMs,
     healthy: false,
@@ -102,7 +102,7 @@ it('snapshotRecord says the same for programs', () => {
 describe('changeLines', () => {
   const nothing = { latest: undefined, failure: undefined };
 
-  it('say where the cluster stands first', () => {
+  it('report the initial cluster state first', () => {
     expect(changeLines({ ...state, cluster: nothing }, state)).toEqual(
       [
         'n1 leads in term 7',
@@ -116,7 +116,7 @@ describe('changeLines', () => {
     );
   });
 
-  it('tell an alarm once, though its numbers change', () => {
+  it('report an alarm once, even if its numbers change', () => {
     const withAlarm = (alarm: string) => ({
       ...state,
       cluster: {
@@ -139,7 +139,7 @@ describe('changeLines', () => {
     expect(changeLines(waiting, withAlarm('n3: waiting for 9 s'))).toHaveLength(2);
   });
 
-  it('say only what is different, and nothing when nothing is', () => {
+  it('report only differences', () => {
     expect(changeLines(state, state)).toEqual([]);
     const [first, second, third] = exampleCluster.nodes;
     if (!first || !second || !third) throw new Error('the example has nodes');

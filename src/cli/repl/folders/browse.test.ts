@@ -172,7 +172,7 @@ describe('a leading slash', () => {
     expect(cluster.store.items.has('top')).toBe(true);
   });
 
-  it('gets a warning when a typed set creates the twin of a key', async () => {
+  it('triggers a warning when an interactive set creates a near-duplicate key', async () => {
     expect(await type('set /app/a 2')).toMatch(/created a new key "\/app\/a"\n.*write app\/a$/);
     expect(await type('set /app/a 3; set /app/z 1')).not.toContain('new key');
     expect((await cluster.run(['repl', '-c', 'cd; set /top 1'])).stderr).toBe('');
@@ -219,7 +219,7 @@ describe('a message in a folder', () => {
     ['delete --prefix ~', 'cd; delete --all; cd -'],
     ['delete -r db --dry-run', 'prefix "app/db/"\n'],
     ['copy -r db db2 --dry-run', 'prefix "app/db/", prefix "app/db2/"\n'],
-  ])('fits that folder: %s', async (line, text) => {
+  ])('is relative to that folder: %s', async (line, text) => {
     expect(await type(`cd app; ${line}`)).toContain(text);
   });
 });

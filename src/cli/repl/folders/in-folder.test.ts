@@ -21,7 +21,7 @@ function withAction(command: AnyDeclaration, action: Declaration['action']): Any
   return { ...command, subcommands: Object.fromEntries(subcommands) };
 }
 
-/** Runs a line in the folder `app/`, and returns what the action of its command receives. */
+/** Runs a line in the folder `app/` and returns the arguments passed to the command's action. */
 async function receivedBy(line: string, prefix = 'app/') {
   let received: { values: unknown[]; options: object } | undefined;
   const commands = commandTable.map((entry) => ({
@@ -43,7 +43,7 @@ const leaves = (
   await Promise.all(offered.map(async ({ name, load }) => leavesOf(name, (await load()).command)))
 ).flat();
 
-/** Placeholders that never name a key. A new one belongs here or in `kinds` of in-folder.ts. */
+/** Placeholders that never refer to a key. Add each new placeholder either here or to `kinds` in in-folder.ts. */
 const noPaths = new Set(
   `a action addr b bytes command context dir duration etcd file files format how id index kind
   lease level list n name name=value names new node nodes number numbers old path payload
@@ -78,7 +78,7 @@ describe('every command of the REPL', () => {
     expect(JSON.stringify([values, options])).toContain('"app/PATH"');
   });
 
-  it('stays in the folder, fails, or is known to name no keys, if it is given no path', async () => {
+  it('without a path, stays in the folder, fails, or is known not to use keys', async () => {
     const others: string[] = [];
     const ofKeys = offered.filter(({ group }) => group === 'Keys').map(({ name }) => name);
     for (const [name, { arguments: declared = [] }] of leaves) {
@@ -87,7 +87,7 @@ describe('every command of the REPL', () => {
       const { exit, values, options } = await receivedBy([name, ...words].join(' '));
       if (exit === 0 && !JSON.stringify([values, options]).includes('"app/')) others.push(name);
     }
-    // Without a key, the first five fail by themselves.
+    // The first five commands fail on their own when no key is given.
     expect(others.join(', ')).toBe(
       'get, delete, exists, ttl, revert, outcome, lease grant, lease list, lease show, lease keep-alive, lease revoke',
     );
@@ -118,7 +118,7 @@ describe('a command in a folder', () => {
     expect((await receivedBy('set app/db/a 1', 'app/api/')).stderr).toContain("write '~/app/db/a'");
   });
 
-  it('takes the pattern characters of a folder literally', async () => {
+  it('treats wildcards in a folder name literally', async () => {
     expect((await receivedBy('list --match *', 'a*/')).options).toMatchObject({ match: 'a\\*/*' });
   });
 
