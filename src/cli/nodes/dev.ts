@@ -90,14 +90,14 @@ export const command = defineCommand({
 
 function parseCount(text: string): number {
   if (/^[1-7]$/.test(text)) return Number(text);
-  throw new InvalidArgumentError(`It must be a number from 1 to ${limits.nodesMax}.`);
+  throw new InvalidArgumentError(`Expected a number from 1 to ${limits.nodesMax}.`);
 }
 
 function parsePort(text: string): number {
   const port = Number(text);
   const max = 65_535 - limits.nodesMax * portsPerNode;
   if (/^\d+$/.test(text) && port >= 1 && port <= max) return port;
-  throw new InvalidArgumentError(`It must be a port from 1 to ${max}.`);
+  throw new InvalidArgumentError(`Expected a port from 1 to ${max}.`);
 }
 
 async function dev(run: LocalRun<typeof flags>): Promise<void> {

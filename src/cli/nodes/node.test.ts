@@ -56,7 +56,7 @@ describe('node ok-to-stop', () => {
     expect(await mokv('node ok-to-stop n3')).toMatchObject({ exit: 0 });
   });
 
-  it('gives the arithmetic of the leader', async () => {
+  it("reports the leader's voter counts", async () => {
     server.answers.okToStop = () => verdict;
     expect(await mokv('node ok-to-stop n2')).toEqual({
       exit: 0,
@@ -71,7 +71,7 @@ describe('node ok-to-stop', () => {
     expect(server.changes.at(-1)).toEqual(['okToStop', { nodeIds: ['n2', 'n1'] }]);
   });
 
-  it('ends with exit code 8 when the cluster would stop', async () => {
+  it('exits with 8 if the cluster would lose quorum', async () => {
     server.answers.okToStop = () => ({ ...verdict, ok: false, reason: 'one is left' });
     expect(await mokv('node ok-to-stop n2 n1')).toEqual({
       exit: 8,
@@ -103,7 +103,7 @@ describe('node drain and undrain', () => {
     expect(await mokv('node undrain n2 --all')).toMatchObject({ exit: 2 });
   });
 
-  it('says who did not do it', async () => {
+  it('reports the nodes that failed', async () => {
     second.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
     expect(await mokv('node undrain --all')).toEqual({
       exit: 5,

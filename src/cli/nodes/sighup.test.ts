@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { reloadsOnSighup, SighupHandler } from './sighup.ts';
 
-it('tells a node without a terminal from what ends with its terminal', () => {
+it('reloads on SIGHUP only for a node without a terminal UI', () => {
   const lines = [
     'serve',
     '-o json serve --rpc-port 1',
@@ -15,7 +15,7 @@ it('tells a node without a terminal from what ends with its terminal', () => {
   ]);
 });
 
-it('follows what came before it could, and once more what comes meanwhile', async () => {
+it('handles an early signal, and coalesces signals during a reload', async () => {
   const sighup = new SighupHandler();
   const ends: (() => void)[] = [];
   process.emit('SIGHUP');

@@ -89,7 +89,7 @@ describe('mokv cert init', () => {
 describe('mokv cert ca, server, peer and client', () => {
   beforeEach(() => cert(['init', '--node-name', 'n1']));
 
-  it('issues a client certificate with a key for its owner alone', async () => {
+  it('issues a client certificate whose key only its owner can read', async () => {
     const { stdout } = await cert(['client', 'alice']);
     expect(stdout).toBe(
       `made ${inHome('alice-client-key.pem')}\nmade ${inHome('alice-client.pem')}\n`,
@@ -139,7 +139,7 @@ describe('mokv cert ca, server, peer and client', () => {
     expect(await inspected('server.pem')).toMatchObject({ kind: 'server' });
   });
 
-  it('does not advise to replace the CA that signed everything', async () => {
+  it('does not suggest replacing the CA', async () => {
     expect(await cert(['ca'])).toMatchObject({
       exit: 4,
       stderr: expect.stringContaining('hint: give another --dir: '),
@@ -219,7 +219,7 @@ describe('mokv cert inspect', () => {
     });
   });
 
-  it('refuses a file that is no certificate', async () => {
+  it('rejects a file that is not a certificate', async () => {
     const file = join(home, 'x.pem');
     await writeFile(file, '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
     expect((await cert(['inspect', file])).stderr).toBe(
@@ -267,7 +267,7 @@ describe('mokv cert revoke', () => {
     expect(JSON.parse((await cert(['revoke', '01', '-j'])).stdout)).toMatchObject({ number: 2 });
   });
 
-  it('never revokes the CA, nor what another one has signed, and changes nothing then', async () => {
+  it('rejects the CA itself and certificates from another CA, without changes', async () => {
     await cert(['ca', '--dir', join(home, 'other')]);
     const { serial } = await inspected('ca.pem');
     for (const [word, reason] of [

@@ -41,7 +41,7 @@ export function parseDays(text: string): number {
   const durationMs = millisecondsOf(text);
   const days = parseWholeNumber(durationMs % dayMs === 0 ? `${durationMs / dayMs}` : text);
   if (days <= 36_500) return days;
-  throw new InvalidArgumentError('It must be at most 36500 days.');
+  throw new InvalidArgumentError('Expected at most 36500 days.');
 }
 
 export function directoryOf({ environment, options: { dir } }: LocalRun<typeof dirFlag>): string {

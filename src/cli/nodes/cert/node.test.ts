@@ -67,7 +67,7 @@ it.each([[['n1', '../n2']], [['..']], [['n1', '--host', 'a:8400']]])(
   },
 );
 
-it('makes no second CA beside the nodes of a first', async () => {
+it('does not create a second CA next to existing node directories', async () => {
   await node('n1');
   for (const name of ['ca', 'ca-key', 'root-client', 'root-client-key'])
     await rm(path(`${name}.pem`));

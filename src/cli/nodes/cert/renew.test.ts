@@ -92,14 +92,14 @@ describe('mokv cert renew', () => {
     expect(await isPair('alice-client')).toBe(true);
   });
 
-  it('lets a revoked user in again only when asked to by name', async () => {
+  it('renews a revoked certificate only if it is named explicitly', async () => {
     await cert('revoke', path('alice-client.pem'));
     expect(await statesAfter(80)).toMatchObject({ 'alice-client.pem': 'revoked' });
     expect((await cert('renew', '--force')).stdout).toMatch(/alice-client.pem, .*: revoked/);
     expect((await cert('renew', '--force', path('alice-client.pem'))).stdout).toMatch(/^renewed/);
   });
 
-  it('revokes with a certificate the one that it has replaced', async () => {
+  it('also revokes the certificate that a renewal replaced', async () => {
     const held = await read('alice-client.pem');
     await cert('renew', '--force');
     const { stdout } = await cert('revoke', path('alice-client.pem'), '-o', 'json');
@@ -107,12 +107,12 @@ describe('mokv cert renew', () => {
     expect(JSON.parse(stdout).revoked).toEqual([renewed.serialNumber, held.serialNumber]);
   });
 
-  it('stops when the CA allows no later end', async () => {
+  it('does not renew past the expiry of the CA', async () => {
     expect(await statesAfter(3640)).toMatchObject({ 'alice-client.pem': 'renewed' });
     expect(await statesAfter(3649)).toMatchObject({ 'alice-client.pem': 'ends with its CA' });
   });
 
-  it('signs nothing of another CA, and changes nothing then', async () => {
+  it('does not renew certificates from another CA', async () => {
     await runCommand(['cert', 'init', '--dir', path('other')], {});
     const files = [path('alice-client.pem'), path('other/root-client.pem')];
     const { exit, stderr } = await cert('renew', '--force', ...files);
@@ -120,7 +120,7 @@ describe('mokv cert renew', () => {
     expect(await readdir(directory)).not.toContain('alice-client.pem.old');
   });
 
-  it('leaves a key readable for the service that root has lent it to', async ({ skip }) => {
+  it('keeps a key readable by the service user when root renews it', async ({ skip }) => {
     skip(process.geteuid?.() !== 0, 'only root can give a file to another group');
     await chown(path('alice-client-key.pem'), 0, 4321);
     await chmod(path('alice-client-key.pem'), 0o640);
@@ -171,7 +171,7 @@ describe('mokv cert rotate-ca', () => {
     expect((await read('nodes/n1/peer.pem')).verify(ca.publicKey)).toBe(true);
   });
 
-  it('revokes for both CAs meanwhile, and issues nothing to who is revoked', async () => {
+  it('revokes under both CAs during a rotation, and does not reissue revoked certificates', async () => {
     const revoked = async () => {
       const lists = await readRevocationFile(path('nodes/n1/crl.pem'), await trusted());
       return lists.flatMap((list) => [...list.revoked.keys()]);

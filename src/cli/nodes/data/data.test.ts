@@ -26,7 +26,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(home, { recursive: true }));
 
-it('shows whose data it is and how far they reach', async () => {
+it('shows the owning node and the last log entry', async () => {
   const { stdout } = await data(['info']);
   expect(stdout).toContain(
     'node:       n1\ncluster:    without an id\nlast entry: entry 18 of term 2\ncommitted:  up to entry 14 at least\n',
@@ -51,7 +51,7 @@ it('exports what the node would export', async () => {
   expect(some).toMatch(/^\{"key":"after\/[^\n]*\n$/);
 });
 
-it('saves a backup that verify takes, and says what the file of a node is', async () => {
+it("saves a valid backup, and explains that a node's snapshot file is not one", async () => {
   const file = join(home, 'backup.snap');
   expect((await data(['save', file])).stdout).toMatch(/^saved 307 keys of revision 315 from n1/);
   expect(await runCommand(['snapshot', 'verify', file, '-j'])).toMatchObject({ exit: 0 });
@@ -61,7 +61,7 @@ it('saves a backup that verify takes, and says what the file of a node is', asyn
   expect(stderr).toContain(`${own} is no backup, but a part of the data directory of a node`);
 });
 
-it('recovers when somebody agrees, and says before what comes of it', async () => {
+it('explains the consequences, then recovers after confirmation', async () => {
   expect(await data(['recover'])).toMatchObject({ exit: 2 });
   const no = await data(['recover'], { typed: 'n\n' });
   expect(no.exit).toBe(9);
