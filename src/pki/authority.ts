@@ -40,20 +40,17 @@ export interface NewAuthority extends KeyedCertificate {
 }
 
 export interface Issue {
-  /** The parts of a new name, or the certificate whose subject it is. */
+  /** The subject's name parts, or a certificate to copy the subject from. */
   readonly subject: readonly NamePart[] | X509Certificate;
   readonly role: CertificateRole;
   readonly validityMs: number;
   readonly now: Date;
 }
 
-/**
- * Certificates are valid from five minutes before their creation, so that machines whose clocks are slow accept them
- * at once.
- */
+/** Certificates are backdated by five minutes to tolerate clock skew. */
 export const backdateMs = 5 * 60 * 1000;
 
-/** A self-signed CA with a new ECDSA P-256 key. It may issue leaf certificates only. */
+/** Creates a self-signed CA with a new ECDSA P-256 key. It can only issue leaf certificates. */
 export async function createAuthority(
   { subject, validityMs }: CertificateProfile,
   now: Date,
@@ -85,7 +82,7 @@ export async function loadAuthority(
   const { chain, key } = keyPairIn(bundle, privateKey);
   const [{ certificate, line }] = chain;
   if (!certificate.ca) {
-    throw new MokvError('CONFIG', `${bundle.name}:${line}: the certificate is not one of a CA`);
+    throw new MokvError('CONFIG', `${bundle.name}:${line}: not a CA certificate`);
   }
   const { name, keyId } = signerNameOf(certificate.raw);
   const algorithm = signingAlgorithmOf(key);
@@ -101,14 +98,14 @@ export async function loadAuthority(
   };
 }
 
-/** Issues a certificate with a new ECDSA P-256 key. The certificate expires with its CA at the latest. */
+/** Issues a certificate with a new ECDSA P-256 key. Its expiry is capped at the CA's. */
 export async function issueCertificate(
   authority: Authority,
   issue: Issue,
 ): Promise<KeyedCertificate> {
   if (authority.notAfter <= issue.now) {
     throw new MokvError('CONFIG', `the CA expired on ${authority.notAfter.toISOString()}`, {
-      hint: "all that it signed has expired, too: change to a new one with 'mokv cert rotate-ca trust', and give --force to the next step",
+      hint: "all certificates that it issued have expired too: run 'mokv cert rotate-ca trust', then pass --force to the next step",
     });
   }
   return issueFor(await generateKeys(), authority, issue);
@@ -154,20 +151,18 @@ function signingAlgorithmOf(
   if (type === 'rsa') return { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' };
   const namedCurve = curveNames[details?.namedCurve ?? ''];
   if (type === 'ec' && namedCurve !== undefined) return { name: 'ECDSA', namedCurve };
-  throw new MokvError('CONFIG', `a CA key of type ${type} cannot be used`, {
+  throw new MokvError('CONFIG', `unsupported CA key type ${type}`, {
     hint: 'use an RSA key or an ECDSA key on P-256, P-384 or P-521',
   });
 }
 
-/** The server, node or user that a certificate identifies. `hosts` are added to the hosts of the profile. */
+/** The server, node or user that a certificate identifies. `hosts` extends the profile's hosts. */
 export type Identity =
   | { readonly type: 'server'; readonly hosts: readonly string[] }
   | { readonly type: 'peer'; readonly nodeId: string; readonly hosts: readonly string[] }
   | { readonly type: 'client'; readonly user: string };
 
-/**
- * Issues a certificate for an identity. The profile of its kind defines the subject, the usual hosts and the validity.
- */
+/** Issues a certificate for an identity. The profile supplies the subject, default hosts and validity period. */
 export function issueIdentity(
   authority: Authority,
   identity: Identity,
@@ -197,7 +192,7 @@ function leafOf(identity: Identity, { subject, hosts }: CertificateProfile): Lea
         hosts: [...hosts, anyServerName, ...identity.hosts],
       };
     case 'peer': {
-      // The peer URI in a profile is only an example. It is replaced by that of the node.
+      // Replace the profile's placeholder peer URI with this node's.
       const names = hosts.filter((host) => nodeIdOfPeerUri(host) === undefined);
       return {
         subject: withCommonName(subject, identity.nodeId),

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { notAfterOf } from '../shared/net/certificate-validity.ts';
 
-/** Of several CAs that have signed the certificate, which differ in their dates only, the one that lasts longest. */
+/** Finds the certificate's issuer. If several renewals of the CA match, returns the one that expires last. */
 export function issuerOf(
   certificate: X509Certificate,
   authorities: readonly X509Certificate[],
@@ -9,7 +9,7 @@ export function issuerOf(
   return lastToEnd(authorities.filter((one) => hasSigned(one, certificate)));
 }
 
-/** A signature takes a tenth of a handshake to verify, and all connections of a fleet have the same. */
+/** Caches signature checks: each costs a tenth of a handshake, and many clients often share one certificate. */
 const verdicts = new WeakMap<X509Certificate, WeakMap<X509Certificate, boolean>>();
 
 function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
@@ -21,7 +21,7 @@ function hasSigned(authority: X509Certificate, certificate: X509Certificate): bo
   return verdict;
 }
 
-/** The CAs above a certificate, from its issuer upwards, as far as they are among `authorities`. */
+/** Returns the certificate's issuer chain, nearest first, as far as it can be built from `authorities`. */
 export function chainAbove(
   certificate: X509Certificate,
   authorities: readonly X509Certificate[],
@@ -32,7 +32,7 @@ export function chainAbove(
   return [issuer, ...chainAbove(issuer, others)];
 }
 
-/** A CA whose certificate was renewed with the same key is still the same. */
+/** Compares subject and key, so a renewed CA certificate counts as the same CA. */
 export function isSameAuthority(a: X509Certificate, b: X509Certificate): boolean {
   return a.subject === b.subject && a.publicKey.equals(b.publicKey);
 }

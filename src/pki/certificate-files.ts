@@ -7,11 +7,11 @@ import { type PemBlock, parsePem } from '../shared/formats/pem.ts';
 import { type KeyedCertificate, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, writeNewFile } from './private-file.ts';
 
-/** The files `<base>.pem` and `<base>-key.pem` in a directory, which mökv names in the same way. */
+/** Location of `<base>.pem` and `<base>-key.pem`, following mökv's naming. */
 export interface CertificatePlace {
   readonly directory: string;
   readonly base: string;
-  /** The files are not synced, because they are only needed while the process runs. */
+  /** Skips fsync for files that need not outlive the process. */
   readonly isTemporary?: boolean | undefined;
 }
 
@@ -28,8 +28,8 @@ export function certificatePaths({ directory, base }: CertificatePlace): {
 }
 
 /**
- * Writes both files and resolves with their paths. Only the owner can read the key. Replaced files are kept as `.old`,
- * because the other nodes may not know the CA of the new certificate.
+ * Writes a certificate and its owner-only key, and resolves with their paths. Replaced files are kept as `.old`, in
+ * case other nodes don't trust the new certificate's CA.
  */
 export async function writeKeyedCertificate(
   place: CertificatePlace,
@@ -46,12 +46,12 @@ export async function writeKeyedCertificate(
   return [key, certificate];
 }
 
-/** Reads `ca.pem` and `ca-key.pem` of a directory. Of several CAs in `ca.pem`, the one with that key signs. */
+/** Reads a directory's `ca.pem` and `ca-key.pem`. If `ca.pem` has several CAs, picks the one that matches the key. */
 export async function readAuthority(directory: string): Promise<LoadedAuthority> {
   const { certificate, key } = certificatePaths({ directory, base: authorityBase });
   if (!(await isPresent(certificate))) {
     throw new MokvError('CONFIG', `${certificate} does not exist`, {
-      hint: "name the directory of your cluster's CA with --dir, or make a new CA with 'mokv cert init'",
+      hint: "pass your cluster's CA directory with --dir, or create a new CA with 'mokv cert init'",
     });
   }
   return loadAuthority(await readPemFile(certificate), await readPemFile(key));
@@ -72,11 +72,11 @@ async function refusePresent(place: CertificatePlace): Promise<void> {
   const { certificate, key } = certificatePaths(place);
   for (const path of [key, certificate]) {
     if (!(await isPresent(path))) continue;
-    throw new MokvError('ALREADY_EXISTS', `${path} exists already`, {
+    throw new MokvError('ALREADY_EXISTS', `${path} already exists`, {
       hint:
         place.base === authorityBase
-          ? 'give another --dir: nobody trusts what this CA has signed once it is replaced'
-          : 'give --force to replace it',
+          ? 'use a different --dir: replacing this CA would invalidate every certificate that it issued'
+          : 'pass --force to replace it',
     });
   }
 }
@@ -92,7 +92,7 @@ async function keepOld(path: string): Promise<void> {
   }
 }
 
-/** The blocks of a file, to tell what kind it is. None if it cannot be read: whoever reads it next says why. */
+/** Returns a file's PEM blocks for type detection. Returns none on error, which the real read reports later. */
 export function blocksOfFile(path: string): Promise<readonly PemBlock[]> {
   return readBytes(path)
     .then((content) => parsePem({ name: path, content }))

@@ -7,10 +7,10 @@ import { quoted } from '../shared/text/quoted.ts';
 
 const peerUriPrefix = 'mokv://peer/';
 
-/** Checks a user name, which becomes the CN of a client certificate and a part of its file name. */
+/** Validates a user name, which becomes a client certificate's CN and part of its file name. */
 export function checkedUserName(name: string): string {
   if (isUserName(name)) return name;
-  throw new MokvError('INVALID_ARGUMENT', `user name ${quoted(name)} is not allowed`, {
+  throw new MokvError('INVALID_ARGUMENT', `invalid user name ${quoted(name)}`, {
     hint: `use ${userNameRule}`,
   });
 }
@@ -21,7 +21,7 @@ export function peerUri(nodeId: string): string {
   return `${peerUriPrefix}${nodeId}`;
 }
 
-/** The node that a peer URI names, or undefined for any other URI. */
+/** Extracts the node ID from a peer URI. Returns undefined for any other URI. */
 export function nodeIdOfPeerUri(uri: string): string | undefined {
   if (!uri.startsWith(peerUriPrefix)) return undefined;
   const nodeId = uri.slice(peerUriPrefix.length);
@@ -29,8 +29,8 @@ export function nodeIdOfPeerUri(uri: string): string | undefined {
 }
 
 /**
- * The node that a certificate identifies by its one URI `mokv://peer/<node>`; undefined for the certificate of a
- * server, a client or a mökv node. Callers must have checked the chain and the purpose of the certificate.
+ * Extracts the node ID from a certificate's single `mokv://peer/<node>` URI. Returns undefined for server, client and
+ * mökv certificates. The caller must have verified the chain and key usage.
  */
 export function nodeIdOfCertificate(certificate: X509Certificate): string | undefined {
   const names = parseSubjectAltNames(certificate.subjectAltName ?? '');
@@ -39,7 +39,7 @@ export function nodeIdOfCertificate(certificate: X509Certificate): string | unde
   return named.length === 1 ? named[0] : undefined;
 }
 
-/** An alternative name in a certificate (RFC 5280 §4.2.1.6), of the three kinds that mokv uses. */
+/** A subject alternative name (RFC 5280 §4.2.1.6), limited to the three types that mokv uses. */
 export interface SubjectAltName {
   readonly type: 'dns' | 'ip' | 'uri';
   readonly value: string;
@@ -54,14 +54,18 @@ export function isHostName(name: string): boolean {
   return name.length <= hostNameBytesMax && hostNamePattern.test(name);
 }
 
-/** A host as people write it: an IP address (IPv6 without brackets), a DNS name or a URI. */
+/** Classifies a host as an IP address (IPv6 without brackets), a DNS name or a URI. */
 export function subjectAltNameOf(host: string): SubjectAltName {
   if (isIP(host) !== 0) return { type: 'ip', value: canonicalAddress(host) };
   if (uriPattern.test(host)) return { type: 'uri', value: host };
   if (isHostName(host)) return { type: 'dns', value: host };
-  throw new MokvError('INVALID_ARGUMENT', `host ${quoted(host)} is neither a name nor an address`, {
-    hint: 'give a DNS name such as node1.example.com or an address such as 10.0.0.1 or ::1, without a port',
-  });
+  throw new MokvError(
+    'INVALID_ARGUMENT',
+    `invalid host ${quoted(host)}: expected a DNS name or an IP address`,
+    {
+      hint: 'use a DNS name such as node1.example.com or an address such as 10.0.0.1 or ::1, without a port',
+    },
+  );
 }
 
 const typeOfLabel: Readonly<Record<string, SubjectAltName['type']>> = {
@@ -71,8 +75,8 @@ const typeOfLabel: Readonly<Record<string, SubjectAltName['type']>> = {
 };
 
 /**
- * Parses `subjectAltName` of node:crypto, e.g. `DNS:localhost, IP Address:0:0:0:0:0:0:0:1`. Values with special
- * characters are in JSON quotes there. Other kinds of names are skipped.
+ * Parses node:crypto's `subjectAltName`, e.g. `DNS:localhost, IP Address:0:0:0:0:0:0:0:1`, in which values with special
+ * characters are JSON-quoted. Skips unsupported name types.
  */
 export function parseSubjectAltNames(text: string): SubjectAltName[] {
   const entries = text.matchAll(/(?:^|, )([A-Za-z ]+):("(?:[^"\\]|\\.)*"|[^,]*)/g);

@@ -1,6 +1,4 @@
-/**
- * The text of certs/model.conf, which a test compares. It is repeated here so that mokv runs as a single bundled file.
- */
+/** Inline copy of certs/model.conf, so that mokv can run as a single bundled file. A test keeps the two in sync. */
 export const modelText = `# Who may do what: the subject is the CN of a client certificate, the object a key or "cluster", the
 # action one of produce, consume (keys), admin, observe, peer (cluster). What no line of the policy
 # allows is denied. The object of a policy line is a key, or the beginning of keys followed by *.
@@ -23,7 +21,7 @@ e = some(where (p.eft == allow))
 m = r.sub == p.sub && keyMatch(r.obj, p.obj) && r.act == p.act
 `;
 
-/** The text of certs/policy.csv. */
+/** Inline copy of certs/policy.csv. */
 export const policyText = `p, root, *, produce
 p, root, *, consume
 p, root, cluster, admin

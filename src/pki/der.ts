@@ -45,13 +45,13 @@ function derValueAt(bytes: Buffer, at: number): DerValue {
   return { tag, content: bytes.subarray(start, end), whole: bytes.subarray(at, end) };
 }
 
-/** The content of a value. @throws CONFIG if the value has another tag. */
+/** Returns a value's content. @throws CONFIG if its tag does not match. */
 export function contentOf(value: DerValue | undefined, tag: number): Buffer {
   if (value?.tag !== tag) throw damaged();
   return value.content;
 }
 
-/** The identifier in dotted form, e.g. `2.5.29.20`. */
+/** Decodes an OID to dotted form, e.g. `2.5.29.20`. */
 export function objectIdentifierOf(value: DerValue | undefined): string {
   const numbers = [0];
   for (const byte of contentOf(value, derTags.objectIdentifier)) {
@@ -66,7 +66,7 @@ export function objectIdentifierOf(value: DerValue | undefined): string {
 
 export function timeOf(value: DerValue): Date {
   const text = value.content.toString('latin1');
-  // A year of two digits means 1950 to 2049 (RFC 5280 §4.1.2.5.1).
+  // Two-digit years cover 1950 to 2049 (RFC 5280 §4.1.2.5.1).
   const century = text < '50' ? '20' : '19';
   const digits = value.tag === derTags.utcTime ? `${century}${text}` : text;
   const form = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/;
@@ -76,5 +76,5 @@ export function timeOf(value: DerValue): Date {
 }
 
 function damaged(): MokvError {
-  return new MokvError('CONFIG', 'it is damaged');
+  return new MokvError('CONFIG', 'malformed DER encoding');
 }

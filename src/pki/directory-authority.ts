@@ -7,8 +7,8 @@ import { authorityBase, certificatePaths, isPresent } from './certificate-files.
 import { readCertificates } from './inspect-certificate.ts';
 
 /**
- * A change of the CA that is under way. Its folder holds both CAs, and `ca-key.pem` says which of them signs. So one
- * file decides each step, and a step that was interrupted can be run again.
+ * A CA rotation in progress. The rotation directory holds both CAs, and `ca-key.pem` determines which one signs. Each
+ * step hinges on a single file, so an interrupted step can be rerun.
  */
 export interface Rotation {
   /** After `trust` both CAs are trusted and the old one signs; after `issue` the new one signs. */
@@ -29,7 +29,7 @@ export function authorityPaths(directory: string) {
   return certificatePaths({ directory, base: authorityBase });
 }
 
-/** Resolves with undefined if no change is under way. */
+/** Resolves with undefined if no rotation is in progress. */
 export async function readRotation(directory: string): Promise<Rotation | undefined> {
   const { certificate } = rotationPaths(directory, 'new');
   if (!(await isPresent(certificate))) return undefined;
@@ -39,7 +39,7 @@ export async function readRotation(directory: string): Promise<Rotation | undefi
   return { step: signs ? 'issue' : 'trust', old, new: next };
 }
 
-/** The certificate that the key in this file belongs to; undefined also if the file is missing or damaged. */
+/** Finds the certificate that matches the key file. Undefined if none does, or if the file is missing or corrupt. */
 export async function keyOwnerOf(
   certificates: readonly X509Certificate[],
   keyFile: string,
@@ -54,7 +54,7 @@ export async function keyOwnerOf(
   }
 }
 
-/** The CA of a change that does not sign certificates now, if its key is there. It still signs its revocation list. */
+/** Loads the non-issuing CA during a rotation, if its key exists. That CA still signs its own CRL. */
 export async function readOtherAuthority(directory: string): Promise<LoadedAuthority | undefined> {
   const rotation = await readRotation(directory);
   if (rotation === undefined) return undefined;

@@ -8,7 +8,7 @@ import { crlName, publishFile } from './node-folders.ts';
 import { type RevocationList, readRevocationFile } from './revocation-list.ts';
 import { revocation, revocationListPem, signRevocationList } from './sign-revocation-list.ts';
 
-/** The revocation lists in the `crl.pem` of a directory; none if there is no such file. */
+/** Reads the CRLs in a directory's `crl.pem`. Returns none if the file is missing. */
 export async function readLists(directory: string): Promise<readonly RevocationList[]> {
   const path = join(directory, crlName);
   if (!(await isPresent(path))) return [];
@@ -19,7 +19,7 @@ export async function readLists(directory: string): Promise<readonly RevocationL
 
 export interface NextList {
   readonly authority: LoadedAuthority;
-  /** Serial numbers, in addition to those that the CA has revoked before. */
+  /** Serial numbers to revoke in addition to those already revoked. */
   readonly serials: readonly string[];
 }
 
@@ -29,7 +29,7 @@ export interface SignedList {
   readonly serials: readonly string[];
 }
 
-/** Signs the list of a CA that follows its lists among `before`. */
+/** Signs a CA's next CRL, carrying over its entries from `before`. */
 export function signNextList(
   { authority, serials }: NextList,
   before: readonly RevocationList[],
@@ -45,7 +45,7 @@ export function signNextList(
   return { pem: signRevocationList(authority, content), number, serials: [...revoked.keys()] };
 }
 
-/** Writes `crl.pem` for the directory and its nodes: the new lists, and those of other CAs as they are. */
+/** Writes `crl.pem` to the directory and each node directory: the new CRLs plus other CAs' unchanged ones. */
 export function publishLists(
   directory: string,
   signed: readonly SignedList[],

@@ -17,26 +17,25 @@ export interface IdentitySet {
   readonly directory: string;
   /** The node that `peer.pem` identifies. */
   readonly nodeId: string;
-  /** Names and addresses of the node, in addition to the hosts of the profiles. */
+  /** The node's host names and addresses, added to the profiles' hosts. */
   readonly hosts: readonly string[];
   readonly profiles: Profiles;
   readonly now: Date;
-  /** The files are not synced, because they are only needed while the process runs. */
+  /** Skips fsync for files that need not outlive the process. */
   readonly isTemporary?: boolean | undefined;
 }
 
 export interface MadeFiles {
-  /** Paths, in the order in which they were written. */
+  /** Paths written, in order. */
   readonly made: readonly string[];
-  /** Paths that were there already; none of them was touched. */
+  /** Paths that already existed and were left unchanged. */
   readonly kept: readonly string[];
 }
 
 /**
- * Creates everything that a first node and its first users need, under mökv's file names: a CA, a server and a peer
- * certificate, client certificates for root and nobody, the ACL files and a gossip key. Existing files are kept.
- * Rejects with CONFIG if a certificate is there without its key or the other way round, or if a certificate has to be
- * issued and the CA's key is missing.
+ * Creates the files for a first node and its users, with mökv's file names: a CA, server and peer certificates, client
+ * certificates for `root` and `nobody`, the ACL files and a gossip key. Existing files are kept. Rejects with CONFIG if
+ * a certificate exists without its key or vice versa, or if the CA key is needed but missing.
  */
 export async function makeIdentitySet(
   set: IdentitySet,
@@ -85,7 +84,7 @@ export function planIdentitySet(
   };
 }
 
-/** A node whose certificates were made elsewhere has neither the CA's key nor certificates of users, and needs none. */
+/** Detects a node directory issued elsewhere, which has no CA key or client certificates and needs neither. */
 function isFolderOfNode(present: ReadonlySet<string>): boolean {
   const isThere = (base: string) => present.has(pairNames(base).certificate);
   return (
@@ -105,9 +104,9 @@ function planAuthority(
   if (!leafBases.some((base) => present.has(pairNames(base).certificate))) return 'create';
   throw new MokvError(
     'CONFIG',
-    `${certificate} and ${key} are missing beside certificates of theirs`,
+    `${certificate} and ${key} are missing, but certificates issued by that CA exist`,
     {
-      hint: 'put the CA back; only a node that is alone can do with a new one: move the other certificates away, too',
+      hint: 'restore the CA files; for a standalone node only, you can instead move the other certificates aside to get a new CA',
     },
   );
 }
@@ -116,11 +115,11 @@ function assertWholePair(base: string, present: ReadonlySet<string>): void {
   const { certificate, key } = pairNames(base);
   if (present.has(certificate) === present.has(key)) return;
   const [there, missing] = present.has(certificate) ? [certificate, key] : [key, certificate];
-  throw new MokvError('CONFIG', `${there} is there but ${missing} is missing`, {
+  throw new MokvError('CONFIG', `${there} exists but ${missing} is missing`, {
     hint:
       base === authorityBase
-        ? `put ${missing} back: the certificates that are there come from this CA`
-        : `put ${missing} back, or move ${there} away to have both made new`,
+        ? `restore ${missing}: the existing certificates were issued by this CA`
+        : `restore ${missing}, or move ${there} aside to regenerate both`,
   });
 }
 

@@ -4,7 +4,7 @@ import { certificatesIn } from '../shared/formats/pem.ts';
 import { notAfterOf, notBeforeOf } from '../shared/net/certificate-validity.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './certificate-names.ts';
 
-/** Reads the facts of all certificates in a PEM file, in their order. Keys in the file are skipped. */
+/** Inspects each certificate in a PEM file, in order. Keys are skipped. */
 export async function readCertificateFile(
   path: string,
   now: Date,
@@ -21,7 +21,7 @@ export async function readCertificates(
   return [first.certificate, ...rest.map(({ certificate }) => certificate)];
 }
 
-/** Reads the certificate of a node or user, and then the CAs of its file, in whichever order it has them. */
+/** Reads a PEM file and returns the leaf certificate first, followed by the CAs in file order. */
 export async function readChain(
   path: string,
 ): Promise<readonly [X509Certificate, ...X509Certificate[]]> {
@@ -36,7 +36,7 @@ export interface CertificateFacts {
   readonly commonNames: readonly string[];
   readonly issuer: string;
   readonly names: readonly SubjectAltName[];
-  /** `serverAuth`, `clientAuth`, or a dotted identifier. */
+  /** `serverAuth`, `clientAuth`, or an OID. */
   readonly purposes: readonly string[];
   readonly notBefore: Date;
   readonly notAfter: Date;
@@ -66,7 +66,7 @@ export function inspectCertificate(certificate: X509Certificate, now: Date): Cer
   };
 }
 
-/** A certificate without an extended key usage may serve every purpose (RFC 5280 §4.2.1.12). */
+/** A certificate without an extended key usage is valid for any purpose (RFC 5280 §4.2.1.12). */
 export function mayServe(facts: CertificateFacts, purpose: 'serverAuth' | 'clientAuth'): boolean {
   return facts.purposes.length === 0 || facts.purposes.includes(purpose);
 }
@@ -100,7 +100,7 @@ function commonNamesOf(certificate: X509Certificate): readonly string[] {
   // toLegacyObject() loads parts of node:tls. If they are loaded before node:tls itself, Node.js 24 leaves it without
   // createSecureContext for the whole process.
   process.getBuiltinModule('node:tls');
-  // The types promise one string; a subject with several common names gives an array.
+  // Typed as a string, but an array if the subject has several common names.
   const names: unknown = certificate.toLegacyObject().subject?.CN;
   if (typeof names === 'string') return [names];
   return Array.isArray(names) ? names.map(String) : [];

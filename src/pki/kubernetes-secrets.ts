@@ -14,9 +14,9 @@ import { builtInProfiles } from './profiles.ts';
 import { isDue } from './renewal.ts';
 
 export interface SecretSet {
-  /** The name of the StatefulSet. The names of the Secrets begin with it. */
+  /** StatefulSet name, used as the prefix for Secret names. */
   readonly name: string;
-  /** Undefined if somebody else issues the certificates, so that only the gossip key is made. */
+  /** Undefined if certificates are issued externally, in which case only the gossip key is generated. */
   readonly certificates: CertificateSet | undefined;
   readonly now: Date;
 }
@@ -24,7 +24,7 @@ export interface SecretSet {
 export interface CertificateSet {
   /** How many pods get a peer certificate. */
   readonly pods: number;
-  /** The names at which clients call the servers. */
+  /** Host names that clients use to reach the servers. */
   readonly hosts: readonly string[];
   readonly users: readonly string[];
   readonly validityMs: number;
@@ -34,8 +34,8 @@ export interface CertificateSet {
 type Data = Readonly<Record<string, string>>;
 
 /**
- * Makes the Secrets of a cluster that are missing, and renews certificates that are due. They have the keys that
- * cert-manager writes: tls.crt, tls.key and ca.crt. The gossip key and the CA are never replaced.
+ * Creates a cluster's missing Secrets and renews certificates that are due. Uses cert-manager's layout: tls.crt,
+ * tls.key and ca.crt. Never replaces the gossip key or the CA.
  */
 export async function makeSecrets(api: KubernetesApi, set: SecretSet): Promise<MadeFiles> {
   const secrets = new Secrets(api, set.name);
@@ -62,8 +62,8 @@ async function makeCertificates(
   const issued = leaves.find(({ present }) => present !== undefined)?.secret;
   const ca = await authorityIn(secrets, `${name}-ca`, { issued, now });
   const authority = await loadAuthority(
-    { name: `tls.crt of the Secret ${name}-ca`, content: ca.certificatePem },
-    { name: `tls.key of the Secret ${name}-ca`, content: ca.keyPem },
+    { name: `tls.crt in Secret ${name}-ca`, content: ca.certificatePem },
+    { name: `tls.key in Secret ${name}-ca`, content: ca.keyPem },
   );
   for (const { secret, identity, present } of leaves) {
     const profile = { ...builtInProfiles[identity.type], validityMs: certificates.validityMs };
@@ -85,7 +85,10 @@ function identitiesOf(name: string, { pods, hosts, users }: CertificateSet): [st
   ];
 }
 
-/** A new CA beside certificates of a lost one would lock out all clients, and split the nodes for a while. */
+/**
+ * Loads or creates the CA. Fails if certificates from a lost CA remain, because a new CA would lock out all clients and
+ * temporarily partition the nodes.
+ */
 async function authorityIn(
   secrets: Secrets,
   secret: string,
@@ -96,27 +99,31 @@ async function authorityIn(
     return { certificatePem: data['tls.crt'] ?? '', keyPem: data['tls.key'] ?? '' };
   }
   if (issued !== undefined) {
-    throw new MokvError('CONFIG', `the Secret ${secret} is missing, and ${issued} comes from it`, {
-      hint: 'put it back; or delete the Secrets of all certificates, to have them made under a new CA',
-    });
+    throw new MokvError(
+      'CONFIG',
+      `CA Secret ${secret} is missing, but ${issued} was issued by it`,
+      {
+        hint: 'restore the Secret, or delete all certificate Secrets to reissue them under a new CA',
+      },
+    );
   }
   const created = await createAuthority(builtInProfiles.ca, now);
   await secrets.create(secret, dataOf(created));
   return created;
 }
 
-/** Whether the certificate in a Secret is old or damaged, or has other names or another CA than a new one. */
+/** Whether a Secret's certificate is due for renewal, is corrupt, or differs from a fresh one in its names or CA. */
 function isOutdated(present: Data, { certificatePem }: KeyedCertificate, now: Date): boolean {
   const [old] = certificatesOf(present, 'tls.crt');
   const next = new X509Certificate(certificatePem);
   if (old === undefined || isDue(old, now) || old.subjectAltName !== next.subjectAltName)
     return true;
-  // Two CAs may have one name, so the signatures decide.
+  // Compare signatures, because two CAs can share a name.
   const keys = certificatesOf(present, 'ca.crt').map(({ publicKey }) => publicKey);
   return !keys.some((key) => old.verify(key) && next.verify(key));
 }
 
-/** None if they are damaged: then they are replaced. */
+/** Returns no certificates if the PEM is corrupt, which causes them to be reissued. */
 function certificatesOf(data: Data, name: string): X509Certificate[] {
   try {
     return certificatesIn({ name, content: data[name] ?? '' }).map((one) => one.certificate);
@@ -129,7 +136,7 @@ function dataOf({ certificatePem, keyPem }: KeyedCertificate): Data {
   return { 'tls.crt': certificatePem, 'tls.key': keyPem };
 }
 
-/** The Secrets of this namespace, and which of them this run has seen and written. */
+/** Accesses this namespace's Secrets and tracks which were read and written. */
 class Secrets {
   readonly #api: KubernetesApi;
   readonly #labels: Data;
@@ -147,7 +154,7 @@ class Secrets {
     return found && recoded(found.data ?? {}, 'base64', 'utf8');
   }
 
-  /** Rejects if another run has made it meanwhile: that is a conflict between two field managers. */
+  /** Uses a unique field manager, so that it fails with a conflict if a concurrent run created the Secret first. */
   create(name: string, data: Data): Promise<void> {
     return this.#write(name, data, { fieldManager: `mokv-${randomUUID()}`, force: false });
   }

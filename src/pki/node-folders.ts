@@ -17,17 +17,17 @@ import { type MadeFiles, makeIdentitySet, plainFileNames } from './identity-set.
 import { makePrivateDirectory, writeNewFile } from './private-file.ts';
 import type { Profiles } from './profiles.ts';
 
-/** The file of the revocation lists stands beside the certificates. */
+/** Name of the CRL file in a certificate directory. */
 export const crlName = 'crl.pem';
 
 export interface NodeSet {
-  /** Where the CA is, or is made. */
+  /** The CA directory. The CA is created there if it is missing. */
   readonly directory: string;
   readonly nodeIds: readonly string[];
-  /** Names and addresses that each of the nodes has, in addition to the hosts of the profiles. */
+  /** Host names and addresses for every node, added to the profiles' hosts. */
   readonly hosts: readonly string[];
   readonly profiles: Profiles;
-  /** How long the certificates of the nodes are valid, if not as the profiles say. */
+  /** Overrides the profiles' validity period for node certificates. */
   readonly validityMs: number | undefined;
   readonly now: Date;
 }
@@ -36,7 +36,7 @@ export function nodeFolder(directory: string, nodeId: string): string {
   return join(directory, 'nodes', nodeId);
 }
 
-/** The folders of all nodes of a directory, sorted. */
+/** Lists the per-node directories, sorted. */
 export async function nodeFolders(directory: string): Promise<string[]> {
   const parent = join(directory, 'nodes');
   const entries = await readdir(parent, { withFileTypes: true }).catch((error: unknown) => {
@@ -47,7 +47,7 @@ export async function nodeFolders(directory: string): Promise<string[]> {
   return names.sort().map((name) => join(parent, name));
 }
 
-/** Writes a public file into the directory and into the folder of each node. Resolves with those that changed. */
+/** Writes a public file to the directory and to each node directory. Resolves with the paths that changed. */
 export async function publishFile(
   directory: string,
   name: string,
@@ -64,11 +64,11 @@ export async function publishFile(
 }
 
 /**
- * Creates what is missing of the CA, the user root, the access rules and the gossip key, and for each node a folder
- * with all that it needs. The key of the CA is in none of them. Existing files are kept.
+ * Creates the CA, root client certificate, access rules and gossip key, plus a self-contained directory for each node.
+ * Node directories never contain the CA key. Existing files are kept.
  */
 export async function makeNodeFolders(set: NodeSet): Promise<MadeFiles> {
-  // A wrong name must be found before the first file is written.
+  // Validate all names before writing any file.
   set.nodeIds.forEach(checkFolderName);
   set.hosts.forEach(subjectAltNameOf);
   await refuseSecondAuthority(set.directory);
@@ -81,17 +81,24 @@ export async function makeNodeFolders(set: NodeSet): Promise<MadeFiles> {
 function checkFolderName(nodeId: string): void {
   checkNodeName(nodeId);
   if (nodeId !== '.' && nodeId !== '..') return;
-  throw new MokvError('INVALID_ARGUMENT', `node name "${nodeId}" cannot be the name of a folder`);
+  throw new MokvError(
+    'INVALID_ARGUMENT',
+    `node name "${nodeId}" cannot be used as a directory name`,
+  );
 }
 
-/** Nodes of two CAs would refuse each other. */
+/** Prevents creating a second CA, since nodes with different CAs would reject each other. */
 async function refuseSecondAuthority(directory: string): Promise<void> {
   const { certificate } = certificatePaths({ directory, base: authorityBase });
   const [folder] = await nodeFolders(directory);
   if (folder === undefined || (await isPresent(certificate))) return;
-  throw new MokvError('CONFIG', `${certificate} is missing, and ${folder} was made with it`, {
-    hint: 'put the CA back; for another cluster give another --dir',
-  });
+  throw new MokvError(
+    'CONFIG',
+    `${certificate} is missing, but the certificates in ${folder} were issued by it`,
+    {
+      hint: 'restore the CA, or use a different --dir for a new cluster',
+    },
+  );
 }
 
 async function fillFolder(
@@ -113,7 +120,7 @@ async function fillFolder(
       now: set.now,
     });
     await makePrivateDirectory(folder);
-    // Half of a pair is of no use. An interrupted run may have left it.
+    // Replace a lone certificate or key left by an interrupted run.
     made.push(...(await writeKeyedCertificate(place, issued, 'replace')));
   }
   const hasList = await isPresent(join(set.directory, crlName));
@@ -130,7 +137,7 @@ async function fillFolder(
   }
 }
 
-/** Clients other than mokv's check the host that they dial, which is often the name of the node. */
+/** Adds the node name as a host, because third-party clients verify the host they dial, which is often that name. */
 function identitiesOf(nodeId: string, hosts: readonly string[]): Identity[] {
   return [
     { type: 'server', hosts: isHostName(nodeId) ? [nodeId, ...hosts] : hosts },

@@ -8,13 +8,13 @@ import { decodeText } from '../shared/formats/text.ts';
 
 const hourMs = 60 * 60 * 1000;
 
-/** One part of a certificate's subject. The fields have the short names of RFC 4514. */
+/** One attribute of a certificate's subject, using the RFC 4514 short names. */
 export interface NamePart {
   readonly field: 'C' | 'ST' | 'L' | 'O' | 'OU' | 'CN';
   readonly value: string;
 }
 
-/** The defaults for certificates of one kind; the command line can change them. */
+/** Defaults for one kind of certificate. Flags can override them. */
 export interface CertificateProfile {
   readonly subject: readonly NamePart[];
   /** DNS names, IP addresses and URIs. */
@@ -26,10 +26,7 @@ export type ProfileName = 'ca' | 'server' | 'peer' | 'client';
 
 export type Profiles = Readonly<Record<ProfileName, CertificateProfile>>;
 
-/**
- * The profiles of certs/*.json, which a test compares. They are repeated here so that mokv runs as a single bundled
- * file.
- */
+/** Inline copy of certs/*.json, so that mokv can run as a single bundled file. A test keeps the two in sync. */
 export const builtInProfiles: Profiles = {
   ca: {
     subject: [{ field: 'CN', value: 'mokv CA' }],
@@ -84,21 +81,21 @@ const profileBytesMax = 64 * 1024;
 const caExpiryDefault = '87600h';
 const durationPattern = /^(?:(\d{1,6})h)?(?:(\d{1,6})m)?(?:(\d{1,6})s)?$/;
 
-/** The fields besides CN, in the order in which they stand in a subject. */
+/** Subject fields other than CN, in encoding order. */
 const subjectFields = ['C', 'ST', 'L', 'O', 'OU'] as const;
 
 async function readObject(path: string): Promise<JsonObject> {
   const { bytes } = await readSmallFile(path, { bytesMax: profileBytesMax, isRegular: true });
   const value = jsonIn(decodeText(bytes, path), path);
   if (isPlainObject(value)) return value;
-  throw wrong(path, 'it is not a JSON object');
+  throw wrong(path, 'expected a JSON object');
 }
 
 function jsonIn(text: string, path: string): unknown {
   try {
     return parseJson(text);
   } catch (error) {
-    throw wrong(path, `it is not valid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`, error);
+    throw wrong(path, `invalid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`, error);
   }
 }
 
@@ -106,7 +103,7 @@ function caExpiryOf({ ca }: JsonObject): unknown {
   return isPlainObject(ca) && ca.expiry !== undefined ? ca.expiry : caExpiryDefault;
 }
 
-/** A profile without an expiry has that of `signing.default`, as in cfssl. */
+/** Falls back to the `signing.default` expiry, as cfssl does. */
 function expiryOf({ signing }: JsonObject, name: ProfileName): unknown {
   if (!isPlainObject(signing)) return undefined;
   const profile = isPlainObject(signing.profiles) ? signing.profiles[name] : undefined;

@@ -21,17 +21,17 @@ import { nodeFolders } from './node-folders.ts';
 import { builtInProfiles } from './profiles.ts';
 import { isRevocationList, isRevokedBy, type RevocationList } from './revocation-list.ts';
 
-/** A certificate is due when this share of its life is left, as with cert-manager and step-ca. */
+/** A certificate is due for renewal when this fraction of its lifetime remains, as in cert-manager and step-ca. */
 const dueShare = 1 / 3;
 
 export interface RenewalRequest {
-  /** Where the CA is. */
+  /** The CA directory. */
   readonly directory: string;
-  /** None means all of the directory and of its nodes. */
+  /** Certificates to renew. Empty means all in the directory and its node directories. */
   readonly files: readonly string[];
-  /** Renew those that are not due, too. */
+  /** Also renew certificates that are not due. */
   readonly isForced: boolean;
-  /** Undefined keeps the lifetime of each. */
+  /** If undefined, each certificate keeps its original lifetime. */
   readonly validityMs: number | undefined;
   readonly now: Date;
 }
@@ -42,22 +42,22 @@ export interface Candidate {
   readonly path: string;
   readonly certificate: X509Certificate;
   readonly state: RenewalState;
-  /** The CA that has signed it, if that is the directory's or the one that it replaces. */
+  /** The issuing CA, if it is the directory's current CA or the one being rotated out. */
   readonly issuer: X509Certificate | undefined;
-  /** The rest of its file. */
+  /** The other certificates in the file. */
   readonly intermediates: readonly X509Certificate[];
 }
 
 export interface Renewal {
   readonly path: string;
   readonly state: Exclude<RenewalState, 'due'> | 'renewed';
-  /** When the certificate expires that is in the file now. */
+  /** Expiry of the certificate now in the file. */
   readonly notAfter: Date;
 }
 
 /**
- * Replaces the certificates that are due, and their keys. All files are read before the first is written. An
- * interruption may leave one new key beside an old certificate; that one is due the next time.
+ * Replaces the certificates that are due, along with their keys. Reads all files before writing any. An interruption
+ * can leave a new key with an old certificate, which the next run treats as due.
  */
 export async function renewCertificates(request: RenewalRequest): Promise<Renewal[]> {
   const authority = await readAuthority(request.directory);
@@ -87,7 +87,7 @@ async function renew(
   return notAfterOf(renewed);
 }
 
-/** The life of one that ends with its CA was cut short, and says nothing about what was wanted. */
+/** Returns the originally requested lifetime, or the default if it was capped by the CA's expiry. */
 function lifetimeOf(certificate: X509Certificate, issuer: X509Certificate | undefined): number {
   if (certificate.validTo === issuer?.validTo) return builtInProfiles.server.validityMs;
   const spanMs = notAfterOf(certificate).getTime() - notBeforeOf(certificate).getTime();
@@ -100,7 +100,7 @@ interface Judge {
   readonly lists: readonly RevocationList[];
 }
 
-/** Reads the certificates of a request. Rejects with CONFIG if a named file is none that this CA may renew. */
+/** Loads the requested certificates. Rejects with CONFIG if this CA cannot renew an explicitly listed file. */
 export async function findCandidates(request: RenewalRequest): Promise<Candidate[]> {
   const { directory, files } = request;
   const { certificate: signer } = await readAuthority(directory);
@@ -125,7 +125,7 @@ async function stateOf(
 ): Promise<RenewalState> {
   const { isForced, files, now } = request;
   if (issuer === undefined) return 'of another CA';
-  // A new certificate would let its owner in again. That takes its name and --force.
+  // Renewing a revoked certificate restores its owner's access, so require both an explicit path and --force.
   const isWanted = isForced && files.length > 0;
   if (!isWanted && lists.some((list) => isRevokedBy(list, certificate))) return 'revoked';
   if (isForced || !issuer.raw.equals(signer.raw)) return 'due';
@@ -146,19 +146,23 @@ function refuseNamed(
   issuer: X509Certificate | undefined,
 ): void {
   if (certificate.ca) {
-    throw new MokvError('CONFIG', `${path} is a CA, which is not renewed but replaced`, {
-      hint: "see 'mokv cert rotate-ca --help'",
-    });
+    throw new MokvError(
+      'CONFIG',
+      `${path} is a CA certificate, which must be rotated instead of renewed`,
+      {
+        hint: "see 'mokv cert rotate-ca --help'",
+      },
+    );
   }
   if (issuer === undefined) {
-    throw new MokvError('CONFIG', `${path} comes from another CA`, {
-      hint: 'give the directory of that CA with --dir',
+    throw new MokvError('CONFIG', `${path} was issued by a different CA`, {
+      hint: "pass that CA's directory with --dir",
     });
   }
   if (path.endsWith('.pem')) return;
   throw new MokvError(
     'CONFIG',
-    `${path} is not named NAME.pem, so nobody can tell where its key is`,
+    `cannot locate the key for ${path}: the file name must end in .pem`,
   );
 }
 

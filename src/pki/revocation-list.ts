@@ -5,14 +5,13 @@ import { derOf, isDer, type PemBlock, parsePem } from '../shared/formats/pem.ts'
 import { contentOf, type DerValue, derTags, derValues, objectIdentifierOf, timeOf } from './der.ts';
 
 const limits = {
-  /** A list of 100,000 certificates takes 6 MiB. */
+  /** A CRL with 100,000 entries is 6 MiB. */
   bytesMax: 16 * 1024 * 1024,
 } as const;
 
 /**
- * Reads the revocation lists of a file, each signed by one of the CAs. The file contains one list in DER, or any
- * number in PEM with other text around them, as `openssl crl -text` writes it. Rejects with CONFIG or FILE_PERMISSION
- * naming the file.
+ * Reads a CRL file and verifies each CRL against `authorities`. Accepts one DER CRL, or any number in PEM with
+ * surrounding text, as written by `openssl crl -text`. Rejects with CONFIG or FILE_PERMISSION and the file's path.
  */
 export async function readRevocationFile(
   path: string,
@@ -21,15 +20,15 @@ export async function readRevocationFile(
   const { bytes } = await readSmallFile(path, { bytesMax: limits.bytesMax, isRegular: true });
   const lists = revocationListsIn(bytes, path);
   if (lists.length === 0) {
-    throw new MokvError('CONFIG', `${path} holds no revocation list`, {
-      hint: 'it has lines of the form -----BEGIN X509 CRL-----',
+    throw new MokvError('CONFIG', `${path} contains no CRL`, {
+      hint: 'a PEM CRL starts with -----BEGIN X509 CRL-----',
     });
   }
   return lists.map((der, at) => {
     try {
       return readRevocationList(der, authorities);
     } catch (error) {
-      const place = lists.length === 1 ? path : `${path}, list ${at + 1}`;
+      const place = lists.length === 1 ? path : `${path}, CRL ${at + 1}`;
       throw unusableFile(place, error);
     }
   });
@@ -49,58 +48,58 @@ export function isRevocationList({ label }: PemBlock): boolean {
   return label === 'X509 CRL' || label === 'CRL';
 }
 
-/** The certificates that a CA has revoked (a CRL of RFC 5280 §5). The signature of the list has been checked. */
+/** A certificate revocation list (RFC 5280 §5) with a verified signature. */
 export interface RevocationList {
   readonly authority: X509Certificate;
-  /** The whole list. */
+  /** The complete encoded CRL. */
   readonly der: Buffer;
   readonly madeAt: Date;
   /** When the CA will publish the next list. */
   readonly nextAt: Date | undefined;
-  /** The number of the list, which increases with every new list. */
+  /** The CRL number, which increases with each new CRL. */
   readonly number: bigint | undefined;
-  /** Revocations by the serial number of the certificate, in upper-case hex. */
+  /** Revocations by certificate serial number in uppercase hex. */
   readonly revoked: ReadonlyMap<string, Revocation>;
 }
 
 export interface Revocation {
   readonly revokedAt: Date;
-  /** The whole entry of the list in DER. */
+  /** The complete DER-encoded entry. */
   readonly der: Buffer;
 }
 
 /**
- * Reads one list in DER. @peculiar/x509 takes a third of a second for 1,000 entries and refuses 10,000, and a leader
- * that blocks for so long loses its leadership. @throws CONFIG with a message about "it", which follows the name of
- * the file.
+ * Parses one DER CRL. Avoids @peculiar/x509, which rejects 10,000 entries and takes a third of a second for 1,000,
+ * blocking a leader long enough to lose leadership.
+ * @throws CONFIG. The caller prefixes the message with the file name.
  */
 function readRevocationList(der: Buffer, authorities: readonly X509Certificate[]): RevocationList {
   const [list, ...more] = derValues(der);
-  if (more.length > 0) throw unusable('something follows it');
+  if (more.length > 0) throw unusable('trailing data after the CRL');
   const [signed, algorithm, signature] = derValues(contentOf(list, derTags.sequence));
   const fields = derValues(contentOf(signed, derTags.sequence));
   // A certificate has the same outer structure, but starts with the tag [0].
   if (signed === undefined || fields[0]?.tag === derTags.numbered0) {
-    throw unusable('it is no revocation list');
+    throw unusable('not a CRL');
   }
-  // The signature algorithm stands after the optional version, and is repeated outside of the signed part.
+  // The signature algorithm follows the optional version and must match its copy outside the signed part.
   if (!fields.slice(0, 2).some(({ whole }) => algorithm?.whole.equals(whole))) {
-    throw unusable('it is damaged');
+    throw unusable('malformed CRL');
   }
   const isSignedBy = signatureCheck(signed.whole, algorithm, signature);
   const authority = authorities.find(({ publicKey }) => isSignedBy(publicKey));
-  if (authority === undefined) throw unusable('it is signed by none of the CAs that are trusted');
+  if (authority === undefined) throw unusable('the CRL is not signed by a trusted CA');
   return { authority, der, ...contentsOf(fields) };
 }
 
-/** Whether the list comes from the CA of this certificate and contains the certificate. */
+/** Whether the CRL was issued by the certificate's CA and lists the certificate. */
 export function isRevokedBy({ authority, revoked }: RevocationList, one: X509Certificate): boolean {
   // Serial numbers are only unique within a CA. The CA is recognized by its key, because two CAs can have the same
   // name.
   return revoked.has(normalSerial(one.serialNumber)) && one.verify(authority.publicKey);
 }
 
-/** Writes a serial number like Node.js and OpenSSL: in whole bytes and upper case, without leading zero bytes. */
+/** Formats a serial number as Node.js and OpenSSL do: uppercase, whole bytes, no leading zero bytes. */
 export function normalSerial(hex: string): string {
   const bytes = hex.length % 2 === 0 ? hex : `0${hex}`;
   return bytes.toUpperCase().replace(/^(00)+(?=.)/, '');
@@ -109,7 +108,7 @@ export function normalSerial(hex: string): string {
 function contentsOf(fields: readonly DerValue[]): Omit<RevocationList, 'authority' | 'der'> {
   const hasVersion = fields[0]?.tag === derTags.integer;
   const [, , made, ...rest] = hasVersion ? fields.slice(1) : fields;
-  if (made === undefined) throw unusable('it does not say when it was made');
+  if (made === undefined) throw unusable('the CRL has no issue date');
   const next = isTime(rest[0]) ? rest.shift() : undefined;
   const entries = rest[0]?.tag === derTags.sequence ? rest.shift() : undefined;
   const [extensions] = rest[0] === undefined ? [] : derValues(rest[0].content);
@@ -127,13 +126,13 @@ function isTime(value: DerValue | undefined): boolean {
 
 function entryOf(entry: DerValue): [serial: string, Revocation][] {
   const [serial, time, extensions] = derValues(contentOf(entry, derTags.sequence));
-  if (time === undefined) throw unusable('it is damaged');
+  if (time === undefined) throw unusable('malformed CRL');
   for (const { id, isCritical, value } of extensionsOf(extensions)) {
     if (id === extensionIds.reason) {
       // The certificate was on hold, and is valid again.
       if (value.at(-1) === removeFromCrl) return [];
     } else if (id === extensionIds.certificateIssuer) {
-      throw unusable('it speaks for other CAs, too (an indirect CRL)');
+      throw unusable('indirect CRLs are not supported');
     } else if (isCritical) throw unknownExtension(id);
   }
   const number = contentOf(serial, derTags.integer).toString('hex');
@@ -176,15 +175,13 @@ function numberIn(extensions: readonly Extension[]): bigint | undefined {
       const digits = contentOf(derValues(value)[0], derTags.integer).toString('hex');
       number = BigInt(`0x${digits}`);
     } else if (id === extensionIds.delta) {
-      throw unusable(
-        'it has only what changed since another list (a delta CRL): give the whole one',
-      );
+      throw unusable('delta CRLs are not supported: use the full CRL');
     } else if (isCritical && id !== extensionIds.scope) throw unknownExtension(id);
   }
   return number;
 }
 
-/** The hash of each signature algorithm by its identifier; null for Ed25519 and Ed448, which define their own. */
+/** Hash by signature algorithm OID. Null for Ed25519 and Ed448, which have a built-in hash. */
 const hashOfSignature: Readonly<Record<string, string | null>> = {
   '1.2.840.113549.1.1.5': 'sha1',
   '1.2.840.113549.1.1.11': 'sha256',
@@ -197,7 +194,7 @@ const hashOfSignature: Readonly<Record<string, string | null>> = {
   '1.3.101.113': null,
 };
 
-/** RSA-PSS names its hash in parameters (RFC 4055 §3.1). */
+/** RSA-PSS specifies its hash in the algorithm parameters (RFC 4055 §3.1). */
 const rsaPss = '1.2.840.113549.1.1.10';
 
 const hashes: Readonly<Record<string, string>> = {
@@ -222,7 +219,7 @@ function schemeOf(algorithm: DerValue | undefined): SignatureScheme {
   );
   const hashId = hash && objectIdentifierOf(derValues(contentOf(hash, derTags.sequence))[0]);
   return {
-    // Without these fields, they are SHA-1 and its length.
+    // The defaults are SHA-1 and a 20-byte salt.
     hash: hashId === undefined ? 'sha1' : known(hashes, hashId),
     saltLength: salt ? Number.parseInt(contentOf(salt, derTags.integer).toString('hex'), 16) : 20,
     padding: constants.RSA_PKCS1_PSS_PADDING,
@@ -231,7 +228,7 @@ function schemeOf(algorithm: DerValue | undefined): SignatureScheme {
 
 function known<Value>(byId: Readonly<Record<string, Value>>, id: string): Value {
   const value = byId[id];
-  if (value === undefined) throw unusable(`its signature is of a kind that is not known (${id})`);
+  if (value === undefined) throw unusable(`unsupported signature algorithm (${id})`);
   return value;
 }
 
@@ -243,18 +240,18 @@ function signatureCheck(
   const { hash, ...options } = schemeOf(algorithm);
   // The first byte is the number of unused bits in the last byte.
   const [unused, ...bits] = contentOf(signature, derTags.bitString);
-  if (unused !== 0) throw unusable('it is damaged');
+  if (unused !== 0) throw unusable('malformed CRL');
   return (key) => {
     try {
       return verify(hash, signed, { key, ...options }, Buffer.from(bits));
     } catch {
-      return false; // the key is of another kind
+      return false; // key type mismatch
     }
   };
 }
 
 function unknownExtension(id: string): MokvError {
-  return unusable(`it has an extension that must be understood and is not known (${id})`);
+  return unusable(`unsupported critical extension (${id})`);
 }
 
 function unusable(reason: string): MokvError {

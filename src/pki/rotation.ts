@@ -26,8 +26,8 @@ import { findCandidates, renewCertificates } from './renewal.ts';
 const limits = { listMs: 365 * 86_400_000 } as const;
 
 /**
- * The first step of a change of the CA: makes the new one, and adds it to every `ca.pem`. Like the other steps, it
- * resolves with the files that it wrote. The key of the old CA may be lost.
+ * CA rotation step 1: creates the new CA and adds it to every `ca.pem`. Works even if the old CA key is lost. Like the
+ * other steps, resolves with the files it wrote.
  */
 export async function trustNewAuthority(directory: string, now: Date): Promise<string[]> {
   const rotation = (await readRotation(directory)) ?? (await beginRotation(directory, now));
@@ -50,7 +50,7 @@ async function beginRotation(directory: string, now: Date): Promise<Rotation> {
     ifPresent: 'refuse',
   });
   if (signer !== undefined) await copyKey(key, kept.key);
-  // The date tells the two apart in messages.
+  // Include the date to distinguish the old and new CAs in messages.
   const name = `mokv CA ${now.toISOString().slice(0, 16).replace('T', ' ')}`;
   const profile = { ...builtInProfiles.ca, subject: [{ field: 'CN', value: name }] } as const;
   const place = { directory: rotationFolder(directory), base: 'new' };
@@ -59,7 +59,7 @@ async function beginRotation(directory: string, now: Date): Promise<Rotation> {
   return { step: 'trust', old, new: next };
 }
 
-/** The second step: the new CA signs from now on, and replaces the certificates of the old one. */
+/** CA rotation step 2: switches signing to the new CA and reissues the old CA's certificates. */
 export async function issueFromNewAuthority(directory: string, now: Date): Promise<string[]> {
   const made = await trustNewAuthority(directory, now);
   await copyKey(rotationPaths(directory, 'new').key, authorityPaths(directory).key);
@@ -67,7 +67,7 @@ export async function issueFromNewAuthority(directory: string, now: Date): Promi
   return [...made, ...renewals.filter(({ state }) => state === 'renewed').map(({ path }) => path)];
 }
 
-/** Rejects with CONFIG if the second step was interrupted. */
+/** Rejects with CONFIG if an interrupted `issue` step left certificates from the old CA. */
 export async function refuseOldCertificates(
   directory: string,
   { old }: Rotation,
@@ -78,12 +78,12 @@ export async function refuseOldCertificates(
     ({ issuer, state }) => state === 'due' && issuer?.raw.equals(old.raw),
   );
   if (left === undefined) return;
-  throw new MokvError('CONFIG', `${left.path} still comes from the old CA`, {
+  throw new MokvError('CONFIG', `${left.path} is still signed by the old CA`, {
     hint: "run 'mokv cert rotate-ca issue' again",
   });
 }
 
-/** The last step: takes the old CA out of every `ca.pem` and `crl.pem`, and deletes its key. */
+/** CA rotation step 3: removes the old CA from every `ca.pem` and `crl.pem`, and deletes its key. */
 export async function dropOldAuthority(
   directory: string,
   { old }: Rotation,
@@ -130,7 +130,7 @@ async function copyKey(from: string, path: string): Promise<void> {
   });
 }
 
-/** The keys go first, and then the file that says that a change is under way. */
+/** Deletes the keys first, then the certificate that marks a rotation as in progress. */
 async function removeRotation(directory: string): Promise<void> {
   const [old, next] = [rotationPaths(directory, 'old'), rotationPaths(directory, 'new')];
   for (const path of [old.key, next.key, next.certificate, old.certificate])

@@ -4,30 +4,30 @@ import { dirname } from 'node:path';
 import { MokvError, withHint } from '../shared/errors.ts';
 import { readSmallFile } from '../shared/files/small-file.ts';
 
-/** Who reads a file. */
+/** The user and group of the reading process. */
 interface Reader {
   readonly uid: number;
   readonly gid: number;
 }
 
-/** What decides who can read a file. */
+/** The file attributes that determine read access. */
 interface KeyFile extends Pick<Stats, 'mode' | 'uid' | 'gid'> {
   readonly path: string;
-  /** The kubelet has put it there, and no chmod changes it. */
+  /** Whether the file is a mounted Secret, on which chmod has no effect. */
   readonly isOfKubernetes: boolean;
-  /** It lies on a volume with fsGroup, where the kubelet gives all files to that group at each mount. */
+  /** Whether the file is on an fsGroup volume, where the kubelet grants the group access on every mount. */
   readonly isOfVolumeGroup: boolean;
 }
 
-/** Setgid and all rights of the group: what the kubelet adds to each directory of a volume with fsGroup. */
+/** Setgid plus group rwx, which the kubelet sets on each directory of an fsGroup volume. */
 const volumeBits = 0o2070;
 
 const kubernetesHint =
-  "set defaultMode: 0440 on the Secret's volume, and fsGroup in the securityContext of the pod";
+  "set defaultMode: 0440 on the Secret's volume, and fsGroup in the pod's securityContext";
 
 /**
- * Reads a private key or the gossip keys. Rejects with CONFIG if others can use the file, and with FILE_PERMISSION if
- * this process cannot; the hint says what to change.
+ * Reads a private key or gossip key file. Rejects with CONFIG if its permissions are too open, and with FILE_PERMISSION
+ * if it is unreadable. Both errors include a fix.
  */
 export async function readSecretFile(path: string, bytesMax: number): Promise<Buffer> {
   const reader = { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 };
@@ -39,8 +39,8 @@ export async function readSecretFile(path: string, bytesMax: number): Promise<Bu
 }
 
 /**
- * A key is its owner's alone. Root or another user may lend one to a group for reading: Kubernetes (fsGroup), Debian
- * (ssl-cert) and systemd (credentials) hand keys to a service in that way.
+ * Requires owner-only access, except that a key owned by root or another user may be group-readable. That is how
+ * Kubernetes (fsGroup), Debian (ssl-cert) and systemd (credentials) share keys with a service.
  */
 export function refuseOpenKey(file: KeyFile, reader: Reader): void {
   const { path, mode, uid } = file;
@@ -50,8 +50,8 @@ export function refuseOpenKey(file: KeyFile, reader: Reader): void {
   const shown = (mode & 0o777).toString(8).padStart(4, '0');
   const rule =
     uid === reader.uid
-      ? "a key must be its owner's alone"
-      : 'besides its owner, only its group may read a key';
+      ? 'a key must be accessible only to its owner'
+      : 'a key may allow at most group read access';
   throw new MokvError('CONFIG', `${path} has mode ${shown}: ${rule}`, {
     hint: file.isOfKubernetes ? kubernetesHint : modeHint(file, reader),
   });
@@ -68,20 +68,20 @@ async function explainDenial(error: unknown, path: string, reader: Reader): Prom
   const stats = await stat(path).catch(() => undefined);
   const hint =
     stats === undefined
-      ? `user ${reader.uid} may not enter a directory above it; this shows which: namei -l ${path}`
+      ? `user ${reader.uid} cannot access a parent directory; to find which, run: namei -l ${path}`
       : denialHint(await keyFileOf(path, stats), reader);
   throw withHint(error, hint);
 }
 
-/** What lets the reader in, and nobody else. */
+/** Suggests the narrowest change that grants `reader` access. */
 export function denialHint(file: KeyFile, reader: Reader): string {
   if (file.isOfKubernetes) return kubernetesHint;
   const isLentToOthers = (file.mode & 0o040) !== 0 && file.gid !== 0 && file.uid !== reader.uid;
   if (!isLentToOthers) return modeHint(file, reader);
-  return `add user ${reader.uid} to group ${file.gid}, which may read it; in a unit of systemd: SupplementaryGroups=${file.gid}`;
+  return `add user ${reader.uid} to group ${file.gid}, which has read access; in a systemd unit: SupplementaryGroups=${file.gid}`;
 }
 
-/** The files of a mounted Secret are links into a folder such as `..2026_01_31_12_00_00.123`. */
+/** Detects mounted Secrets by their symlinks into a directory such as `..2026_01_31_12_00_00.123`. */
 async function keyFileOf(path: string, { mode, uid, gid }: Stats): Promise<KeyFile> {
   const target = await realpath(path).catch(() => path);
   const folder = await stat(dirname(target)).catch(() => undefined);

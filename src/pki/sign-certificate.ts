@@ -4,7 +4,7 @@ import * as x509 from '@peculiar/x509';
 import type { SubjectAltName } from './certificate-names.ts';
 import type { NamePart } from './profiles.ts';
 
-/** What the owner of a certificate may do with its key. */
+/** Determines a certificate's key usages and names. */
 export type CertificateRole =
   | { readonly type: 'ca' }
   | {
@@ -12,7 +12,7 @@ export type CertificateRole =
       readonly purposes: readonly KeyPurpose[];
       readonly names: readonly SubjectAltName[];
     }
-  /** A leaf with the purposes and names of this certificate. */
+  /** A leaf that copies its key usages and names from an existing certificate. */
   | { readonly type: 'like'; readonly der: Uint8Array };
 
 export type KeyPurpose = 'serverAuth' | 'clientAuth';
@@ -61,7 +61,7 @@ export async function keyIdOf(publicKey: CryptoKey): Promise<string> {
   return (await x509.SubjectKeyIdentifierExtension.create(publicKey)).keyId;
 }
 
-/** The subject and key identifier of a certificate in DER. */
+/** Extracts the subject and key identifier from a DER certificate. */
 export function signerNameOf(certificate: Uint8Array): {
   readonly name: x509.Name;
   readonly keyId: string | undefined;
@@ -112,7 +112,7 @@ function identityExtensions(role: Exclude<CertificateRole, { type: 'ca' }>): x50
 
 const generalNameType = { dns: 'dns', ip: 'ip', uri: 'url' } as const;
 
-/** RFC 5280 §4.1.2.2 allows positive numbers of at most 20 bytes. 158 bits of them are random. */
+/** Generates a serial with 158 random bits. RFC 5280 §4.1.2.2 requires a positive number of at most 20 bytes. */
 function randomSerial(): string {
   const serial = randomBytes(20);
   serial[0] = ((serial[0] ?? 0) & 0x7f) | 0x40;

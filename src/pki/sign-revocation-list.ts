@@ -5,7 +5,7 @@ import type { Revocation } from './revocation-list.ts';
 import type { Signer } from './sign-certificate.ts';
 
 export interface RevocationListContent {
-  /** The number of the list, which increases with every new list. */
+  /** The CRL number, which increases with each new CRL. */
   readonly number: bigint;
   readonly madeAt: Date;
   readonly nextAt: Date;
@@ -69,7 +69,7 @@ function sequence(...parts: readonly Buffer[]): Buffer {
 
 function integer(value: bigint): Buffer {
   const digits = value.toString(16);
-  // DER would read a number whose first bit is set as negative.
+  // Prepend a zero byte if the high bit is set, or DER would read the number as negative.
   const padded = digits.length % 2 === 1 ? `0${digits}` : digits;
   return derOf(
     derTags.integer,

@@ -1,13 +1,12 @@
 const limits = {
-  /** The Map is replaced after this many new keys, plus as many as it held at the last replacement. */
+  /** The Map is replaced after this many insertions plus its size at the last replacement. */
   comingMin: 1024,
 } as const;
 
 /**
- * A Map for entries that are added and deleted all the time. It keeps their order. When V8 replaces the table of a
- * Map, it links the old table to the new one. As soon as one table is in the old generation, all entries of later
- * tables survive until the next full collection, which costs more than all other work on a small object. This class
- * therefore moves its entries to a new Map from time to time, to which no old table is linked.
+ * An insertion-ordered Map for high-churn entries. When V8 rehashes a Map, it links the old table to the new one. Once
+ * any table reaches the old generation, entries in all later tables survive until the next full GC, which dominates the
+ * cost of small objects. Periodically copying the entries to a fresh Map breaks that chain.
  */
 export class ChurningMap<Key, Value> {
   #map = new Map<Key, Value>();
@@ -21,7 +20,7 @@ export class ChurningMap<Key, Value> {
     return this.#map.get(key);
   }
 
-  /** Must not be called while the map is iterated over. */
+  /** Must not be called during iteration. */
   set(key: Key, value: Value): void {
     if (this.#coming === 0) {
       this.#map = new Map(this.#map);

@@ -1,4 +1,4 @@
-/** Every error code of mokv. docs/reference/errors.md describes the cause and the remedy of each. */
+/** All mokv error codes. See docs/reference/errors.md for causes and fixes. */
 export const errorCodes = [
   'USAGE',
   'CONFIG',
@@ -28,23 +28,23 @@ export const errorCodes = [
 export type ErrorCode = (typeof errorCodes)[number];
 
 export interface ErrorDetails {
-  /** One line that tells what to do, with a command if there is one. */
+  /** A one-line suggested fix, with a command where possible. */
   readonly hint?: string | undefined;
   readonly cause?: unknown;
-  /** Machine-readable facts that travel with the error, e.g. the leader of a NOT_LEADER. */
+  /** Machine-readable details, e.g. the leader's address for NOT_LEADER. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
 }
 
-/** A process may have loaded this class more than once, e.g. by import and by require. All copies share the mark. */
+/** Brand that makes `instanceof` work when the class is loaded twice, e.g. through both import and require. */
 const mark = Symbol.for('mokv.MokvError');
 
 /**
- * An expected failure with a code that a program can act on. The message is one line that names what
- * is wrong; it never holds a value of the store, a secret or a stack.
+ * An expected failure with a machine-readable code. The message is a single line and never contains stored values,
+ * secrets or a stack trace.
  */
 export class MokvError extends Error {
   static override [Symbol.hasInstance](value: unknown): value is MokvError {
-    // biome-ignore lint/complexity/noThisInStatic: a subclass inherits this, and is not what all copies share.
+    // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method but must not match by brand.
     if (!Object.hasOwn(this.prototype, mark)) return super[Symbol.hasInstance](value);
     return typeof value === 'object' && value !== null && mark in value;
   }
@@ -61,9 +61,7 @@ export class MokvError extends Error {
     this.metadata = details.metadata ?? {};
   }
 
-  /**
-   * Identifies a write that ended with OUTCOME_UNKNOWN. The cluster remembers the result of the write under this id.
-   */
+  /** Identifies a write that failed with OUTCOME_UNKNOWN. The cluster stores the write's result under this ID. */
   get requestId(): { readonly client: string; readonly sequence: number } | undefined {
     const { request_client: client, request_sequence: sequence } = this.metadata;
     return client && sequence ? { client, sequence: Number(sequence) } : undefined;
@@ -72,12 +70,12 @@ export class MokvError extends Error {
 
 Object.defineProperty(MokvError.prototype, mark, { value: true });
 
-/** The message of a caught value, which may be no Error. */
+/** Returns the message of a caught value, which need not be an Error. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Throws an error that no caller can handle: it reaches the uncaughtException handler, or ends the process. */
+/** Throws outside the current call stack, so that the error reaches `uncaughtException` or crashes the process. */
 export function throwUncaught(error: unknown): void {
   queueMicrotask(() => {
     throw error;
@@ -85,12 +83,12 @@ export function throwUncaught(error: unknown): void {
 }
 
 /**
- * An error that is an everyday answer, of which one batch can have a thousand. Nobody reads its stack, and to record
- * that would cost more than several calls.
+ * Creates an error without a stack trace, for routine results that can occur a thousand times per batch. Capturing a
+ * stack would cost more than several calls.
  */
 export function withoutStack(code: ErrorCode, message: string, details?: ErrorDetails): MokvError {
   const { stackTraceLimit } = Error;
-  // A program that embeds a node may have frozen Error. An assignment would throw then.
+  // Reflect.set does not throw if the embedding application has frozen Error.
   Reflect.set(Error, 'stackTraceLimit', 0);
   const error = new MokvError(code, message, details);
   Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
@@ -102,7 +100,7 @@ export function ignoreMokvError(error: unknown): undefined {
   if (!(error instanceof MokvError)) throw error;
 }
 
-/** A copy of the error with another hint. It keeps the original cause, so that its errno code can still be read. */
+/** Copies an error with a new hint, keeping the cause so that its errno code stays available. */
 export function withHint({ code, message, metadata, cause }: MokvError, hint: string): MokvError {
   return new MokvError(code, message, { hint, metadata, cause });
 }

@@ -1,7 +1,4 @@
-/**
- * Thrown when a condition that must hold does not. The cause is a bug or a broken machine, never wrong input. Nobody
- * catches this error, and the process stops with exit code 70.
- */
+/** Indicates a bug or faulty hardware, never invalid input. It is not caught, and the process exits with code 70. */
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
 }

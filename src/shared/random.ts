@@ -1,9 +1,7 @@
-/**
- * Returns a number in [0, 1). The pure cores take this function as an argument, so that a seed determines a whole run.
- */
+/** Returns a number in [0, 1). Injected into the deterministic cores so that a seed reproduces a whole run. */
 export type Random = () => number;
 
-/** The small fast counting generator sfc32: the same seed gives the same numbers everywhere. */
+/** The sfc32 PRNG. A seed yields the same sequence on every platform. */
 export function seededRandom(seed: number): Random {
   let a = 0x9e3779b9;
   let b = 0x243f6a88;

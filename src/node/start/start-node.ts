@@ -57,27 +57,27 @@ import { openComparison, startVerification } from './start-verification.ts';
 import { StopBudget, stopLimits } from './stop-budget.ts';
 
 export interface RunningNode {
-  /** Whether the node knows a leader and has caught up, so that it answers reads and writes. */
+  /** Whether the node has a leader and has caught up, so that it can serve reads and writes. */
   isReady(): boolean;
   /** Whether the node is ready, and if not, why. */
   readiness(): ReadinessState;
   hasLeader(): boolean;
-  /** Reads certificates and access control files again. Errors are logged, and the old content stays in force. */
+  /** Reloads certificates and access control files. Errors are logged, and the previous content stays active. */
   reload(): Promise<void>;
-  /** The metrics of the node in the text format of Prometheus, without those of the process. */
+  /** Returns the node's metrics in Prometheus text format, excluding process metrics. */
   metrics(): Promise<string>;
-  /** Makes the node fail for a reason that it cannot see itself. */
+  /** Fails the node with an externally detected error. */
   fail(error: unknown): void;
-  /** Waits for calls under way, then closes everything in reverse order. Rejects if that takes too long. */
+  /** Drains in-flight calls, then stops all components in reverse order. Rejects on timeout. */
   stop(): Promise<void>;
 }
 
 interface StartedParts extends Omit<RunningNode, 'fail' | 'stop'> {
-  /** A pod waits until the cluster can spare it. That has no deadline but the one of Kubernetes. */
+  /** In a StatefulSet, waits until the pod is safe to stop. Bounded only by the Kubernetes grace period. */
   awaitTurnToStop(): Promise<void> | undefined;
 }
 
-/** Starts the parts of a node in order. If one cannot start, stops the others in reverse order. */
+/** Starts a node's components in order. If one fails, stops the others in reverse order. */
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
   const shutdown = new Shutdown();
   const deadline = { ms: stopLimits.totalMs, dataDir: options.config.dataDir };
@@ -181,7 +181,7 @@ async function startParts(
   };
 }
 
-/** `durable` stays apart, so that no part keeps the entries of the start in memory. */
+/** Returns `durable` separately so that no component keeps the initial log entries in memory. */
 async function openBase(
   shutdown: Shutdown,
   options: StartNodeOptions,
@@ -221,7 +221,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
   const replica: Replica = new Replica({
     id: config.nodeName,
     store: await loadFittingStore(parts, durable),
-    // The clock of the core starts after the load, or its first write would seem to have hung for that long.
+    // Create the Raft core after loading the store, or the load time would count as a hung first write.
     raft: raftOf(config, durable),
     memory: parts.memory,
     snapshotLimits: snapshotLimitsOf(parts.memory),
@@ -241,7 +241,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
   shutdown.add(() => replica.stop());
   failure.haltWith(() => {
     replica.stop();
-    // The peers then elect a leader at once.
+    // Closing the connections makes the peers start an election immediately.
     void transport.close();
   });
   reserve.snapshotBytes = () => replica.summary.bytes + replica.summary.historyBytes;
@@ -260,7 +260,7 @@ function startForwarding(shutdown: Shutdown, parts: NodeParts): Forwarding {
   return forwarding;
 }
 
-/** Without a leader the writes in flight cannot commit, so waiting for them would only delay a stop. */
+/** Without a leader, in-flight writes cannot commit, so waiting for them would only delay shutdown. */
 function awaitsCommit(replica: Replica, forwarding: Forwarding): boolean {
   return replica.leader !== undefined && (replica.hasOpenProposals || forwarding.hasOpenCalls);
 }
@@ -282,7 +282,7 @@ function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
   shutdown.add(
     node.followChanges({
       changed: (changes) => {
-        // Every node applies every write, and applies it again when it replays its log after a start.
+        // Count writes only on the leader and after replay, or each would be counted per node and per restart.
         if (node.leader?.id !== node.id || !readiness.hasCaughtUp) return;
         for (const { events } of changes) statistics.countWrittenKeys(events.length);
       },
@@ -342,28 +342,32 @@ function raftOf(config: NodeConfig, durable: DurableState): Raft {
 }
 
 /**
- * Whether the configuration is still that of the bootstrap, which may have been a mistake. If it was changed since,
- * for example by a recovery, somebody decided that this node is a cluster of its own, and it keeps running.
+ * Whether the Raft configuration is unchanged since bootstrap, which may have been accidental. A later change, such as
+ * a recovery, means that the node is intentionally its own cluster.
  */
 function hasBootstrapConfiguration(replica: Replica): boolean {
   return replica.status().configurationIndex <= 1;
 }
 
-/** A cluster gets its id only without nodes of mökv, and takes none in afterwards. So no member need be reached. */
+/**
+ * A cluster only gets an ID once it has no mökv nodes and admits none afterward, so there is no need to probe members.
+ */
 function hasOnlyMokvNodes({ summary }: Replica): boolean {
   return summary.clusterVersion >= clusterVersions.withId;
 }
 
-/** The error of a node that has bootstrapped a cluster of its own although another cluster has it as a member. */
+/** Creates the error for a node that bootstrapped its own cluster while it was a member of another. */
 function bootstrappedTwice(
   { config }: StartNodeOptions,
   { peer, clusterId, ownClusterId }: ForeignCluster,
 ) {
   const other = clusterId === undefined ? 'a cluster' : `cluster ${clusterId}`;
-  const message = `${config.nodeName} founded cluster ${ownClusterId}, but ${peer.id} at ${peer.address} leads ${other} and counts on it as a member`;
+  const message = `${config.nodeName} bootstrapped cluster ${ownClusterId}, but is also a member of ${other} led by ${peer.id} at ${peer.address}`;
   const kept = join(config.dataDir, `aside-${ownClusterId}`);
   return new MokvError('CONFIG', message, {
-    hint: `nothing is lost; to join that cluster as an empty node, start with --set-aside ${ownClusterId}: the data is kept in ${kept}`,
+    hint:
+      `no data was lost; to join that cluster as an empty node, restart with --set-aside ${ownClusterId}, ` +
+      `which moves the current data to ${kept}`,
   });
 }
 

@@ -42,7 +42,7 @@ import { inspectionOf } from './inspection.ts';
 import type { NodeParts } from './node-parts.ts';
 
 const limits = {
-  /** A stopping node closes a connection that has made no progress for this long. */
+  /** During shutdown, connections that make no progress for this long are closed. */
   drainIdleMs: 3000,
 } as const;
 
@@ -51,9 +51,9 @@ export interface StartServicesOptions extends NodeParts {
   readonly statistics: Statistics;
   readonly forwarding: Forwarding;
   readonly backups: Backups | undefined;
-  /** What extends and limits the time for calls in flight when the node stops. */
+  /** Extends and caps the grace period for in-flight calls during shutdown. */
   readonly grace: Omit<Grace, 'idleMs'>;
-  /** Why the node has failed, in one line; undefined while it works. */
+  /** One-line failure reason, or undefined if the node has not failed. */
   failure(): string | undefined;
 }
 
@@ -66,7 +66,7 @@ export async function startServices(
   observeNode(options);
   const users =
     config.security && new ClusterUsers(node, authorization, config.security.takesTokens);
-  // Clients have the rules of the cluster, too. Peers have only those of the file.
+  // Clients are authorized by both cluster-stored rules and the policy file, peers by the file alone.
   const access = { users, authorization: users ?? authorization };
   const memory = new CallMemory(node, config.limits);
   const store = new StoreService({
@@ -163,7 +163,8 @@ interface Gates {
 }
 
 /**
- * A call that one node passes on to the leader counts as one operation, there, and as one gRPC call, where it arrived.
+ * Creates the client and peer interceptors. A forwarded call counts as a gRPC call on the node that received it and as
+ * an operation on the leader.
  */
 function gatesOf(
   options: StartServicesOptions,

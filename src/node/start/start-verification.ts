@@ -6,7 +6,7 @@ import { FileScrub } from '../verification/file-scrub.ts';
 import { promised } from './local-node.ts';
 import type { BaseParts, NodeParts } from './node-parts.ts';
 
-/** Knows at once whether this node is outvoted. Undefined if `verify-every` is `never`. */
+/** Loads the saved divergence state so that it applies from startup. Undefined if `verify-every` is `never`. */
 export async function openComparison(
   parts: BaseParts,
   replica: Replica,
@@ -18,7 +18,7 @@ export async function openComparison(
   return comparison;
 }
 
-/** Starts the search for damage, in memory and in the files. */
+/** Starts the periodic corruption checks of the store and the data files. */
 export function startVerification(shutdown: Shutdown, parts: NodeParts): void {
   const { config, replica, reserve, gossip, comparison } = parts;
   if (comparison === undefined || config.verifyEveryMs === undefined) return;
@@ -28,7 +28,7 @@ export function startVerification(shutdown: Shutdown, parts: NodeParts): void {
     ...parts,
     everyMs: config.verifyEveryMs,
     takeSnapshot: async () => {
-      // A snapshot that finds no room would stop a node that cannot start again.
+      // Check free space first: a full disk would stop the node, and its corrupt files would prevent a restart.
       await reserve.check(config.dataDir, 0);
       return promised((done) => replica.takeSnapshot(done, { isRenewal: true }));
     },
@@ -37,9 +37,12 @@ export function startVerification(shutdown: Shutdown, parts: NodeParts): void {
   shutdown.add(() => scrub.close());
 }
 
-/** The others can replace what a node has only if they have a quorum without it. */
+/** Suggests a fix for corruption. Resyncing from peers only works if they have a quorum without this node. */
 function remedyFor(id: string, replica: Replica): string {
   const voters = votersOf(replica.status().configuration);
   if (voters.length >= 3 || !voters.some((voter) => voter.id === id)) return startEmpty(id);
-  return `do not stop ${id} before 'mokv snapshot save FILE'; then move its data-dir away, and restore FILE as docs/running/recovery.md says`;
+  return (
+    `run 'mokv snapshot save FILE' before stopping ${id}; then move its data-dir aside ` +
+    'and restore FILE (see docs/running/recovery.md)'
+  );
 }

@@ -2,16 +2,16 @@ import { diskMs } from '../raft/current.ts';
 import type { Replica } from '../replica/replica.ts';
 
 export const stopLimits = {
-  /** With the 3 s for the last log lines, this is less than the 30 s after which Kubernetes kills a container. */
+  /** Together with the 3 s log flush, this fits in the default 30 s Kubernetes grace period. */
   totalMs: 25_000,
-  /** The end of that time is reserved for closing the storage: at least this long, ... */
+  /** Minimum time reserved at the end of shutdown for closing storage. */
   reservedMsMin: 5000,
-  /** ... or so many writes of a slow disk and a margin. The write in progress has up to three syncs, and one follows. */
+  /** On a slow disk, reserve time for this many writes plus a margin: up to three fsyncs in flight and a final one. */
   reservedWrites: 4,
   marginMs: 1000,
 } as const;
 
-/** The part of the shutdown deadline that the leadership handover and the calls in flight may use. */
+/** The share of the shutdown deadline available for transferring leadership and draining calls. */
 export class StopBudget {
   readonly #replica: Pick<Replica, 'status'>;
   #begunMs = Number.POSITIVE_INFINITY;

@@ -8,7 +8,7 @@ import type { Certificates } from './certificates.ts';
 
 const uses = ['server', 'peer'] as const;
 
-/** The certificates in force. The CA of the peers is listed only where it is another one than that of the clients. */
+/** Lists the active certificates. The peer CA is included only if it differs from the client CA. */
 export function certificateInfos({ server, peer }: Certificates): mokv.v1.ICertificateInfo[] {
   const [serverCa, peerCa] = [server.content.authority, peer.content.authority];
   return [
@@ -51,17 +51,17 @@ export function tlsMetrics(certificates: Certificates): MetricFamily[] {
   return [
     {
       name: 'mokv_tls_expiry_timestamp_seconds',
-      help: 'When a certificate in force ends, in Unix time. Of a chain, the one that ends first counts.',
+      help: 'When an active certificate expires, in Unix time. For a chain, the earliest expiry.',
       read: () => seconds(({ expiryMs }) => expiryMs),
     },
     {
       name: 'mokv_tls_lifetime_seconds',
-      help: 'From the beginning to the end of that certificate.',
+      help: 'Length of the validity period of an active certificate.',
       read: () => seconds(({ validFromMs, expiryMs }) => expiryMs - validFromMs),
     },
     {
       name: 'mokv_tls_files_refused',
-      help: '1 while the files of a certificate have changed and are not in force.',
+      help: '1 if changed certificate files were rejected and are not active.',
       read: () =>
         uses.map((use) => ({
           labels: { certificate: use },

@@ -17,9 +17,9 @@ import { OpenConnections } from './open-connections.ts';
 
 const limits = {
   lookMs: 1000,
-  /** Refused files are read again this often: a certificate becomes valid without any change of its file. */
+  /** Retry interval for rejected files, since a not-yet-valid certificate becomes valid without its file changing. */
   retryMs: 5000,
-  /** How often the log repeats that a certificate ends soon, and that it has expired. */
+  /** Log reminder intervals for expiring and expired certificates. */
   endingMs: 60 * 60 * 1000,
   expiredMs: 60 * 1000,
 } as const;
@@ -28,11 +28,11 @@ export interface CertificatesOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
   readonly audit: Pick<AuditLog, 'did'>;
-  /** Functions that read files again when an operator reloads the node. */
+  /** Callbacks to run when an operator reloads the node. */
   readonly reloads: (() => Promise<void>)[];
 }
 
-/** What a node shows to clients and to other nodes. */
+/** The certificates that a node presents to clients and peers. */
 export interface Certificates {
   readonly server: FollowedCertificate;
   readonly peer: FollowedCertificate;
@@ -70,11 +70,14 @@ export async function followCertificates(
 interface Source {
   readonly use: 'server' | 'peer';
   readonly files: TlsFiles;
-  /** Makes the checks of a start. */
+  /** Reads the files with the same validation as at startup. */
   read(): Promise<TlsContent>;
 }
 
-/** A certificate with its key and CAs. Changed files come into force only together, and only if a start would take them. */
+/**
+ * A hot-reloaded certificate with its key and CAs. Changed files are applied together, and only if they pass the
+ * startup checks.
+ */
 export class FollowedCertificate {
   readonly #source: Source;
   readonly #options: CertificatesOptions;
@@ -84,7 +87,7 @@ export class FollowedCertificate {
   readonly #timers: NodeJS.Timeout[] = [];
   #content: TlsContent | undefined;
   #refusal: string | undefined;
-  /** The start has warned already. */
+  /** Initialized to now because startup has already logged any expiry warning. */
   #remindedMs = Date.now();
 
   constructor(source: Source, options: CertificatesOptions) {
@@ -117,13 +120,13 @@ export class FollowedCertificate {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  /** What is in force. It is the same object until the files have another content, or a CA begins or ends. */
+  /** The active content. Its identity changes only when the files change or a CA becomes valid or expires. */
   get content(): TlsContent {
-    invariant(this.#content !== undefined, 'the certificate is used before it was read');
+    invariant(this.#content !== undefined, 'certificate used before it was loaded');
     return this.#content;
   }
 
-  /** Why the files, as they are now, are not in force; undefined if they are. */
+  /** Why the files on disk were rejected, or undefined if they are active. */
   get refusal(): string | undefined {
     return this.#refusal;
   }
@@ -140,7 +143,7 @@ export class FollowedCertificate {
     this.#listeners.push(listener);
   }
 
-  /** Takes a connection on which the other side has shown this certificate, to end it when that no longer counts. */
+  /** Tracks a connection so that it is closed when the remote certificate expires or is no longer trusted. */
   follow(
     socket: Duplex,
     certificate: X509Certificate,
@@ -183,7 +186,7 @@ export class FollowedCertificate {
   }
 
   #retry(): void {
-    // The refusal is in the log already.
+    // The failure has already been logged.
     if (this.#refusal !== undefined) this.reload().catch(() => undefined);
   }
 
@@ -200,7 +203,7 @@ export class FollowedCertificate {
     if (first !== undefined) this.#remind(first, nowMs);
   }
 
-  /** Those who refuse a certificate do not tell its owner why. */
+  /** Logs expiry locally, because remote ends don't report why they reject a certificate. */
   #remind(certificate: X509Certificate, nowMs: number): void {
     const { subject } = certificate;
     const notAfter = notAfterOf(certificate);
@@ -221,14 +224,14 @@ function isSameContent({ credentials: a }: TlsContent, { credentials: b }: TlsCo
 }
 
 /**
- * A start only warns of a certificate from another CA, because the others may trust that one. Where the certificate in
- * force comes from the node's own CAs, one that does not is a mistake, or its CA file has not arrived yet.
+ * Rejects a reload that replaces a trusted certificate with an untrusted one, which is either a mistake or a CA file
+ * that has not been updated yet. Startup only warns in this case, because other nodes may trust the issuer.
  */
 function refuseLossOfTrust(before: TlsContent, next: TlsContent): void {
   const now = new Date();
   const defect = trustDefectOf(next, now);
   if (defect === undefined || trustDefectOf(before, now) !== undefined) return;
   throw new MokvError('CONFIG', defect, {
-    hint: "a CA is added before its certificates are used, and dropped after them: see 'mokv cert rotate-ca --help'",
+    hint: "add a CA before using its certificates, and remove it only after replacing them; see 'mokv cert rotate-ca --help'",
   });
 }

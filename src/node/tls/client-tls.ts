@@ -9,7 +9,7 @@ import {
 import type { FollowedCertificate } from './certificates.ts';
 import type { Revocations } from './revocations.ts';
 
-/** Serves clients with the server certificate that is in force. */
+/** Serves clients with the active server certificate. */
 export function startTlsGrpcServer(
   served: PlainGrpcServerOptions,
   certificate: FollowedCertificate,
@@ -31,13 +31,9 @@ export function startTlsGrpcServer(
 
 function refusalOfNode(nodeId: string | undefined): MokvError | undefined {
   if (nodeId === undefined) return undefined;
-  return new MokvError(
-    'UNAUTHENTICATED',
-    `the certificate is the node ${nodeId}'s, and no user's`,
-    {
-      hint: "use the certificate of a user; where the key of the CA is, 'mokv cert client NAME' makes one",
-    },
-  );
+  return new MokvError('UNAUTHENTICATED', `the certificate identifies node ${nodeId}, not a user`, {
+    hint: "use a client certificate; to issue one, run 'mokv cert client NAME' on the machine with the CA key",
+  });
 }
 
 function revocationOf(
@@ -47,6 +43,6 @@ function revocationOf(
   const revocation = revocations?.refusalOf(socket);
   if (revocation === undefined) return undefined;
   return new MokvError('UNAUTHENTICATED', revocation, {
-    hint: 'ask those who run the cluster for a new certificate',
+    hint: 'ask your cluster administrator for a new certificate',
   });
 }

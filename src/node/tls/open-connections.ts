@@ -6,37 +6,35 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { retireConnection } from '../runtime/retired-connection.ts';
 
 const limits = {
-  /** How long a retired connection may finish its calls. One is retired that long before its certificate expires. */
+  /** Grace period for in-flight calls. Draining starts this long before the certificate expires. */
   graceMs: 5000,
 } as const;
 
-/** What the other side has sent in the handshake. */
+/** The certificates that the remote end presented in the handshake. */
 interface Shown {
   readonly certificate: X509Certificate;
-  /** The CAs that came with it. */
   readonly intermediates: readonly X509Certificate[];
 }
 
 interface OpenConnection {
-  /** The common name in the certificate of the other side. */
+  /** The remote certificate's common name. */
   readonly name: string;
   readonly shown: Shown;
   readonly openedMs: number;
-  /** That certificate, or the CA above it that ends first. */
+  /** The certificate in the remote chain that expires first. */
   ending: X509Certificate;
   retireAtMs: number;
-  /** The CA in the CA file that has signed that certificate; undefined if an intermediate CA stands between. */
+  /** The trusted CA that signed the remote certificate. Undefined if it was signed by an intermediate. */
   readonly issuer: X509Certificate | undefined;
-  /** The CAs that it was last found to be good for. */
+  /** The trusted CAs at the time of the last check. */
   authorities: readonly X509Certificate[];
-  /** Set once it is retired. */
+  /** Set once the connection is draining. */
   end?: { readonly atMs: number; readonly reason: string };
 }
 
 /**
- * TLS verifies a certificate once. This ends a connection when its certificate or a CA above it expires, or its CA is
- * dropped: first the connection is retired, so that whoever has a new certificate goes on with it and loses no call,
- * and then closed.
+ * Closes connections whose certificate chain expires or whose CA is removed, since TLS only verifies at handshake time.
+ * Connections are drained first, so a client with a renewed certificate can reconnect without losing calls.
  */
 export class OpenConnections {
   readonly #open = new Map<Duplex, OpenConnection>();
@@ -46,7 +44,7 @@ export class OpenConnections {
     this.#onClosed = onClosed;
   }
 
-  /** Takes a connection whose certificate TLS has verified by these CAs. */
+  /** Tracks a connection that TLS verified against `authorities`. */
   add(socket: Duplex, shown: Shown, authorities: readonly X509Certificate[], nowMs: number): void {
     if (socket.destroyed) return;
     this.#open.set(socket, {
@@ -60,11 +58,11 @@ export class OpenConnections {
     socket.on('close', () => this.#open.delete(socket));
   }
 
-  /** To be called every second, with the CAs that are trusted now. */
+  /** Call once per second with the currently trusted CAs. */
   look(authorities: readonly X509Certificate[], nowMs: number): void {
     for (const [socket, connection] of this.#open) {
       if (connection.end === undefined) {
-        // A CA may have been renewed since.
+        // Recompute the expiry in case a CA was renewed.
         if (nowMs >= connection.retireAtMs) {
           Object.assign(connection, expiryOf(connection.shown, authorities, connection.openedMs));
         }
@@ -80,7 +78,7 @@ export class OpenConnections {
     }
   }
 
-  /** Who is connected, each name once for each CA, which is given by its fingerprint. */
+  /** Lists the distinct pairs of common name and CA fingerprint among the open connections. */
   connected(): { readonly name: string; readonly authority: string }[] {
     const all = [...this.#open.values()].map(({ name, issuer }) => ({
       name,
@@ -95,14 +93,15 @@ function expiryOf(
   authorities: readonly X509Certificate[],
   openedMs: number,
 ): Pick<OpenConnection, 'ending' | 'retireAtMs'> {
-  // TLS has found a way around those that had expired already.
+  // Ignore CAs that had already expired at handshake time, since TLS must have used another chain.
   const valid = [...authorities, ...intermediates].filter(
     (one) => notAfterOf(one).getTime() > openedMs,
   );
   const ending = firstToEnd([certificate, ...chainAbove(certificate, valid)]) ?? certificate;
   const expiryMs = notAfterOf(ending).getTime();
   const earlyMs = expiryMs - limits.graceMs;
-  // Who connects this late has no newer certificate, and would only come again.
+  // A client that connects within the grace period has no newer certificate, so draining early would just cause a
+  // reconnect.
   return { ending, retireAtMs: openedMs < earlyMs ? earlyMs : expiryMs };
 }
 
@@ -116,7 +115,7 @@ function reasonToEnd(
   }
   if (authorities === before) return undefined;
   const isKept = (old: X509Certificate) => authorities.some((one) => isSameAuthority(one, old));
-  // Where the CA is not known, it may be any. A new handshake finds out.
+  // If the issuer is unknown, any removed CA may be in the chain, so force a new handshake.
   if ((issuer === undefined ? before : [issuer]).every(isKept)) return undefined;
-  return `the CA of ${quoted(name)} ${issuer === undefined ? 'may be' : 'is'} trusted no longer`;
+  return `the CA for ${quoted(name)} ${issuer === undefined ? 'may no longer be' : 'is no longer'} trusted`;
 }

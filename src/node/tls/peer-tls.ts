@@ -11,8 +11,8 @@ import type { Certificates } from './certificates.ts';
 import type { Revocations } from './revocations.ts';
 
 /**
- * A peer needs a certificate that names a node (`mokv://peer/<id>`), or one of a user with the right `peer` on the
- * cluster, as mökv nodes have. The right to read keys is not enough.
+ * A peer needs either a node certificate (`mokv://peer/<id>`) or, as mökv nodes use, a user certificate with the `peer`
+ * permission on the cluster. Read access to keys is not enough.
  */
 export function peerSecurity(
   certificates: Certificates,
@@ -27,7 +27,7 @@ export function peerSecurity(
       listening = listenerCredentials(certificates);
     });
   }
-  // Otherwise the peers would close these connections when the old certificate ends, in the middle of a call.
+  // Reconnect with the new certificate, or peers would close these connections mid-call when the old one expires.
   peer.onChange(() => {
     for (const socket of dialled) retireConnection(socket, 'this node has a new certificate');
   });
@@ -40,7 +40,7 @@ export function peerSecurity(
       try {
         const user = userOfCertificate(certificate.toLegacyObject(), Date.now());
         if (authorization.policy.mayCluster(user, 'peer')) return undefined;
-        return `its certificate names no node, and user "${user}" has no right to be a peer`;
+        return `the certificate contains no node name, and user "${user}" lacks the peer permission`;
       } catch (error) {
         return messageOf(error);
       }
@@ -56,8 +56,8 @@ export function peerSecurity(
 }
 
 /**
- * mökv's configuration has a client's certificate as that of the peer, which nobody accepts from a server. Then peers
- * that dial are shown the server certificate, as mökv does it.
+ * mökv configs use a client-only certificate as the peer certificate, which is invalid for a TLS server. In that case,
+ * presents the server certificate to incoming peers, as mökv does.
  */
 function listenerCredentials({ server, peer }: Certificates): TlsCredentials {
   const { certificate, credentials } = peer.content;

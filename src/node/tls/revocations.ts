@@ -22,7 +22,7 @@ export interface RevocationsOptions {
   readonly log: Logger;
   readonly journal: Journal;
   readonly audit: Pick<AuditLog, 'did'>;
-  /** Functions that read files again when an operator reloads the node. */
+  /** Callbacks to run when an operator reloads the node. */
   readonly reloads: (() => Promise<void>)[];
 }
 
@@ -63,7 +63,7 @@ export async function followRevocations(
 
 type Chain = readonly X509Certificate[];
 
-/** Refuses connections with a revoked certificate, and closes open ones when their certificate is revoked. */
+/** Rejects connections with a revoked certificate, and closes open connections on revocation. */
 export class Revocations {
   readonly #crlFile: string;
   readonly #caFiles: readonly string[];
@@ -84,7 +84,7 @@ export class Revocations {
     this.#onClosed = onClosed;
   }
 
-  /** The digest is the same for lists that revoke the same certificates. */
+  /** Digest of the set of revoked certificates. */
   get digest(): string {
     const entries = this.#lists.flatMap(({ authority, revoked }) =>
       [...revoked.keys()].map((serial) => `${authority.fingerprint256} ${serial}`),
@@ -96,18 +96,18 @@ export class Revocations {
     return this.#lists.reduce((sum, { revoked }) => sum + revoked.size, 0);
   }
 
-  /** Why the current content of the file is not in force; undefined if it is. */
+  /** Why the CRL file on disk was rejected, or undefined if it is active. */
   get refusal(): string | undefined {
     return this.#refusal;
   }
 
-  /** When the first of the lists has to be replaced, in Unix milliseconds; undefined if no list says so. */
+  /** The earliest nextUpdate of any CRL in Unix milliseconds, or undefined if none has one. */
   get nextMs(): number | undefined {
     const times = this.#lists.flatMap(({ nextAt }) => nextAt?.getTime() ?? []);
     return times.length === 0 ? undefined : Math.min(...times);
   }
 
-  /** Reads the file again. Rejects with CONFIG or FILE_PERMISSION; the earlier lists then stay in force. */
+  /** Reloads the CRL file. On CONFIG or FILE_PERMISSION errors, the previous CRLs stay active. */
   async load(): Promise<void> {
     try {
       const authorities: X509Certificate[] = [];
@@ -125,7 +125,7 @@ export class Revocations {
     this.#closeRevoked();
   }
 
-  /** An older list would accept certificates that were revoked after it was made. */
+  /** Rejects a rollback to an older CRL, which would un-revoke certificates. */
   #refuseOlder({ authority, number }: RevocationList): void {
     const current = this.#lists.find(
       (list) => list.authority.fingerprint256 === authority.fingerprint256,
@@ -133,12 +133,14 @@ export class Revocations {
     if (number === undefined || current?.number === undefined || number >= current.number) return;
     throw new MokvError(
       'CONFIG',
-      `${this.#crlFile} has list ${number} of a CA whose list ${current.number} is in force`,
-      { hint: 'copy the newest one there; a node that starts takes the file as it is' },
+      `${this.#crlFile} contains CRL number ${number}, which is older than the CA's active CRL number ${current.number}`,
+      {
+        hint: 'replace the file with the latest CRL; otherwise the node will load the older one on restart',
+      },
     );
   }
 
-  /** When a CA is dropped, the file without its list may arrive first. Until the CA is gone, the list must stay. */
+  /** Keeps a CRL while its CA is trusted. When a CA is removed, the CRL file may be updated before the CA file. */
   #refuseLoss(lists: readonly RevocationList[], authorities: Chain): void {
     const lost = this.#lists.find(
       ({ authority, revoked }) =>
@@ -149,18 +151,18 @@ export class Revocations {
     if (lost === undefined) return;
     throw new MokvError(
       'CONFIG',
-      `${this.#crlFile} has no list of the CA ${nameOf(lost.authority)}, which is trusted and has revoked certificates`,
-      { hint: 'add its list, or take the CA out of the CA files' },
+      `${this.#crlFile} has no CRL for trusted CA ${nameOf(lost.authority)}, which has revoked certificates`,
+      { hint: "add the CA's CRL, or remove the CA from the CA files" },
     );
   }
 
   /**
-   * Why a connection that TLS has accepted must be refused. If it is undefined, the connection is remembered, and
-   * closed as soon as a list contains its certificate.
+   * Returns why a TLS-verified connection must be rejected. If there is no reason, tracks the connection and closes it
+   * if its certificate is later revoked.
    */
   refusalOf(socket: TLSSocket): string | undefined {
     const certificate = socket.getPeerX509Certificate();
-    if (certificate === undefined) return 'there is no certificate';
+    if (certificate === undefined) return 'no certificate was presented';
     const chain = this.#chainOf(certificate, this.#authorities);
     if (typeof chain === 'string') return chain;
     this.#open.set(socket, chain);
@@ -169,12 +171,12 @@ export class Revocations {
   }
 
   /**
-   * Returns the certificate and the CAs above it except the top one, or why there is no such chain. Node does not always
-   * show the intermediate CAs that a client sends (nodejs/node#65579), so they must be in the CA files.
+   * Returns the certificate chain without its root, or the reason for rejecting it. Node.js does not always expose the
+   * intermediates that a client sends (nodejs/node#65579), so they must be in the CA files.
    */
   #chainOf(certificate: X509Certificate, authorities: Chain): Chain | string {
     if (this.#isRevoked(certificate)) return revocationOf(certificate);
-    let refusal = `the CA of ${nameOf(certificate)} is not in the CA files of this node, so it may have been revoked`;
+    let refusal = `cannot check revocation of ${nameOf(certificate)}: its issuer is not in this node's CA files`;
     for (const issuer of authorities) {
       if (issuer.subject !== certificate.issuer || !certificate.verify(issuer.publicKey)) continue;
       if (issuer.checkIssued(issuer) || lacksRoot(issuer, this.#authorities)) return [certificate];

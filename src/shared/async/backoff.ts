@@ -10,7 +10,7 @@ export function backoffMs({ initialMs, maxMs }: Backoff, retries: number): numbe
   return Math.min(initialMs * 2 ** retries, maxMs);
 }
 
-/** Between half and all of the delay, so that callers that failed together do not retry together. */
+/** Returns 50-100% of the delay, so that callers that failed together don't retry together. */
 export function withJitter(delayMs: number, random: Random): number {
   return delayMs * (0.5 + random() / 2);
 }

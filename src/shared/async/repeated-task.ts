@@ -1,4 +1,4 @@
-/** Runs a task again and again, never twice at the same time. Its timer keeps no process alive. */
+/** Runs a task repeatedly without overlap. Its timer does not keep the process alive. */
 export class RepeatedTask {
   readonly #run: () => Promise<number>;
   readonly #pauseMs: number;
@@ -9,22 +9,22 @@ export class RepeatedTask {
   #isClosed = false;
 
   /**
-   * `run` resolves with the milliseconds until the next run, and never rejects. At least `pauseMs` pass between the
-   * starts of two runs, however often `soon` is called.
+   * `run` must resolve with the delay in milliseconds until the next run, and never reject. Runs start at least
+   * `pauseMs` apart, no matter how often `soon` is called.
    */
   constructor(run: () => Promise<number>, pauseMs: number) {
     this.#run = run;
     this.#pauseMs = pauseMs;
   }
 
-  /** Schedules the next run after this time, instead of the time that was set before. */
+  /** Reschedules the next run for `ms` from now. */
   after(ms: number): void {
     if (this.#isClosed) return;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => void this.#begin(), ms).unref();
   }
 
-  /** Runs the task as soon as `pauseMs` allows, because the result of the last run may be outdated. */
+  /** Runs the task as soon as `pauseMs` allows. Use it when the last result may be stale. */
   soon(): void {
     if (this.#isDue) return;
     this.#isDue = true;

@@ -1,7 +1,6 @@
 /**
- * Runs asynchronous work one after the other, in the order of the calls, whether it succeeds or fails. Without it, the
- * slower of two reads of a file would take effect last, although it began first. Work with different keys runs
- * concurrently.
+ * Runs async tasks one at a time in call order, even if some fail. This keeps a slow earlier task, such as a file read,
+ * from overwriting a later result. Tasks with different keys run concurrently.
  */
 export function serialQueue(): <Result>(
   work: () => Promise<Result>,

@@ -1,4 +1,7 @@
-/** Resolves with undefined if the work takes longer. The work goes on, and its later failure is ignored. */
+/**
+ * Resolves with undefined if `work` takes longer than `ms`. The work is not cancelled, and a later rejection is
+ * ignored.
+ */
 export async function within<Result>(
   ms: number,
   work: Promise<Result>,

@@ -2,32 +2,32 @@ import { MokvError } from '../errors.ts';
 import { decode, encode, struct, text, uint } from '../msgpack/codec.ts';
 
 /**
- * The id of a cluster, and the version of the rules that its log follows. An entry of the log sets both, so that all
- * nodes know them from the same index on. Earlier entries always follow the older rules.
+ * The cluster ID and cluster version. A log entry sets both, so they take effect at the same index on every node.
+ * Earlier entries are always applied under the previous version.
  */
 export interface ClusterIdentity {
-  /** A random id, see `newClusterId`. */
+  /** A random ID; see `newClusterId`. */
   readonly id: string;
   readonly version: number;
 }
 
 /**
- * The versions of a cluster. The leader switches to the next one as soon as every member can follow it. A program that
- * does not know the new version would apply the entries after the switch differently, so it cannot join.
+ * Cluster versions. The leader upgrades to the next one as soon as every member supports it. A release without that
+ * support would apply later entries differently, so it cannot join.
  *
- *  1  The rules of release 0.1.0, whose clusters have no id.
- *  2  The cluster has an id.
- *  3  A user cannot displace the client sessions of other users. Messages of removed members are refused.
- *  4  What etcd's API needs (kv/commands/command-versions.ts). The history is replicated, and leases run by elapsed time.
- *  5  Each node stores its entries in segments (storage/segments.ts), which the programs before cannot read.
- *  6  A restore keeps versions, the order of creation and leases. The log sets the sizes of history and sessions.
- *  7  Changes have authors. Prefixes can keep versions. Counters.
+ *  1  The rules of release 0.1.0, whose clusters have no ID.
+ *  2  The cluster has an ID.
+ *  3  A user cannot evict other users' client sessions. Messages from removed members are rejected.
+ *  4  etcd API support (kv/commands/command-versions.ts). The history is replicated, and leases use elapsed time.
+ *  5  Each node stores its entries in segments (storage/segments.ts), which earlier releases cannot read.
+ *  6  A restore keeps versions, creation order and leases. The log sets the history and session limits.
+ *  7  Changes have authors. Prefixes can retain versions. Counters.
  *  8  The cluster has users and roles.
  *  9  A restore stages keys as records.
- * 10  Author timestamps follow the wall clock of the leader, also when it is set back. Changesets.
- *     The condition `empty`.
- * 11  A write first expires the overdue keys that it uses. A restore invalidates remembered answers. An unused
- *     request ID applies whatever its number.
+ * 10  Author timestamps follow the leader's wall clock, even when it is set back. Changesets.
+ *     The `empty` condition.
+ * 11  A write first expires the overdue keys that it uses. A restore invalidates cached responses. An unused
+ *     request ID is applied regardless of its sequence number.
  */
 export const clusterVersions = {
   first: 1,
@@ -57,8 +57,8 @@ export function newClusterId(random: () => number): string {
 }
 
 /**
- * Returns the identity after an entry that proposes one. The first id stays, and the version never decreases. An
- * identity of the first version does not come from an entry but from the bootstrapping node, and is replaced.
+ * Applies an identity entry. The first ID is permanent, and the version never decreases. A version 1 identity comes
+ * from the bootstrapping node rather than the log, so it is replaced.
  */
 export function identityAfter(
   current: ClusterIdentity | undefined,
@@ -70,17 +70,17 @@ export function identityAfter(
     : current;
 }
 
-/** The data of the log entry that sets an identity. */
+/** Encodes the payload of an identity log entry. */
 export function encodeClusterIdentity({ id, version }: ClusterIdentity): Uint8Array {
   return encode(wireIdentity, { ID: id, Version: version });
 }
 
-/** @throws CORRUPT if the bytes are no identity. */
+/** @throws CORRUPT if the bytes are not a valid identity. */
 export function decodeClusterIdentity(bytes: Uint8Array): ClusterIdentity {
   const { ID: id, Version: version } = decode(wireIdentity, bytes);
   if (isClusterId(id) && version > clusterVersions.first) return { id, version };
   throw new MokvError('CORRUPT', 'malformed cluster identity');
 }
 
-// Marked as pure so that the client library, which needs isClusterId alone, is built without msgpack.
+// Marked pure so that msgpack is tree-shaken from the client library, which only needs isClusterId.
 const wireIdentity = /* @__PURE__ */ struct({ ID: text, Version: uint });

@@ -1,45 +1,45 @@
 import { MokvError } from '../errors.ts';
 
-/** The `reason` in the metadata of an error: leadership moves, nothing was done, and the next leader can do it. */
+/** Error `reason`: leadership is changing. The request had no effect and can be retried on the next leader. */
 export const leaderChange = 'leader-change';
 
-/** The `reason` in the metadata of OUTCOME_UNKNOWN: the leader was lost, and a retry at the next one can succeed. */
+/** OUTCOME_UNKNOWN `reason`: the leader was lost, and a retry on the next leader can succeed. */
 export const leaderLost = 'leader-lost';
 
-/** The `reason` in the metadata of an error: the limit that was reached is that of the node, not that of a user. */
+/** Error `reason`: a node-wide limit was reached, as opposed to a per-user limit. */
 export const overload = 'overload';
 
-/** The `reason` in the metadata of an error: the leader did not find the node that it is to add. */
+/** Error `reason`: the leader could not reach the node being added. */
 export const absentMember = 'absent-member';
 
 export function overloaded(message: string, hint: string): MokvError {
   return new MokvError('RESOURCE_EXHAUSTED', message, { hint, metadata: { reason: overload } });
 }
 
-/** Why a node that does not lead refuses a call. `leader` is undefined while it knows none. */
+/** Creates the error for a leader-only call on another node. `leader` is undefined if there is no known leader. */
 export function notLeader(
   leader: { readonly id: string; readonly address: string } | undefined,
 ): MokvError {
   if (leader === undefined) {
     return new MokvError('NO_LEADER', 'the cluster has no leader', {
-      hint: "a quorum of voters must be reachable; 'mokv status' shows them, and 'mokv data recover' is the way when a majority is lost for good",
+      hint: "a quorum of voters must be reachable; check 'mokv status', and use 'mokv data recover' if a majority is permanently lost",
     });
   }
-  return new MokvError('NOT_LEADER', `this node does not lead: ${leader.id} does`, {
-    hint: `send it to ${leader.address}`,
+  return new MokvError('NOT_LEADER', `this node is not the leader; the leader is ${leader.id}`, {
+    hint: `send the request to ${leader.address}`,
     metadata: { leader_id: leader.id, leader_addr: leader.address },
   });
 }
 
-/** Why a node refuses a call whose contents differ from those of the majority. */
+/** Creates the error for a call to a node whose data has diverged from the majority. */
 export function outvotedNode(id: string, metadata: Record<string, string> = {}): MokvError {
-  return new MokvError('UNAVAILABLE', `the contents of ${id} differ from those of the majority`, {
-    hint: "ask another server; 'mokv doctor' tells how to fix it",
+  return new MokvError('UNAVAILABLE', `the data on ${id} has diverged from the majority`, {
+    hint: "use another server, and run 'mokv doctor' for repair steps",
     metadata,
   });
 }
 
-/** Why a node rejects a call after it has dropped its store to make room for a snapshot. */
+/** Creates the error for a call to a node that dropped its store to free memory for a snapshot. */
 export function loadingSnapshot(metadata: Record<string, string> = {}): MokvError {
   return new MokvError('UNAVAILABLE', 'this node is loading a snapshot', {
     hint: 'retry, or use another server',
@@ -47,20 +47,20 @@ export function loadingSnapshot(metadata: Record<string, string> = {}): MokvErro
   });
 }
 
-/** Whether a call failed only because the node does not lead. Then nothing was done, and the leader can do it. */
+/** Whether a call failed only because the node is not the leader. It had no effect and can be retried on the leader. */
 export function isForLeader(error: unknown): boolean {
   return error instanceof MokvError && isLeaderRefusal(error);
 }
 
 /**
- * Whether the state machine returned this error. If so, an earlier attempt with the same request id was not applied,
- * and never will be.
+ * Whether the state machine returned this error. If so, an earlier attempt with the same request ID was not applied and
+ * never will be.
  */
 export function isVerdict(code: string | null | undefined): boolean {
   return code === 'CONDITION_FAILED' || code === 'NOT_FOUND' || code === 'ALREADY_EXISTS';
 }
 
-/** The same as `isForLeader`, for the failure of an operation in a batch. */
+/** Like `isForLeader`, but for a failed operation in a batch. */
 export function isLeaderRefusal({
   code,
   metadata,
@@ -71,20 +71,20 @@ export function isLeaderRefusal({
   return code === 'NOT_LEADER' || code === 'NO_LEADER' || metadata?.reason === leaderChange;
 }
 
-/** The error of an import that has set so many keys. It must not be one that promises that nothing was written. */
+/** After a partial import, converts errors that imply that nothing was written to OUTCOME_UNKNOWN. */
 export function afterWrites(error: unknown, written: number): unknown {
   if (written === 0 || !(error instanceof MokvError)) return error;
   const isOverload = error.metadata.reason === overload;
   if (!(isForLeader(error) || isOverload || error.code === 'UNAVAILABLE')) return error;
-  return new MokvError('OUTCOME_UNKNOWN', `the import was cut short: ${error.message}`, {
-    hint: 'some of the keys are set; import them again',
+  return new MokvError('OUTCOME_UNKNOWN', `the import was interrupted: ${error.message}`, {
+    hint: 'some keys were written; run the import again',
     cause: error,
   });
 }
 
-/** The cluster version is too low. */
+/** Creates the error for a feature that needs a higher cluster version. */
 export function notYet(unknown: string): MokvError {
-  return new MokvError('UNIMPLEMENTED', `not every member of the cluster can take ${unknown}`, {
-    hint: "nothing was written; run this version of mokv on all members, 'mokv status' shows theirs",
+  return new MokvError('UNIMPLEMENTED', `not all cluster members support ${unknown}`, {
+    hint: "nothing was written; upgrade all members to this version of mokv ('mokv status' shows their versions)",
   });
 }

@@ -1,4 +1,4 @@
-/** The number of voters that are a majority of `count` voters. */
+/** Returns the quorum size for `count` voters. */
 export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }

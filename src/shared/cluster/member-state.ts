@@ -1,6 +1,6 @@
 import { majorityOf } from './majority.ts';
 
-/** A member that has not answered the leader for this long is unreachable. */
+/** A member that has not responded to the leader for this long is unreachable. */
 export const contactMsMax = 2000;
 
 /** Why a node is not ready. The names are part of the API (StatusResponse.not_ready_reason). */
@@ -13,16 +13,16 @@ export type NotReadyReason =
   | 'behind'
   | 'drained';
 
-/** What a voter is worth to the quorum. Each level includes the ones before it. */
+/** How much a voter contributes to the quorum. Each level implies the lower ones. */
 const levels = { absent: 0, inContact: 1, voting: 2, healthy: 3 } as const;
 
-/** The names are part of the API: docs/running/health.md explains them. */
+/** The state names are public API, documented in docs/running/health.md. */
 const levelByState = {
   healthy: levels.healthy,
-  // These two serve no clients, but store entries and vote like any other member.
+  // Drained and diverged members don't serve clients, but still store entries and vote.
   drained: levels.healthy,
   diverged: levels.healthy,
-  // Only while the cluster has no leader to be behind of.
+  // Reported only when the whole cluster has no leader, so the member cannot be lagging.
   'no-leader': levels.healthy,
   behind: levels.voting,
   replaying: levels.voting,
@@ -45,7 +45,7 @@ export function countsAs(level: keyof typeof levels, state: MemberState): boolea
   return levelByState[state] >= levels[level];
 }
 
-/** What a leader knows about another member. */
+/** The leader's view of another member. */
 interface PeerFacts {
   /** "probe", "pipeline" or "snapshot". */
   readonly state: string;
@@ -59,7 +59,7 @@ export function peerState(peer: PeerFacts): MemberState {
   if (!peer.acceptsHeartbeats) return 'not-voting';
   if (peer.state === 'snapshot') return 'loading-snapshot';
   if (!peer.isCurrent) return 'behind';
-  // A member that has stopped is current for a few more seconds, but its pipeline closes with its connection.
+  // A stopped member looks up to date for a few more seconds, but falls back to `probe` as soon as it disconnects.
   return peer.state === 'probe' ? 'reconnecting' : 'healthy';
 }
 
@@ -72,11 +72,11 @@ export interface Quorum {
   readonly voters: number;
   readonly needed: number;
   readonly inContact: number;
-  /** Voters in contact whose votes count. */
+  /** Reachable voters whose votes count. */
   readonly voting: number;
-  /** Those of them that are caught up. */
+  /** Voting members that are caught up. */
   readonly healthy: number;
-  /** How many more voters can fail. Negative once the quorum is lost; voters that are behind still form one. */
+  /** How many more voters can fail. Negative once quorum is lost, but 0 if lagging voters still complete a quorum. */
   readonly failureTolerance: number;
 }
 
@@ -99,7 +99,7 @@ export function quorumOf(voters: readonly Voter[], stopping: readonly string[] =
 
 export interface StopVerdict {
   readonly ok: boolean;
-  /** The calculation in one line. */
+  /** One-line explanation of the quorum calculation. */
   readonly reason: string;
   readonly voters: number;
   /** The number of healthy voters that would remain. */
@@ -110,6 +110,6 @@ export interface StopVerdict {
 /** Whether the cluster keeps committing writes when these members stop. */
 export function okToStop(all: readonly Voter[], stopping: readonly string[]): StopVerdict {
   const { voters, healthy, needed } = quorumOf(all, stopping);
-  const reason = `without ${stopping.join(', ')} ${healthy} of ${voters} voters would be up and caught up; a quorum needs ${needed}`;
+  const reason = `without ${stopping.join(', ')}, ${healthy} of ${voters} voters would be up and caught up; a quorum needs ${needed}`;
   return { ok: healthy >= needed, reason, voters, healthy, quorum: needed };
 }

@@ -5,19 +5,19 @@ const namePattern = /^[A-Za-z0-9._-]{1,64}$/;
 
 export const nodeNameRule = '1 to 64 letters, digits and the characters . _ -';
 
-/** Whether a string may name a node: in gossip, in the Raft configuration and in its certificate. */
+/** Whether a string is a valid node name, as used in gossip, the Raft configuration and certificates. */
 export function isNodeName(text: string): boolean {
   return namePattern.test(text);
 }
 
 export function checkNodeName(name: string): void {
   if (isNodeName(name)) return;
-  throw new MokvError('INVALID_ARGUMENT', `node name ${quoted(name)} is not allowed`, {
+  throw new MokvError('INVALID_ARGUMENT', `invalid node name ${quoted(name)}`, {
     hint: `use ${nodeNameRule}`,
   });
 }
 
-/** The default name of a node: the machine's host name, with characters that are not allowed replaced. */
+/** Derives the default node name from the hostname, replacing invalid characters. */
 export function nodeNameOfHost(hostname: string): string {
   const name = hostname.replace(/[^A-Za-z0-9._-]+/g, '-').slice(0, 64);
   return isNodeName(name) ? name : 'node';
@@ -28,15 +28,15 @@ const userNamePattern = /^[A-Za-z0-9._@-]{1,64}$/;
 export const userNameRule = '1 to 64 letters, digits and the characters . _ @ -';
 
 /**
- * Whether a string may name a user: the CN of a client certificate and the subject of a policy rule.
- * ASCII only, so that no two names look alike or differ by Unicode normalisation.
+ * Whether a string is a valid user name, as used in client certificate CNs and policy rules. ASCII only, to rule out
+ * lookalike names and Unicode normalization differences.
  */
 export function isUserName(text: string): boolean {
   return userNamePattern.test(text);
 }
 
 /**
- * A name that every server certificate contains in addition to its hosts, so that clients accept a server that has
- * moved. It never resolves to an address, because .internal is reserved for private use.
+ * A name included in every server certificate, so that clients can still verify a server whose address has changed. It
+ * never resolves, because .internal is reserved for private use.
  */
 export const anyServerName = 'server.mokv.internal';

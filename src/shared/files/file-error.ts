@@ -1,8 +1,8 @@
 import { MokvError, messageOf } from '../errors.ts';
 
 /**
- * Converts the error of a file operation to a message for users. `action` is a verb such as "read".
- * A MokvError stays as it is.
+ * Converts a file system error to a user-facing error. `action` is a verb such as "read". A MokvError is returned
+ * unchanged.
  */
 export function fileErrorOf(cause: unknown, action: string, path: string): MokvError {
   if (cause instanceof MokvError) return cause;
@@ -12,7 +12,7 @@ export function fileErrorOf(cause: unknown, action: string, path: string): MokvE
     case 'EPERM':
     case 'EROFS':
       return new MokvError('FILE_PERMISSION', `${failed}: permission denied`, {
-        hint: `see who may use it with: ls -ld ${path}`,
+        hint: `check the permissions with: ls -ld ${path}`,
         cause,
       });
     case 'ENOENT':
@@ -21,9 +21,9 @@ export function fileErrorOf(cause: unknown, action: string, path: string): MokvE
     case 'EISDIR':
       return new MokvError('CONFIG', `${failed}: it is a directory`, { cause });
     case 'ELOOP':
-      return new MokvError('CONFIG', `${failed}: its symbolic links form a loop`, { cause });
+      return new MokvError('CONFIG', `${failed}: too many levels of symbolic links`, { cause });
     case 'EEXIST':
-      return new MokvError('ALREADY_EXISTS', `${failed}: it exists already`, { cause });
+      return new MokvError('ALREADY_EXISTS', `${failed}: file already exists`, { cause });
     default:
       return new MokvError('DISK', `${failed}: ${messageOf(cause)}`, { cause });
   }
@@ -35,7 +35,7 @@ export function errnoCodeOf(error: unknown): string | undefined {
     : undefined;
 }
 
-/** Whether an error of `fileErrorOf` says that there is no such file. */
+/** Whether an error from `fileErrorOf` was caused by ENOENT. */
 export function isMissingFile(error: unknown): error is MokvError {
   return error instanceof MokvError && errnoCodeOf(error.cause) === 'ENOENT';
 }

@@ -9,23 +9,23 @@ export interface Replacement {
   readonly path: string;
   /** The bytes, or a function that fills the temporary file. */
   readonly content: string | Uint8Array | ((file: FileHandle, temporary: string) => Promise<void>);
-  /** The file has this mode before its first byte. By default only its owner may read it. */
+  /** File mode, set at creation. Defaults to owner-only. */
   readonly mode?: number;
   /**
-   * Names the temporary file after the path, so that the next write takes over what a crash has left. Without a suffix
-   * the name is random, and several processes may write the same file.
+   * Gives the temporary file a fixed name, so that the next write reuses a leftover from a crash. Without a suffix the
+   * name is random, which is safe for concurrent writers.
    */
   readonly suffix?: string;
   /** `refuse` rejects with ALREADY_EXISTS, even if another process has just created the file. */
   readonly ifPresent?: 'refuse' | 'replace';
-  /** The file is only needed while the process runs. It is spared the syncs, which take longer than all other steps. */
+  /** Skips the fsyncs, which dominate the cost, for a file that need not outlive the process. */
   readonly isTemporary?: boolean | undefined;
 }
 
 /**
- * Writes each file under a temporary name, syncs it, renames it and syncs its directory. So no reader sees a part of a
- * file, and a crash leaves its old content or all of the new. None is renamed before all are written. A symbolic link
- * is replaced, not followed. It makes one call at a time, as spare threads require, and rejects as `fileErrorOf` says.
+ * Atomically replaces each file: writes and syncs a temporary file, renames it, and syncs the directory. All files are
+ * written before any is renamed. Symbolic links are replaced, not followed. Issues one file operation at a time, as
+ * `onSpareThread` requires. Errors are converted by `fileErrorOf`.
  */
 export async function replaceFiles(...files: readonly Replacement[]): Promise<void> {
   const unfinished = new Map<string, Replacement>();
@@ -36,7 +36,7 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
       await write(temporary, file).catch(failedTo('write', file.path));
     }
     for (const [temporary, { path, ifPresent }] of unfinished) {
-      // A hard link never replaces an existing file, and leaves the temporary name.
+      // Unlike rename, link fails if the target exists. It leaves the temporary file, which is removed below.
       await (ifPresent === 'refuse' ? link : rename)(temporary, path).catch(
         failedTo('write', path),
       );
@@ -48,7 +48,7 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
   const durable = files.filter(({ isTemporary }) => !isTemporary);
   for (const directory of new Set(durable.map(({ path }) => dirname(path)))) {
     await syncPath(directory).catch((error: unknown) => {
-      // Some file systems cannot sync a directory. A data directory on one is refused when it is opened.
+      // Some file systems cannot sync directories. Opening a data directory on one of them fails separately.
       if (errnoCodeOf(error) !== 'EINVAL') throw fileErrorOf(error, 'write', directory);
     });
   }
@@ -70,7 +70,7 @@ async function write(temporary: string, file: Replacement): Promise<void> {
   }
 }
 
-/** Makes the bytes of a file, or the names in a directory, survive a power failure. */
+/** Fsyncs a file or directory. */
 export async function syncPath(path: string): Promise<void> {
   const handle = await open(path, 'r');
   try {

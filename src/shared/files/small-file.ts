@@ -4,7 +4,7 @@ import type { PemSource } from '../formats/pem.ts';
 import { fileErrorOf } from './file-error.ts';
 
 const limits = {
-  /** The limit for a file that has no limit of its own. */
+  /** Default file size limit. */
   bytesMax: 16 * 1024 * 1024,
   pemBytesMax: 1024 * 1024,
 } as const;
@@ -16,7 +16,7 @@ export interface SmallFile {
 
 interface FileRules {
   readonly bytesMax?: number;
-  /** Refuses a pipe, which gives its bytes only once, and may keep its reader waiting for ever. */
+  /** Requires a regular file, since a pipe can be read only once and may block forever. */
   readonly isRegular?: boolean;
 }
 
@@ -36,7 +36,7 @@ export async function readSmallFile(path: string, rules: FileRules = {}): Promis
   }
 }
 
-/** The same for the start of a command, where starting a thread takes longer than reading the file. */
+/** Synchronous variant for CLI startup, where starting the thread pool takes longer than reading the file. */
 export function readSmallFileSync(path: string): SmallFile {
   let descriptor: number | undefined;
   try {
@@ -51,7 +51,7 @@ export function readSmallFileSync(path: string): SmallFile {
   }
 }
 
-/** The text of a small file that a program wrote, and so is UTF-8. */
+/** Reads a small machine-written file as UTF-8. */
 export async function readSmallText(path: string, rules?: FileRules): Promise<string> {
   return (await readSmallFile(path, rules)).bytes.toString();
 }
@@ -61,7 +61,7 @@ export async function readPemFile(path: string): Promise<PemSource> {
   return { name: path, content: bytes };
 }
 
-/** What is read of a file so far. The bytes are counted, because a pipe or a device has no size. */
+/** Accumulates file content and enforces the size limit while reading, because pipes and devices report no size. */
 class Content {
   isWhole = false;
   readonly #path: string;
@@ -83,7 +83,7 @@ class Content {
     return { bytes: this.#buffer.subarray(0, this.#length), stats: this.#stats };
   }
 
-  /** Where the next bytes go. */
+  /** Returns the unused part of the buffer, growing it if needed. */
   room(): Buffer {
     if (this.#length === this.#buffer.length) {
       this.#buffer = Buffer.concat([this.#buffer], Math.min(2 * this.#length, this.#bytesMax + 1));

@@ -2,14 +2,14 @@ import { MokvError } from '../errors.ts';
 import { isOtherSpelling, isSlip, nearestName } from '../text/nearest-name.ts';
 import { quoted } from '../text/quoted.ts';
 
-/** Returns what the value must be, for example "a number", or undefined if it is right. */
+/** Returns a description of the expected value, such as "a number", or undefined if the value is valid. */
 export type Check = (value: unknown) => string | undefined;
 
 export type Checks = Readonly<Record<string, Check>>;
 
 /**
- * @throws USAGE if an object has fields that `checks` does not contain, or wrong values. Callers in JavaScript have no
- * types, and a misspelt name would silently be ignored.
+ * Validates an options object at runtime, so that typos by JavaScript callers are not silently ignored.
+ * @throws USAGE for an unknown field or an invalid value.
  */
 export function checkFields(what: string, fields: unknown, checks: Checks): void {
   if (!isPlainObject(fields)) throw mustBe(what, 'an object', fields);
@@ -24,9 +24,9 @@ export function checkFields(what: string, fields: unknown, checks: Checks): void
 }
 
 /**
- * The fields that `checks` contains, without those that are null. Others are ignored, because TypeScript lets a program
- * pass an object that has more: its settings, or an item that it has read.
- * @throws USAGE for a wrong value, and for a field that is a misspelling of a known one.
+ * Picks and validates the non-null fields listed in `checks`. Ignores other fields, because structural typing lets
+ * callers pass larger objects, such as their config or a previously read item.
+ * @throws USAGE for an invalid value or a misspelled field name.
  */
 export function knownFields<Fields extends object>(
   what: string,
@@ -50,8 +50,8 @@ export function knownFields<Fields extends object>(
 }
 
 /**
- * The known field that was meant by the unknown field `written`, if any. A field that is given was not meant a second
- * time. A similar name is an accident if its value would not do: an object `tracer` is no function `trace`.
+ * Returns the known field that `written` is a misspelling of, if any. Skips fields that are already set, and similar
+ * names whose value has the wrong type: a `tracer` object is not a typo for the `trace` function.
  */
 export function meantField(
   fields: Readonly<Record<string, unknown>>,
@@ -73,11 +73,11 @@ export function isAbsent(value: unknown): value is null | undefined {
 }
 
 /**
- * An error such as `ttlMs must be a number of milliseconds, and is a string`. It does not show the string, which may
- * be a secret.
+ * Creates an error such as `ttlMs must be a number of milliseconds, got a string`. Omits string values, which may be
+ * secrets.
  */
 export function mustBe(name: string, expected: string, value: unknown, hint?: string): MokvError {
-  return new MokvError('USAGE', `${name} must be ${expected}, and is ${kindOf(value)}`, { hint });
+  return new MokvError('USAGE', `${name} must be ${expected}, got ${kindOf(value)}`, { hint });
 }
 
 export const isBoolean: Check = (value) =>
@@ -117,8 +117,8 @@ function unknownField(
   names: readonly string[],
   nearest = nearestName(name, names),
 ): MokvError {
-  return new MokvError('USAGE', `there is no ${quoted(name)} in ${what}`, {
-    hint: nearest ? `did you mean "${nearest}"?` : `there is ${names.join(', ')}`,
+  return new MokvError('USAGE', `unknown field ${quoted(name)} in ${what}`, {
+    hint: nearest ? `did you mean "${nearest}"?` : `valid fields: ${names.join(', ')}`,
   });
 }
 

@@ -1,4 +1,4 @@
-/** Finds the strings of JSON text and the caller's tokens between them, in linear time and without validating it. */
+/** Scans JSON text for strings and caller-selected tokens in linear time, without validating it. */
 export class JsonScanner {
   readonly #text: string;
   readonly #pattern: RegExp;
@@ -6,7 +6,7 @@ export class JsonScanner {
   mark = '';
   start = 0;
   end: number;
-  /** If the text ends inside a string, the prefix with which a scan of the next chunk resumes in that state. */
+  /** If the text ends inside a string, the prefix to prepend to the next chunk to resume scanning. */
   openString: '' | '"' | '"\\' = '';
 
   /** `pattern` is a character class with the `g` flag. It matches `"` and the start of any other wanted token. */
@@ -30,7 +30,7 @@ export class JsonScanner {
     return true;
   }
 
-  /** Extends the current token to what a sticky pattern matches at its start, if it matches. */
+  /** Extends the current token if the sticky `pattern` matches at its start. */
   extend(pattern: RegExp): boolean {
     pattern.lastIndex = this.start;
     if (!pattern.test(this.#text)) return false;

@@ -4,12 +4,12 @@ import { isPlainObject } from './check-fields.ts';
 import { JsonScanner } from './json-scanner.ts';
 import { halfCharacterIn } from './text.ts';
 
-/** Parses JSON that a user gives. @throws SyntaxError, also for half of a character, which JSON.parse lets pass. */
+/** Parses user-supplied JSON. @throws SyntaxError, including for unpaired surrogates, which JSON.parse accepts. */
 export function parseJson(text: string): unknown {
   if (text.trimStart().startsWith('```')) {
-    throw new SyntaxError('``` is the fence of Markdown, and no JSON');
+    throw new SyntaxError('unexpected Markdown code fence (```) in JSON');
   }
-  // A reviver makes parsing several times slower.
+  // Use the reviver only when needed, since it makes parsing several times slower.
   return JSON.parse(text, /\\ud[89a-f]/i.test(text) ? refuseHalfCharacter : undefined);
 }
 
@@ -19,17 +19,17 @@ function refuseHalfCharacter(name: string, value: unknown): unknown {
   throw new SyntaxError(`${name}: ${defect}`);
 }
 
-/** Parses an object about one key. It also refuses a field that is given twice, of which JSON.parse drops the first. */
+/** Parses the JSON record for one key. Rejects duplicate fields, which JSON.parse would silently overwrite. */
 export function parseJsonRecord(text: string): Readonly<Record<string, unknown>> {
   if (text.length > limits.recordPartsMax) checkTokenCount(text);
   const record = parseJson(text);
-  if (!isPlainObject(record)) throw new SyntaxError('this is no JSON object');
-  // Each name ends with a quote and a colon, so most records need no closer look.
+  if (!isPlainObject(record)) throw new SyntaxError('expected a JSON object');
+  // Cheap precheck: a duplicate is only possible if `":` occurs more often than there are fields.
   if ((text.match(/"\s*:/g)?.length ?? 0) > Object.keys(record).length) refuseRepeatedField(text);
   return record;
 }
 
-/** JSON.parse would take gigabytes for a line of millions of brackets. */
+/** Limits the token count, because JSON.parse would use gigabytes on a line with millions of brackets. */
 function checkTokenCount(text: string): void {
   const scanner = new JsonScanner(text, /["[{,]/g);
   for (let tokens = 1; scanner.next(); tokens += 1) {
@@ -50,13 +50,13 @@ function refuseRepeatedField(text: string): void {
       const name: string = lastString.includes('\\')
         ? JSON.parse(lastString)
         : lastString.slice(1, -1);
-      if (names.has(name)) throw new SyntaxError(`${quoted(name)} is given twice`);
+      if (names.has(name)) throw new SyntaxError(`duplicate field ${quoted(name)}`);
       names.add(name);
     }
   }
 }
 
-/** Puts blanks in place of the comments of JSON, as in tsconfig.json. Any text that is no such JSON stays as it is. */
+/** Replaces comments in JSONC (as in tsconfig.json) with spaces. Returns any other text unchanged. */
 export function withoutJsonComments(text: string): string {
   if (!/^\s*[{/]/.test(text)) return text;
   let blanked = '';
@@ -67,13 +67,14 @@ export function withoutJsonComments(text: string): string {
   }
   if (blanked === '') return text;
   blanked += text.slice(blanked.length);
-  // Editors that allow comments allow a last comma, too.
+  // JSONC also allows trailing commas.
   return isJson(blanked.replace(/,\s*([}\]])/g, '$1')) ? blanked : text;
 }
 
 /**
- * Like JSON.parse, but a number that a double may round becomes what `convert` returns for its source text, unless that
- * is undefined. Equal texts share one result. A reviver cannot do this, because it gets no source text on Node 20.
+ * Like JSON.parse, but passes the source text of numbers that may lose precision to `convert`, and uses the result
+ * unless it is undefined. Identical literals share one result. A reviver won't work, because it gets no source text on
+ * Node 20.
  */
 export function parseExactJson(text: string, convert: (source: string) => unknown): unknown {
   const parsed: unknown = JSON.parse(text);
@@ -83,7 +84,7 @@ export function parseExactJson(text: string, convert: (source: string) => unknow
   for (const scanner = new JsonScanner(text, /["\d-]/g); scanner.next(); ) {
     if (!scanner.extend(/[\d.eE+-]+/y)) continue;
     const { token } = scanner;
-    // A double holds any 15 digits.
+    // A double represents up to 15 digits exactly.
     const exact = /.{16}|e/i.test(token) ? convert(token) : undefined;
     if (exact === undefined) continue;
     numbers.set(token, exact);
@@ -108,7 +109,7 @@ export function isJson(text: string): boolean {
   return jsonOrNothing(text) !== undefined;
 }
 
-/** Returns undefined for what is no JSON, such as a line that a crash has cut off. */
+/** Returns undefined for invalid JSON, such as a line truncated by a crash. */
 export function jsonOrNothing(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -2,7 +2,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { MokvError, messageOf } from '../errors.ts';
 
-/** The content of a PEM file, and what errors call it. */
+/** PEM content and the name to use for it in errors. */
 export interface PemSource {
   readonly name: string;
   readonly content: string | Buffer;
@@ -11,21 +11,21 @@ export interface PemSource {
 export interface PemBlock {
   /** The text after BEGIN, e.g. `CERTIFICATE`. */
   readonly label: string;
-  /** What stands between the BEGIN and END lines. */
+  /** The text between the BEGIN and END lines. */
   readonly body: string;
-  /** The number of the BEGIN line, from 1. */
+  /** 1-based line number of the BEGIN line. */
   readonly line: number;
 }
 
 /**
- * Finds the blocks of a PEM file. Other text may stand around them (RFC 7468 §2), and lines that begin with # do not
- * count. @throws CONFIG for half of a block: to skip it would drop a certificate without a word.
+ * Parses PEM blocks, ignoring surrounding text (RFC 7468 §2) and lines that start with #.
+ * @throws CONFIG for an incomplete block, since skipping it would silently drop a certificate.
  */
 export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
   const text = linesOf(content)
     .map((line) => (/^\s*#/.test(line) ? '' : line))
     .join('\n');
-  // Files that are joined without a line end have END and BEGIN on one line.
+  // Concatenating files without a trailing newline puts END and BEGIN on the same line.
   const parts = text.split(/-----(BEGIN|END) ([A-Z0-9 ]+)-----/);
   const blocks: PemBlock[] = [];
   let line = 1;
@@ -34,11 +34,11 @@ export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
     const [before = '', begin, label = '', body = '', end, endLabel] = parts.slice(at, at + 6);
     const linesBefore = before.split('\n');
     line += linesBefore.length - 1;
-    if (begin !== 'BEGIN') throw wrong(`the ${label} block has no beginning`);
-    if (end !== 'END' || endLabel !== label) throw wrong(`the ${label} block has no end`);
-    // Somebody may have meant to turn it off, with // for instance.
+    if (begin !== 'BEGIN') throw wrong(`the ${label} block has no BEGIN line`);
+    if (end !== 'END' || endLabel !== label) throw wrong(`the ${label} block has no END line`);
+    // Text before BEGIN may be an attempt to comment out the block, e.g. with //.
     if (linesBefore.at(-1)?.replace(escapedLineEnds, '').trim()) {
-      throw wrong(`other text stands before BEGIN ${label} on its line`);
+      throw wrong(`unexpected text before BEGIN ${label}`);
     }
     blocks.push({ label, body, line });
     line += body.split('\n').length - 1;
@@ -48,7 +48,7 @@ export function parsePem({ name, content }: PemSource): readonly PemBlock[] {
 
 const escapedLineEnds = /\\[rn]/g;
 
-/** PEM is ASCII. So without its zero bytes UTF-16 reads the same, also where it was appended to another encoding. */
+/** PEM is ASCII, so stripping NUL bytes decodes UTF-16, even in a file with mixed encodings. */
 function linesOf(content: string | Buffer): string[] {
   const text = typeof content === 'string' ? content : content.toString('latin1');
   return text
@@ -57,12 +57,12 @@ function linesOf(content: string | Buffer): string[] {
     .map((line) => line.replace(/^(?:\uFEFF|\xEF\xBB\xBF|\xFF\xFE|\xFE\xFF)/, ''));
 }
 
-/** The bytes of a block. Its line breaks may be spaces, as in a variable of a shell, or `\n`, as in JSON. */
+/** Decodes a block. Accepts spaces (from shell variables) or literal `\n` (from JSON) in place of line breaks. */
 export function derOf({ body }: PemBlock): Buffer {
   return Buffer.from(body.replace(escapedLineEnds, ''), 'base64');
 }
 
-/** A block in the strict form, which is the only one that OpenSSL reads. */
+/** Formats a block as strict PEM, the only form that OpenSSL accepts. */
 export function formatPem(label: string, der: Uint8Array): string {
   const lines = Buffer.from(der)
     .toString('base64')
@@ -70,21 +70,21 @@ export function formatPem(label: string, der: Uint8Array): string {
   return `-----BEGIN ${label}-----\n${lines}-----END ${label}-----\n`;
 }
 
-/** Whether it begins as every DER file does, and no text: with a SEQUENCE of a length in the long form. */
+/** Detects DER by its leading SEQUENCE with a long-form length, which cannot start a text file. */
 export function isDer(content: string | Buffer): content is Buffer {
   return typeof content !== 'string' && content[0] === 0x30 && (content[1] ?? 0) > 0x80;
 }
 
 export interface PemCertificate {
   readonly certificate: X509Certificate;
-  /** For TLS. It keeps what a TRUSTED CERTIFICATE says about its uses. */
+  /** The PEM to pass to TLS. Preserves the trust settings of a TRUSTED CERTIFICATE. */
   readonly pem: string;
   readonly line: number;
 }
 
 type Certificates = readonly [PemCertificate, ...PemCertificate[]];
 
-/** The certificates of a PEM file, or the one of a DER file. @throws CONFIG if one is damaged, or there is none. */
+/** Parses the certificates in a PEM or DER file. @throws CONFIG if one is malformed or there are none. */
 export function certificatesIn(source: PemSource): Certificates {
   const { name, content } = source;
   const blocks = parsePem(source);
@@ -92,7 +92,7 @@ export function certificatesIn(source: PemSource): Certificates {
     .filter(({ label }) => /^(?:TRUSTED |X509 )?CERTIFICATE$/.test(label))
     .map((block) => {
       const pem = formatPem(block.label, derOf(block));
-      const damaged = `${name}:${block.line}: the certificate is damaged`;
+      const damaged = `${name}:${block.line}: malformed certificate`;
       return {
         certificate: parsed(() => new X509Certificate(pem), damaged),
         pem,
@@ -105,7 +105,7 @@ export function certificatesIn(source: PemSource): Certificates {
   return [{ certificate, pem: certificate.toString(), line: 1 }];
 }
 
-/** The first private key of a PEM file. @throws CONFIG if it is damaged or encrypted, or there is none. */
+/** Parses the first private key in a PEM file. @throws CONFIG if it is missing, malformed or encrypted. */
 export function privateKeyIn(source: PemSource): KeyObject {
   const { name, content } = source;
   const blocks = parsePem(source);
@@ -118,11 +118,15 @@ export function privateKeyIn(source: PemSource): KeyObject {
     throw holdsNo('private key', source, blocks);
   }
   if (block.label === 'ENCRYPTED PRIVATE KEY' || /Proc-Type:.*ENCRYPTED/.test(block.body)) {
-    throw new MokvError('CONFIG', `${name} is encrypted, and mokv asks for no passphrase`, {
-      hint: `decrypt it with: openssl pkey -in ${name} -out new-key.pem`,
-    });
+    throw new MokvError(
+      'CONFIG',
+      `${name} is encrypted; passphrase-protected keys are not supported`,
+      {
+        hint: `decrypt it with: openssl pkey -in ${name} -out new-key.pem`,
+      },
+    );
   }
-  const damaged = `${name}:${block.line}: the private key is damaged`;
+  const damaged = `${name}:${block.line}: malformed private key`;
   return parsed(() => createPrivateKey(formatPem(block.label, derOf(block))), damaged);
 }
 
@@ -131,23 +135,27 @@ export function isPrivateKey({ label }: PemBlock): boolean {
 }
 
 export interface KeyPair {
-  /** The certificate of the key, wherever it stands in its file, and then the others. */
+  /** The certificate that matches the key, followed by the others in the file. */
   readonly chain: Certificates;
   readonly key: KeyObject;
 }
 
-/** Reads a certificate and its key, which may be in one file. @throws CONFIG if they do not belong together. */
+/** Parses a certificate and its key, which may share a file. @throws CONFIG if they don't match. */
 export function keyPairIn(certificates: PemSource, privateKey: PemSource): KeyPair {
   const all = certificatesIn(certificates);
   const key = privateKeyIn(privateKey);
   const own = all.find(({ certificate }) => certificate.checkPrivateKey(key));
   if (own !== undefined) return { chain: [own, ...all.filter((one) => one !== own)], key };
-  throw new MokvError('CONFIG', `${privateKey.name} is not the key of ${certificates.name}`, {
-    hint: 'give the two files that were made together',
-  });
+  throw new MokvError(
+    'CONFIG',
+    `key ${privateKey.name} does not match certificate ${certificates.name}`,
+    {
+      hint: 'use the private key that was generated with this certificate',
+    },
+  );
 }
 
-/** The options `cert` and `key` of TLS. trusted-authorities.ts makes `ca`. */
+/** Builds the TLS `cert` and `key` options. See trusted-authorities.ts for `ca`. */
 export function tlsPemsOf({ chain, key }: KeyPair): Readonly<Record<'cert' | 'key', Buffer>> {
   return {
     cert: Buffer.from(chain.map(({ pem }) => pem).join('')),
@@ -155,7 +163,7 @@ export function tlsPemsOf({ chain, key }: KeyPair): Readonly<Record<'cert' | 'ke
   };
 }
 
-/** @throws CONFIG if OpenSSL refuses what it is given, such as a key that is too short. */
+/** @throws CONFIG if OpenSSL rejects the credentials, e.g. because the key is too short. */
 export function secureContextOf(options: SecureContextOptions, certFile: string): SecureContext {
   try {
     return createSecureContext(options);
@@ -178,12 +186,12 @@ function unusable(message: string, cause: unknown, hint?: string): MokvError {
 
 function notPem(what: string, name: string): [message: string, hint: string] {
   return [
-    `${name} holds no ${what} in PEM: it is binary, such as PKCS #12 or a key in DER`,
+    `${name} contains no PEM ${what}: the file is binary, possibly PKCS #12 or a DER key`,
     `convert it: openssl pkcs12 -noenc -in ${name}, or openssl pkey -inform der -in ${name}`,
   ];
 }
 
-/** Says what the file holds instead, but quotes nothing of it: it may be a secret. */
+/** Describes what the file contains instead, without quoting it, since it may be a secret. */
 function holdsNo(
   what: 'certificate' | 'private key',
   { name, content }: PemSource,
@@ -191,13 +199,14 @@ function holdsNo(
 ): MokvError {
   const text = linesOf(content).join('').trim();
   const labels = [...new Set(blocks.map(({ label }) => label))].join(' and ');
-  const missing = (
-    why: string,
-    hint = `it must have a line -----BEGIN ${what.toUpperCase()}-----`,
-  ) => new MokvError('CONFIG', `${name} holds no ${what}${why}`, { hint });
-  if (text === '') return missing(': it is empty');
+  const missing = (why: string, hint = `expected a -----BEGIN ${what.toUpperCase()}----- line`) =>
+    new MokvError('CONFIG', `${name} contains no ${what}${why}`, { hint });
+  if (text === '') return missing(': the file is empty');
   if (text.startsWith(btoa('-----BEGIN').slice(0, 12))) {
-    return missing(': it is PEM in Base64, as in a Secret of Kubernetes', 'decode it: base64 -d');
+    return missing(
+      ': the PEM is base64-encoded, as in a Kubernetes Secret',
+      'decode it: base64 -d',
+    );
   }
   if (labels === 'PKCS7') return missing(', only PKCS7', 'convert it: openssl pkcs7 -print_certs');
   return missing(labels === '' ? '' : `, only ${labels}`);

@@ -2,37 +2,37 @@ import { TextDecoder } from 'node:util';
 import { type ErrorCode, MokvError } from '../errors.ts';
 
 const limits = {
-  /** A whole document of JSON may be one line. */
+  /** Generous, because a whole JSON document may be on one line. */
   lineCharsMax: 32 * 1024 * 1024,
   pieceChars: 1024 * 1024,
 } as const;
 
 export interface TextSource {
-  /** What errors call it: a path, or `stdin`. */
+  /** The name to use in errors: a path, or `stdin`. */
   readonly name: string;
   readonly code: 'CONFIG' | 'USAGE';
-  /** A line that begins with # may be part of a value. Otherwise it is a comment, which may be in any encoding. */
+  /** Treats lines that start with # as data. By default they are comments, which may be in any encoding. */
   readonly isVerbatim?: boolean;
-  /** A long line comes in several pieces, and so has no limit. */
+  /** Yields long lines in pieces instead of limiting their length. */
   readonly isInPieces?: boolean;
 }
 
 /**
- * The text of a file of settings, as editors save it: UTF-8 or UTF-16, with or without a byte-order mark, with any line
- * ends. @throws CONFIG with the line that is in another encoding.
+ * Decodes a config file in UTF-8 or UTF-16, with or without a BOM, and with any line endings.
+ * @throws CONFIG with the line number for invalid encoding.
  */
 export function decodeText(bytes: Uint8Array, name: string): string {
   return withLineFeeds([...new LineDecoder({ name, code: 'CONFIG' }).lines(bytes, true)].join(''));
 }
 
-/** Replaces each CR that ends a line by itself. Parsers know LF and CRLF; after a #, they would skip all the rest. */
+/** Converts bare CRs to LF. Parsers only recognize LF and CRLF, so a # comment would swallow the rest of the file. */
 export function withLineFeeds(text: string): string {
   return text.replace(/\r(?!\n)/g, '\n');
 }
 
 /**
- * Yields the lines that each chunk completes, each with its own line end, which may be part of a quoted value. It takes
- * what `decodeText` takes. The lines before a wrong one are yielded before the error.
+ * Yields the complete lines in each chunk, keeping their line endings, which may be part of a quoted value. Accepts the
+ * same encodings as `decodeText`. Lines before an invalid one are yielded before the error is thrown.
  */
 export async function* decodeLines(
   chunks: AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>,
@@ -56,14 +56,14 @@ function* together(lines: Iterable<string>): Generator<readonly string[], void, 
   yield taken;
 }
 
-/** A CR at the very end waits for the next chunk, which may begin with its LF. */
+/** Excludes a trailing CR, because its LF may be in the next chunk. */
 const wholeLines = /[^\r\n]*(?:\r?\n|\r(?!$))/gy;
 
 class LineDecoder {
   readonly #source: TextSource;
-  /** The first byte, until the second one tells the encoding. */
+  /** Buffers the first byte, since detecting the encoding takes two. */
   #head: Uint8Array = new Uint8Array(0);
-  /** The lenient one gives the text, with U+FFFD for wrong bytes; the strict one tells whether there were any. */
+  /** `lenient` produces the text, with U+FFFD for invalid bytes. `strict` only detects whether there were any. */
   #decoders: Readonly<Record<'lenient' | 'strict', TextDecoder>> | undefined;
   #hasWrongBytes = false;
   #rest = '';
@@ -77,7 +77,7 @@ class LineDecoder {
   *lines(chunk: Uint8Array, isLast: boolean): Generator<string, void, void> {
     const text = this.#decode(chunk, isLast);
     this.#rest += text;
-    // A long line is not searched again for each of its chunks.
+    // Avoid rescanning a long line on every chunk.
     const lines = isLast || /[\r\n]/.test(text) ? this.#rest.match(wholeLines) : null;
     for (const line of lines ?? []) {
       this.#rest = this.#rest.slice(line.length);
@@ -101,7 +101,7 @@ class LineDecoder {
         return '';
       }
       if (bytes[0] === 0x1f && bytes[1] === 0x8b) {
-        throw this.#wrong('this is compressed with gzip', "unpack it with 'gunzip' or 'zcat'");
+        throw this.#wrong('the input is gzip-compressed', "decompress it with 'gunzip' or 'zcat'");
       }
       refuseDatabaseOfEtcd(bytes, this.#source);
       const encoding = encodingOf(bytes);
@@ -117,16 +117,16 @@ class LineDecoder {
   }
 
   #checked(text: string): string {
-    // Each of several files that were joined may begin with a byte-order mark.
+    // Concatenated files can have a BOM at the start of any line.
     const line = text.startsWith('\uFEFF') && !this.#isWithinLine ? text.slice(1) : text;
     const encoding = this.#decoders?.strict.encoding === 'utf-8' ? 'UTF-8' : 'UTF-16';
     const isWrong = this.#hasWrongBytes && line.includes('\uFFFD');
     if (isWrong && (this.#source.isVerbatim || !/^\s*#/.test(line))) {
       throw this.#wrong(`the line is not valid ${encoding}`, encodingHint);
     }
-    // The >> of Windows PowerShell appends UTF-16 to any file.
+    // Windows PowerShell's >> appends UTF-16 regardless of the file's encoding.
     if (/^[^\0]?\0[^\0]?\0/.test(line)) {
-      throw this.#wrong(`the line has zero bytes, and is no text in ${encoding}`, encodingHint);
+      throw this.#wrong(`the line contains NUL bytes and is not ${encoding} text`, encodingHint);
     }
     this.#isWithinLine = !line.endsWith('\n') && !line.endsWith('\r');
     if (!this.#isWithinLine) this.#number += 1;
@@ -139,10 +139,10 @@ class LineDecoder {
   }
 }
 
-/** The magic number of BoltDB, after the header of its first page. */
+/** BoltDB's magic number, which follows the first page header. */
 const boltMagic = { offset: 16, bytes: Buffer.from([0xed, 0xda, 0x0c, 0xed]) } as const;
 
-/** Throws if these are the first bytes of what `etcdctl snapshot save` writes, or of `member/snap/db`. */
+/** Throws if `head` is the start of an etcd database (`etcdctl snapshot save` output or `member/snap/db`). */
 export function refuseDatabaseOfEtcd(
   head: Uint8Array,
   { name, code }: { readonly name: string; readonly code: ErrorCode },
@@ -151,16 +151,19 @@ export function refuseDatabaseOfEtcd(
   if (!bytes.equals(head.subarray(offset, offset + bytes.length))) return;
   throw new MokvError(
     code,
-    `${name} is a snapshot of etcd, or another BoltDB file, which mokv does not read`,
+    `${name} is an etcd snapshot or other BoltDB file, which mokv cannot read`,
     {
-      hint: 'take the keys from an etcd that runs on it: mokv from-etcd HOST:2379',
+      hint: 'restore it into a running etcd, then copy the keys with: mokv from-etcd HOST:2379',
     },
   );
 }
 
-const encodingHint = "save it as UTF-8; 'file' tells what it is now, and 'iconv' converts it";
+const encodingHint =
+  "save the file as UTF-8; use 'file' to detect its encoding and 'iconv' to convert it";
 
-/** By the byte-order mark or, without one, by the zero byte of a first character in ASCII (YAML 1.2 §5.2). */
+/**
+ * Detects the encoding from the BOM or, failing that, from the NUL byte of a leading ASCII character (YAML 1.2 §5.2).
+ */
 export function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
@@ -168,16 +171,16 @@ export function encodingOf([first, second]: Uint8Array): string {
 }
 
 /**
- * Says why a string that JSON or YAML has spelled with \u is none; undefined if it is. A program that cuts a string in the
- * middle of an emoji leaves such a half, and UTF-8 would store U+FFFD in its place.
+ * Returns an error message if the string has an unpaired surrogate, e.g. from a truncated emoji in JSON or YAML.
+ * Encoding it as UTF-8 would silently store U+FFFD.
  */
 export function halfCharacterIn(text: string): string | undefined {
   if (text.isWellFormed()) return undefined;
   const half = /\p{Surrogate}/u.exec(text)?.[0].charCodeAt(0).toString(16);
-  return `\\u${half} is half of a character, so the text was cut in the middle of one`;
+  return `\\u${half} is an unpaired surrogate; the text may have been truncated mid-character`;
 }
 
-/** Both from 1. */
+/** A 1-based line and column. */
 export interface TextPlace {
   readonly line: number;
   readonly col: number;

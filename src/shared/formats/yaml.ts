@@ -34,7 +34,7 @@ type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
 type ErrorFactory = (place: TextPlace, what: string) => MokvError;
 type Fail = (offset: number | undefined, what: string) => MokvError;
 
-/** Parses one document of YAML or JSON. Throws what `wrong` makes of the first mistake. */
+/** Parses a single YAML or JSON document. Throws the first error, built by the given factory. */
 export function parseYamlDocument(
   text: string,
   options: YamlOptions,
@@ -42,10 +42,13 @@ export function parseYamlDocument(
 ): ParsedYaml {
   const [first, second] = parseYamlStream(text, options, wrong);
   if (second === undefined) return first;
-  throw wrong(second.placeOf(second.document.range[0]), 'a second document starts here');
+  throw wrong(
+    second.placeOf(second.document.range[0]),
+    'expected a single document, found a second one',
+  );
 }
 
-/** Parses all documents. Empty ones, as after a trailing `---`, are dropped unless there is no other. */
+/** Parses all documents. Drops empty ones, e.g. after a trailing `---`, but always returns at least one. */
 export function parseYamlStream(
   text: string,
   options: YamlOptions,
@@ -107,7 +110,7 @@ function valuesAddedBy(type: CST.TokenType | null, previous: CST.TokenType | nul
 }
 
 function limitError(fail: Fail, offset: number, limit: string): MokvError {
-  const { code, message } = fail(offset, `it exceeds the limit of ${limit}`);
+  const { code, message } = fail(offset, `the input exceeds the limit of ${limit}`);
   return new MokvError(code, message, { hint: 'split the input into smaller parts' });
 }
 
@@ -137,24 +140,23 @@ interface Mistake {
   readonly what: string;
 }
 
-const noBreakSpace = 'a no-break space (U+00A0) stands where YAML needs a plain one';
+const noBreakSpace = 'found a no-break space (U+00A0) where YAML requires a regular space';
 
-/** What comes from a web page, or from another format. The parser would blame something else, on another line. */
+/** Common mistakes from pasting web content or other formats, for which the parser's own error is misleading. */
 const pasted = [
-  { pattern: /^```/m, what: '``` is the fence of Markdown, and no YAML' },
+  { pattern: /^```/m, what: 'unexpected Markdown code fence (```) in YAML' },
   { pattern: /\u00A0(?<=^[ -]*(?:[^\s#:]+:)?.)/m, what: noBreakSpace },
   {
     pattern: /^(export\s+)?[\w.-]+[ \t]*=\S*?(?<!:)(\s|$)/m,
-    what: 'YAML has NAME: value, and not NAME=value',
+    what: 'YAML uses NAME: value, not NAME=value',
   },
-  { pattern: /^\[[\w.-]+\]\s*$/m, what: 'YAML has no [section], as INI and TOML have' },
-  { pattern: /^(\/[/*]|;)\s/m, what: 'a comment of YAML begins with #' },
+  { pattern: /^\[[\w.-]+\]\s*$/m, what: 'YAML does not support INI or TOML [section] headers' },
+  { pattern: /^(\/[/*]|;)\s/m, what: 'YAML comments start with #' },
 ] as const;
 
-/** In place of messages that speak of the options of the library. */
+/** Replacements for parser messages that mention library options. */
 const ownWords: Partial<Record<ErrorCode, string>> = {
-  NON_STRING_KEY:
-    'this is no text, as a key must be; put one that begins with ! * [ or { in quotes',
+  NON_STRING_KEY: 'keys must be strings; quote any key that starts with ! * [ or {',
 };
 
 function syntaxMistakeIn({ errors }: Document.Parsed, text: string): Mistake | undefined {

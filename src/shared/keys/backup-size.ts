@@ -1,18 +1,18 @@
 import { stringBytesMax } from './stored-bytes.ts';
 
-/** What follows the key of a retained version in the store: two NULs, and a revision in hexadecimal digits. */
+/** Length of a retained version's key suffix: two NULs and the revision in hex. */
 export const versionSuffixBytes = 16;
 
-/** The totals of some keys or retained versions. */
+/** Totals for a set of keys or retained versions. */
 export interface ItemTotals {
   items: number;
-  /** The size of their keys, values and authors. */
+  /** Combined size of keys, values and author metadata. */
   bytes: number;
-  /** How many of them expire. */
+  /** Number of items with an expiry. */
   expiring: number;
 }
 
-/** What a client announces of a backup, so that a restore that cannot fit is rejected before the upload. */
+/** Sent by the client ahead of a restore, so that a backup that won't fit is rejected before the upload. */
 export interface BackupSize {
   /** Items of less than 2 KiB, which a node stores differently from longer ones. */
   readonly shortItems: ItemTotals;

@@ -1,7 +1,7 @@
 import { isAscii, isUtf8 } from 'node:buffer';
 
 const limits = {
-  /** Texts up to this length are checked character by character. */
+  /** Strings up to this length are checked for ASCII character by character. */
   shortMax: 64,
 } as const;
 
@@ -16,7 +16,7 @@ export function byteStringOf(bytes: Uint8Array): ByteString {
   return bufferOf(bytes).toString('latin1') as ByteString;
 }
 
-/** The same memory as a Buffer. */
+/** Returns a Buffer view of the bytes without copying. */
 export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes)
     ? bytes
@@ -29,12 +29,12 @@ export function byteStringOfText(text: string): ByteString {
   return (isAscii(bytes) ? text : bytes.toString('latin1')) as ByteString;
 }
 
-/** A Buffer is returned as it is. */
+/** Converts a byte string to a Buffer. A Buffer is returned unchanged. */
 export function bytesOf(bytes: ByteString | Buffer): Buffer {
   return typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes;
 }
 
-/** A part of a string keeps the whole of it in memory, and this copy does not. */
+/** Copies a substring, because a V8 slice keeps its whole parent string alive. */
 export function copyOf(part: ByteString): ByteString {
   return byteStringOf(bytesOf(part));
 }
@@ -43,7 +43,7 @@ export function isText(byteString: ByteString): boolean {
   return isShortAscii(byteString) || isUtf8(bytesOf(byteString));
 }
 
-/** Decodes UTF-8. Other bytes become U+FFFD. */
+/** Decodes UTF-8, replacing invalid bytes with U+FFFD. */
 export function textOf(byteString: ByteString): string {
   if (isShortAscii(byteString)) return byteString;
   const bytes = bytesOf(byteString);
@@ -59,7 +59,7 @@ function isShortAscii(text: string): boolean {
   return true;
 }
 
-/** Whether `textOf` may have replaced bytes of this key. It then sorts elsewhere, and is no place to go on from. */
+/** Whether `textOf` may have replaced bytes in this key. If so, it sorts differently and cannot be used as a cursor. */
 export function mayBeInexact(text: string): boolean {
   return text.includes('\ufffd');
 }

@@ -1,5 +1,5 @@
-// A changeset ID marks the writes of one action that takes several revisions, so that they can be undone together.
-// It is the revision before the first write, a hyphen, and a random suffix: `48213-x7Qa`.
+// A changeset ID groups writes that span several revisions, so that they can be undone together. It consists of the
+// revision before the first write, a hyphen and a random suffix: `48213-x7Qa`.
 
 export const changesetBytesMax = 25;
 
@@ -11,7 +11,7 @@ export function formatChangesetId(baseRevision: number, suffix: string): string 
   return `${baseRevision}-${suffix}`;
 }
 
-/** All writes of the changeset come after this revision. */
+/** Returns the revision that precedes all of the changeset's writes. */
 export function baseRevisionOf(changeset: string): number {
   return Number.parseInt(changeset, 10);
 }

@@ -1,4 +1,4 @@
-/** The signed number of 64 bits that a text has in decimal digits; undefined for any other text. */
+/** Parses a decimal signed 64-bit integer. Returns undefined if the text is invalid or out of range. */
 export function counterOf(text: string): bigint | undefined {
   if (!/^-?\d{1,19}$/.test(text)) return undefined;
   const number = BigInt(text);

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { bufferOf } from './byte-string.ts';
 
-// A key in JSON, as the command line and the HTTP API give it. JSON leaves out the fields that are undefined.
+// The JSON representation of keys, shared by the CLI and the HTTP API. Undefined fields are omitted.
 
-/** The library has undefined for an absent field, and a message has null. */
+/** Absent fields are undefined in the client library and null in protobuf messages. */
 type Optional<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | null | undefined };
 type Author = Optional<{ user: string; timeMs: number; note: string }>;
 type Meta = Optional<{
@@ -16,7 +16,7 @@ type Meta = Optional<{
   author: Author;
 }>;
 
-/** A key that is not UTF-8 has its bytes beside its text. */
+/** Returns `key`, plus `key_b64` if the key is not valid UTF-8. */
 export function keyFields({ key, rawKey }: Optional<{ key: string; rawKey: Uint8Array }>): object {
   return { key, key_b64: rawKey ? bufferOf(rawKey).toString('base64') : undefined };
 }

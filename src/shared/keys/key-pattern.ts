@@ -1,17 +1,17 @@
-// Patterns for keys, as in redis: `*` is any text, `?` one character, `[a-c]` one of these and `[^a-c]` any other, and a
-// backslash takes the next character as it is. Every string is a pattern: a `[` without its `]` stands for itself.
+// Redis-style glob patterns: `*` matches any text, `?` one character, `[a-c]` a character class and `[^a-c]` its
+// negation. A backslash escapes the next character. Every string is valid: an unclosed `[` is a literal.
 
 export interface PatternOptions {
   readonly ignoreCase?: boolean | undefined;
 }
 
-/** A set in brackets, or one character with or without a backslash before it. */
+/** Matches a character class or a single, optionally escaped character. */
 const tokens = /\[(?<not>\^?)(?<set>(?:\\.|[^\\\]])*)\]|\\(?<escaped>.)|./gsu;
 const membersOfSet = /\\?(.)(?:-\\?(.))?/gsu;
 
 /**
- * Tests whether a whole key matches. What stands between two stars has a fixed length, so its first place in the key is
- * the best one, and no other is tried: the time is linear in the length of the key, however many stars there are.
+ * Compiles a pattern that must match the whole key. Segments between stars have a fixed length, so taking the earliest
+ * match needs no backtracking, and matching is linear in the key length.
  */
 export function compilePattern(
   pattern: string,
@@ -37,7 +37,7 @@ export function compilePattern(
   };
 }
 
-/** Tests whether a value has a string in it. Upper case, unlike lower, does not depend on a letter's place in a word. */
+/** Compiles a substring test. Folds to uppercase, because lowercasing can depend on a letter's position in the word. */
 export function compileContains(
   text: string,
   { ignoreCase }: PatternOptions,
@@ -46,9 +46,9 @@ export function compileContains(
   return (value) => (ignoreCase ? value.toUpperCase().includes(upper) : value.includes(text));
 }
 
-/** A string with which every matching key begins, byte for byte. */
+/** Returns the literal prefix that every matching key starts with, byte for byte. */
 export function literalPrefix(pattern: string, { ignoreCase }: PatternOptions = {}): string {
-  // U+FFFD also stands for the bytes of a key that are not UTF-8.
+  // U+FFFD also matches any invalid UTF-8 in a key, so it ends the literal prefix.
   const ambiguous = ignoreCase ? /[a-z\P{ASCII}]/iu : /\ufffd/;
   let prefix = '';
   for (const { 0: token, groups } of pattern.matchAll(tokens)) {
@@ -60,22 +60,22 @@ export function literalPrefix(pattern: string, { ignoreCase }: PatternOptions = 
   return prefix;
 }
 
-/** The pattern that matches this text and no other. */
+/** Escapes glob characters so that the pattern matches `text` literally. */
 export function escapePattern(text: string): string {
   return text.replace(/[*?[\]\\]/g, '\\$&');
 }
 
-/** Whether the text has a `*`, a `?` or a `[`, and so may be meant as a pattern. */
+/** Whether the text contains `*`, `?` or `[` and so may be intended as a pattern. */
 export function hasPatternCharacters(text: string): boolean {
   return /[*?[]/.test(text);
 }
 
-/** Whether a set begins with `!`, which a shell reads as `^`, and which is one of its members here. */
+/** Whether a character class starts with `!`, which negates it in a shell but is a literal here. */
 export function hasShellNegation(pattern: string): boolean {
   return [...pattern.matchAll(tokens)].some(([token]) => token.startsWith('[!'));
 }
 
-/** The regular expression for one character of a key. */
+/** Translates a single-character token to regular expression source. */
 function sourceOf({ 0: token, groups = {} }: RegExpExecArray): string {
   const { not, set, escaped } = groups;
   if (set === undefined) return token === '?' ? '.' : escapeOf(codeOf(escaped ?? token));

@@ -26,11 +26,11 @@ export function encode<T>(codec: Codec<T>, value: T): Buffer {
   return writer.finish();
 }
 
-/** Decodes one value that fills `bytes` from `start` on. Throws CORRUPT. */
+/** Decodes one value that spans from `start` to the end of `bytes`. Throws CORRUPT. */
 export function decode<T>(codec: Codec<T>, bytes: Uint8Array, start = 0): T {
   const reader = new Reader(bytes, start);
   const value = codec.read(reader);
-  if (!reader.atEnd) throw malformed('bytes after the value');
+  if (!reader.atEnd) throw malformed('trailing bytes after the value');
   return value;
 }
 
@@ -44,7 +44,7 @@ export function decodePrefix<T>(
   return { value, end: reader.offset };
 }
 
-/** Go's uint64, up to 2^53-1. Larger numbers are refused. */
+/** Go's uint64, up to 2^53-1. Larger numbers are rejected. */
 export const uint: Codec<number> = {
   zero: 0,
   write: (writer, value) => writer.uint(value),
@@ -58,7 +58,7 @@ export const uint64: Codec<bigint> = {
   read: (reader) => (reader.nil() ? 0n : reader.uint64()),
 };
 
-/** Go's int and int64, as far as a number is exact. */
+/** Go's int and int64, limited to the safe integer range. */
 export const int: Codec<number> = {
   zero: 0,
   write: (writer, value) => writer.int(value),
@@ -114,9 +114,8 @@ export function list<T>(element: Codec<T>, countMax: number): Codec<readonly T[]
 }
 
 /**
- * A Go map with strings as keys and at most `countMax` pairs, with null for a nil map. It keeps the
- * order of the given map. Pairs with a key that is not UTF-8 are ignored, so that one invalid key
- * does not cost the others.
+ * A string-keyed Go map of at most `countMax` pairs, with null for a nil map. Preserves order. Skips pairs whose key is
+ * not UTF-8, so that one invalid key does not fail the whole map.
  */
 export function map<T>(element: Codec<T>, countMax: number): Codec<ReadonlyMap<string, T> | null> {
   return {
@@ -222,7 +221,7 @@ function readInAnyOrder(reader: Reader, { codecs, value, seen, pairs }: OpenStru
       reader.skip();
       continue;
     }
-    if (seen.has(name)) throw malformed(`the field ${name} twice`);
+    if (seen.has(name)) throw malformed(`duplicate field ${name}`);
     seen.add(name);
     value[name] = codec.read(reader);
   }

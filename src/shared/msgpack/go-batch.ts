@@ -2,9 +2,9 @@
 const writesMax = 1000;
 
 /**
- * The keys of a log entry in the batch form that mökv wrote from February to November 2025; undefined for any other
- * bytes. It has a count, and for each write a type byte, a key and a value. Count and lengths are 32 bits,
- * little-endian. No other entry looks like this: its second byte would be the tag of protobuf's field 0.
+ * Extracts the keys from a log entry in the batch format that mökv used from February to November 2025, or returns
+ * undefined. The format is a count, then a type byte, key and value per write, with 32-bit little-endian counts and
+ * lengths. It cannot collide with other entries, where the second byte would be a tag for protobuf field 0.
  */
 export function keysOfGoBatch(data: Uint8Array): Buffer[] | undefined {
   const entry = Buffer.from(data.buffer, data.byteOffset, data.byteLength);

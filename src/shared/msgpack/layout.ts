@@ -1,8 +1,8 @@
 import { MokvError } from '../errors.ts';
 
 /**
- * What follows the first byte of a msgpack value: a big-endian length of `lengthBytes` bytes (if 0,
- * `length` is the length), and then that many payload bytes, elements or key-value pairs.
+ * The layout after a msgpack tag byte: a big-endian length of `lengthBytes` bytes (or the fixed `length` if that is 0),
+ * then that many payload bytes, elements or key-value pairs.
  */
 export interface Layout {
   readonly kind: 'payload' | 'array' | 'map';
@@ -11,16 +11,16 @@ export interface Layout {
 }
 
 /**
- * Returns the layout that the first byte of a value announces. The reserved byte c1 and the ext
- * family are refused, because hashicorp's programs never write them.
+ * Returns the layout for a tag byte. Rejects the reserved 0xc1 and the ext family, which HashiCorp's libraries never
+ * write.
  */
 export function layoutOf(tag: number): Layout {
   const layout = layouts[tag];
-  if (layout === undefined) throw malformed('a reserved byte or an ext');
+  if (layout === undefined) throw malformed('unsupported reserved or ext type');
   return layout;
 }
 
-/** Returns the error for bytes that are no msgpack, or not the expected type. */
+/** Creates the error for invalid msgpack or an unexpected type. */
 export function malformed(what: string): MokvError {
   return new MokvError('CORRUPT', `malformed msgpack: ${what}`);
 }

@@ -3,9 +3,8 @@ import { layoutOf, malformed } from './layout.ts';
 import { limits, ValueScanner } from './value-scanner.ts';
 
 /**
- * Reads msgpack as leniently as hashicorp's decoders (raft-wire §2), and no more: strings in the
- * raw, str8 or bin form, integers of any width, and nil for any zero value. It checks every length
- * against the available bytes. Throws CORRUPT.
+ * Reads msgpack exactly as leniently as HashiCorp's decoders (raft-wire §2): strings in raw, str8 or bin form, integers
+ * of any width, and nil for any zero value. Bounds-checks every length. Throws CORRUPT.
  */
 export class Reader {
   readonly #bytes: Buffer;
@@ -52,10 +51,10 @@ export class Reader {
     const byte = this.#bytes[tag];
     if (byte === 0xc2 || byte === 0) return false;
     if (byte === 0xc3 || byte === 1) return true;
-    throw malformed('no boolean where one must be');
+    throw malformed('expected a boolean');
   }
 
-  /** Reads any integer that a number can hold exactly. */
+  /** Reads an integer in the safe integer range. */
   int(): number {
     const at = this.#take(1);
     const tag = this.#bytes[at] ?? 0;
@@ -79,7 +78,7 @@ export class Reader {
       case 0xd3:
         return safe(this.#bytes.readBigInt64BE(this.#take(8)));
       default:
-        throw malformed('no integer where one must be');
+        throw malformed('expected an integer');
     }
   }
 
@@ -110,7 +109,7 @@ export class Reader {
     const { kind } = layoutOf(tag);
     if (kind === 'array') return this.#bytesOfArray();
     const isString = (tag >= 0xa0 && tag <= 0xbf) || (tag >= 0xd9 && tag <= 0xdb);
-    if (!isString && (tag < 0xc4 || tag > 0xc6)) throw malformed('no string where one must be');
+    if (!isString && (tag < 0xc4 || tag > 0xc6)) throw malformed('expected a string');
     const length = this.#length();
     const start = this.#take(length);
     return this.#bytes.subarray(start, start + length);
@@ -128,16 +127,16 @@ export class Reader {
       }
     }
     const bytes = this.bytes();
-    if (!isUtf8(bytes)) throw malformed('a string that is not UTF-8');
+    if (!isUtf8(bytes)) throw malformed('string is not valid UTF-8');
     return bytes.toString('utf8');
   }
 
-  /** Opens an array and returns its number of elements; `close` must follow them. */
+  /** Opens an array and returns its length. Call `close` after reading the elements. */
   openArray(): number {
     return this.#open('array', 1);
   }
 
-  /** Opens a map and returns its number of pairs; `close` must follow them. */
+  /** Opens a map and returns its size. Call `close` after reading the pairs. */
   openMap(): number {
     return this.#open('map', 2);
   }
@@ -150,13 +149,13 @@ export class Reader {
   skip(): void {
     const scanner = new ValueScanner(this.#bytes.length - this.#offset);
     const end = scanner.scan(this.#bytes, this.#offset);
-    if (end === undefined) throw malformed('a value without its end');
+    if (end === undefined) throw malformed('truncated value');
     this.#offset = end;
   }
 
   #open(kind: 'array' | 'map', bytesPerElement: number): number {
     const layout = layoutOf(this.#bytes[this.#offset] ?? 0xc1);
-    if (layout.kind !== kind) throw malformed(`no ${kind} where one must be`);
+    if (layout.kind !== kind) throw malformed(`expected ${kind} header`);
     const count = this.#length();
     if (count * bytesPerElement > this.#bytes.length - this.#offset) {
       throw malformed('more elements than bytes');
@@ -170,7 +169,7 @@ export class Reader {
     const bytes = Buffer.alloc(this.openArray());
     for (let index = 0; index < bytes.length; index += 1) {
       const byte = this.uint();
-      if (byte > 0xff) throw malformed('a byte above 255');
+      if (byte > 0xff) throw malformed('byte value exceeds 255');
       bytes[index] = byte;
     }
     this.close();
@@ -193,7 +192,7 @@ export class Reader {
     return value;
   }
 
-  /** Returns undefined also when the bytes lie after the end. */
+  /** Returns an interned string, or undefined if the range is not ASCII or is out of bounds. */
   #shortAscii(start: number, end: number): string | undefined {
     let hash = 0;
     for (let index = start; index < end; index += 1) {
@@ -216,28 +215,28 @@ export class Reader {
     return true;
   }
 
-  /** Consumes that many bytes and returns where they start. */
+  /** Consumes `count` bytes and returns their offset. */
   #take(count: number): number {
     const at = this.#offset;
-    if (count > this.#bytes.length - at) throw malformed('a length beyond the end');
+    if (count > this.#bytes.length - at) throw malformed('unexpected end of input');
     this.#offset = at + count;
     return at;
   }
 }
 
 /**
- * The same few names and addresses come in every message. Comparing the bytes with an existing
- * string is several times faster than creating a new one. At most 31 bytes each.
+ * Intern table for strings of up to 31 bytes. The same names and addresses recur in every message, and comparing is
+ * several times faster than allocating.
  */
 const knownTexts = new Array<string>(256).fill('');
 
 function safe(value: bigint): number {
   const number = Number(value);
-  if (!Number.isSafeInteger(number)) throw malformed('an integer beyond 2^53');
+  if (!Number.isSafeInteger(number)) throw malformed('integer exceeds 2^53');
   return number;
 }
 
 function unsigned(value: number): number {
-  if (value < 0) throw malformed('a negative number where an unsigned one must be');
+  if (value < 0) throw malformed('expected an unsigned integer, got a negative number');
   return value;
 }

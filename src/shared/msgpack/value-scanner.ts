@@ -1,24 +1,23 @@
 import { type Layout, layoutOf, malformed } from './layout.ts';
 
 export const limits = {
-  /** How deep maps and arrays may be nested. Messages of Raft and Serf need five levels. */
+  /** Maximum nesting depth. Raft and Serf messages need five levels. */
   depthMax: 16,
 } as const;
 
 /**
- * Finds the end of each msgpack value in a stream of chunks. It does not decode the values, and
- * reads each byte once. A value that is too long or too deep is refused as soon as a header shows
- * this, before memory is reserved for it.
+ * Finds msgpack value boundaries in a chunked stream in a single pass, without decoding. Rejects oversized or too
+ * deeply nested values from their headers, before any memory is allocated.
  */
 export class ValueScanner {
   readonly #bytesMax: number;
   readonly #valuesMax: number;
   #consumed = 0;
-  /** Values announced so far, keys and elements included. */
+  /** Values declared by headers so far, including keys and elements. */
   #values = 1;
-  /** Values that are still to come at the innermost open level. */
+  /** Values remaining at the innermost open level. */
   #left = 1;
-  /** The same for the levels around it. */
+  /** Values remaining at each enclosing level. */
   readonly #outer: number[] = [];
   #skip = 0;
   /** A header whose length has not fully arrived. */
@@ -88,7 +87,7 @@ export class ValueScanner {
       return;
     }
     const values = layout.kind === 'map' ? length * 2 : length;
-    // Each value takes at least one byte, so a count that cannot fit is refused at once.
+    // Each value needs at least one byte, so an impossible count can be rejected immediately.
     if (values > this.#bytesMax - this.#consumed) throw malformed('more elements than bytes');
     this.#values += values;
     if (this.#values > this.#valuesMax) throw malformed(`more than ${this.#valuesMax} elements`);
@@ -101,7 +100,7 @@ export class ValueScanner {
   #reserve(bytes: number): void {
     this.#consumed += bytes;
     if (this.#consumed > this.#bytesMax) {
-      throw malformed(`a value longer than ${this.#bytesMax} bytes`);
+      throw malformed(`value longer than ${this.#bytesMax} bytes`);
     }
   }
 

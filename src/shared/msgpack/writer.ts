@@ -2,7 +2,7 @@ import { InvariantViolation } from '../invariant.ts';
 
 const limits = {
   initialBytes: 256,
-  /** Room for the short fields after a long one, for which it would be copied again. */
+  /** Extra capacity when growing, so that short fields after a long one don't force another copy. */
   spareBytes: 256,
   /** Up to this length, copying byte by byte is faster than a call into the runtime. */
   shortBytes: 48,
@@ -45,7 +45,7 @@ export class Writer {
 
   /** An unsigned integer up to 2^53-1. */
   uint(value: number): void {
-    if (!Number.isSafeInteger(value) || value < 0) unwritable(value, 'no unsigned integer');
+    if (!Number.isSafeInteger(value) || value < 0) unwritable(value, 'not an unsigned integer');
     if (value <= 0x7f) this.byte(value);
     else if (value <= 0xff) this.#header(0xcc, value, 1);
     else if (value <= 0xffff) this.#header(0xcd, value, 2);
@@ -54,7 +54,7 @@ export class Writer {
   }
 
   uint64(value: bigint): void {
-    if (value < 0n || value >= 1n << 64n) unwritable(value, 'no integer of 64 bits');
+    if (value < 0n || value >= 1n << 64n) unwritable(value, 'not an unsigned 64-bit integer');
     if (value <= 0xffff_ffffn) {
       this.uint(Number(value));
     } else {
@@ -64,9 +64,9 @@ export class Writer {
     }
   }
 
-  /** A signed integer. Go writes the signed forms above 127. */
+  /** Writes a signed integer. Like Go, uses the signed encodings even for values above 127. */
   int(value: number): void {
-    if (!Number.isSafeInteger(value)) unwritable(value, 'no integer');
+    if (!Number.isSafeInteger(value)) unwritable(value, 'not an integer');
     if (value >= -32 && value <= 0x7f) this.byte(value & 0xff);
     else if (value >= -0x80 && value < 0) this.#header(0xd0, value & 0xff, 1);
     else if (value >= -0x8000 && value <= 0x7fff) this.#header(0xd1, value & 0xffff, 2);
@@ -107,7 +107,7 @@ export class Writer {
     else this.#sizedHeader(0xde, count);
   }
 
-  /** Writes a short ASCII text, such as a name or an address. Returns whether it was one. */
+  /** Fast path for short ASCII strings such as names and addresses. Returns false, writing nothing, for non-ASCII. */
   #shortAscii(value: string): boolean {
     const { length } = value;
     const start = this.#length;
@@ -130,7 +130,7 @@ export class Writer {
     else this.#sizedHeader(0xda, length);
   }
 
-  /** Writes a length in the 16-bit form or in the 32-bit form, whose tag is the next one. */
+  /** Writes a 16-bit length with `tag`, or a 32-bit length with `tag + 1`. */
   #sizedHeader(tag: number, length: number): void {
     if (length <= 0xffff) this.#header(tag, length, 2);
     else this.#header(tag + 1, length, 4);
@@ -147,7 +147,7 @@ export class Writer {
     }
   }
 
-  /** Makes room and returns where it starts. */
+  /** Reserves `bytes`, growing the buffer if needed, and returns their offset. */
   #reserve(bytes: number): number {
     const at = this.#length;
     this.#length += bytes;

@@ -4,11 +4,14 @@ import { quoted } from '../text/quoted.ts';
 
 const limits = {
   warningMsMax: 14 * 86_400_000,
-  /** cert-manager, step-ca and `mokv cert renew` renew when a third is left, so this is only reached if they fail. */
+  /**
+   * cert-manager, step-ca and `mokv cert renew` renew with a third of the lifetime left, so this only triggers if they
+   * fail.
+   */
   warningShare: 1 / 5,
 } as const;
 
-/** In Unix milliseconds. A beginning of 0 is one that is not known. */
+/** A validity period in Unix milliseconds. `validFromMs` is 0 if unknown. */
 export interface Validity {
   readonly validFromMs: number;
   readonly expiryMs: number;
@@ -31,16 +34,16 @@ export function notAfterOf({ validTo }: X509Certificate): Date {
   return new Date(validTo);
 }
 
-/** Whether a certificate is worth a warning: in its last 14 days or, if that is shorter, the last fifth of its life. */
+/** Whether a certificate is in its last 14 days or the last fifth of its lifetime, whichever is shorter. */
 export function endsSoon({ validFromMs, expiryMs }: Validity, nowMs: number): boolean {
   const shareMs = (expiryMs - validFromMs) * limits.warningShare;
   return expiryMs - nowMs < Math.min(limits.warningMsMax, shareMs);
 }
 
-/** What TLS shows of the other side. It is empty if that has shown no certificate. */
+/** The remote certificate as reported by TLS. Empty if none was presented. */
 type Shown = Partial<Pick<PeerCertificate, 'subject' | 'issuer' | 'valid_from' | 'valid_to'>>;
 
-/** Says why a certificate is not valid at this time; undefined if it is. */
+/** Returns an error message if the certificate is expired or not yet valid at `nowMs`. */
 export function timeDefectOf(certificate: Shown, nowMs: number): string | undefined {
   const from = new Date(certificate.valid_from ?? Number.NaN);
   const to = new Date(certificate.valid_to ?? Number.NaN);
@@ -49,18 +52,18 @@ export function timeDefectOf(certificate: Shown, nowMs: number): string | undefi
   return `${nameOf(certificate)} is not valid before ${from.toISOString()}`;
 }
 
-/** Says in plain words why OpenSSL has refused a certificate with this code. */
+/** Translates an OpenSSL verification error code to a readable message. */
 export function defectOf(certificate: Shown, code: string, nowMs: number): string {
   const name = nameOf(certificate);
   if (isOfForeignAuthority(code)) {
     const issuer = certificate.issuer?.CN;
     const authority = issuer === undefined ? 'a CA' : `a CA named ${quoted(`${issuer}`)}`;
-    return `${name} comes from ${authority} that is not trusted here`;
+    return `${name} was issued by ${authority} that is not trusted`;
   }
-  if (code === 'INVALID_PURPOSE') return `${name} is for another purpose`;
-  if (!isOfWrongTime(code)) return `${name} is not accepted (${code})`;
+  if (code === 'INVALID_PURPOSE') return `${name} is not valid for this key usage`;
+  if (!isOfWrongTime(code)) return `${name} failed verification (${code})`;
   const state = code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet';
-  const subject = certificate.subject === undefined ? name : `a CA above ${name}`;
+  const subject = certificate.subject === undefined ? name : `a CA in the chain of ${name}`;
   return timeDefectOf(certificate, nowMs) ?? `${subject} ${state}`;
 }
 
@@ -74,10 +77,10 @@ function isOfForeignAuthority(code: string): boolean {
 
 function nameOf({ subject }: Shown): string {
   const name = subject?.CN;
-  return name === undefined ? 'the certificate' : `the certificate of ${quoted(`${name}`)}`;
+  return name === undefined ? 'the certificate' : `the certificate for ${quoted(`${name}`)}`;
 }
 
-/** Whether Node gives this code for a certificate that OpenSSL does not accept. */
+/** Whether a Node.js error code is an OpenSSL certificate verification failure. */
 export function isVerificationError(code: string): boolean {
   return /^(CERT_|CRL_|UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|INVALID_(CA|PURPOSE)|HOSTNAME_)/.test(
     code,

@@ -2,14 +2,14 @@ import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { MokvError } from '../errors.ts';
 
 export interface HostPort {
-  /** A name or an address; IPv6 without brackets. */
+  /** A host name or IP address. IPv6 addresses have no brackets. */
   readonly host: string;
   readonly port: number;
 }
 
 const hostNamePattern = /^(?=.{1,253}$)[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_])?$/;
 
-/** `host:port` or `[IPv6]:port` with a port from 1 to 65535; undefined when it is neither. */
+/** Parses `host:port` or `[IPv6]:port` with a port from 1 to 65535. Returns undefined if invalid. */
 export function parseHostPort(text: string): HostPort | undefined {
   const [, bracketed, plain, digits = ''] =
     /^(?:\[([^\]]*)\]|([^:[\]]*)):([^:]*)$/.exec(text) ?? [];
@@ -19,7 +19,7 @@ export function parseHostPort(text: string): HostPort | undefined {
   return isHost && port !== undefined && port > 0 ? { host, port } : undefined;
 }
 
-/** Like parseHostPort, but throws USAGE if the text is no address. */
+/** Like parseHostPort, but throws USAGE for an invalid address. */
 export function parseEndpoint(text: string): HostPort {
   const endpoint = parseHostPort(text);
   if (endpoint !== undefined) return endpoint;
@@ -31,46 +31,40 @@ export function parseEndpoint(text: string): HostPort {
 export const defaultPort = 8400;
 export const defaultGossipPort = 8401;
 
-/** Adds the default port to a host that a user gave without one. Returns any other text as it is. */
+/** Appends the default port to a bare host. Returns any other text unchanged. */
 export function withDefaultPort(text: string, port: number = defaultPort): string {
   if (/^\[.*\]$/.test(text) && isIPv6(text.slice(1, -1))) return `${text}:${port}`;
   // IPv6 needs its brackets, because `::1:8400` is a valid address too.
   return isHostName(text) ? `${text}:${port}` : text;
 }
 
-/** Splits a list of endpoints as users write it, such as `n1, n2:8410`. */
+/** Splits a comma-separated endpoint list such as `n1, n2:8410`. */
 export function splitEndpoints(list: string): string[] {
   return list.split(',').map((text) => withDefaultPort(text.trim()));
 }
 
 export function formatHostPort({ host, port }: HostPort): string {
-  // The first call of isIPv6 compiles a pattern for 5 ms, which most commands can do without.
+  // Check for a colon first: the first isIPv6 call spends 5 ms compiling a regex.
   return host.includes(':') && isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** A name or an address, IPv6 without brackets. */
+/** Whether the text is a host name or an IP address (IPv6 without brackets). */
 export function isHost(text: string): boolean {
   return isIP(text) !== 0 || isHostName(text);
 }
 
-/**
- * Whether the address stands for all addresses of a machine. A server can listen on it, but no client can connect to
- * it.
- */
+/** Whether the host is a wildcard address (0.0.0.0 or ::), which is for listening only. */
 export function isEveryAddress(host: string): boolean {
   const plain = host.replace(/^::ffff:/i, '');
   return plain === '0.0.0.0' || (isIPv6(plain) && /^[0:]+$/.test(plain));
 }
 
-/**
- * Whether only this machine can reach the host. Of all names, only `localhost` counts, because it never means anything
- * else (RFC 6761 §6.3).
- */
+/** Whether the host is a loopback address or `localhost`, which always resolves to one (RFC 6761 §6.3). */
 export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 }
 
-/** A port from 0 to 65535 in plain decimal digits; undefined for anything else. */
+/** Parses a decimal port from 0 to 65535. Returns undefined if invalid. */
 export function parsePort(text: string): number | undefined {
   if (!/^(0|[1-9]\d{0,4})$/.test(text)) return undefined;
   const port = Number(text);
@@ -81,7 +75,7 @@ function isHostName(text: string): boolean {
   return hostNamePattern.test(text) && (!/^[\d.]+$/.test(text) || isIPv4(text));
 }
 
-/** Writes an IPv6 address in the form of RFC 5952, as the WHATWG URL parser does. */
+/** Formats an IPv6 address in RFC 5952 canonical form, using the WHATWG URL parser. */
 export function canonicalIpv6(address: string): string {
   return new URL(`http://[${address}]`).hostname.slice(1, -1);
 }

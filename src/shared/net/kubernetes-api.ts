@@ -9,21 +9,21 @@ import { trustedPemOf } from './trusted-authorities.ts';
 
 const limits = { callMs: 5000 } as const;
 
-/** Where Kubernetes puts the credentials of a pod's service account. */
+/** Mount path of the pod's service account credentials. */
 const accountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** An object in the namespace of this pod. */
+/** Identifies an object in this pod's namespace. */
 export interface ObjectName {
   readonly apiVersion: string;
   readonly kind: string;
   readonly name: string;
 }
 
-/** Calls reject with PERMISSION_DENIED when the service account is refused, and otherwise with UNAVAILABLE. */
+/** Calls reject with PERMISSION_DENIED on HTTP 401 or 403, and with UNAVAILABLE on other failures. */
 export interface KubernetesApi {
   /** Resolves with undefined if there is no such object. */
   get<Found>(object: ObjectName): Promise<Found | undefined>;
-  /** Server-side apply. Without `force` it rejects if another manager has given a field another value. */
+  /** Server-side apply. Without `force`, rejects on a conflict with another field manager. */
   apply(object: ObjectName, fields: object, writer: FieldManager): Promise<void>;
 }
 
@@ -32,14 +32,18 @@ export interface FieldManager {
   readonly force: boolean;
 }
 
-/** The API server of the pod in which this process runs. @throws CONFIG outside of a pod. */
+/** Creates an in-cluster API client. @throws CONFIG if not running in a pod. */
 export function inClusterApi(): KubernetesApi {
-  // biome-ignore lint/style/noProcessEnv: the kubelet sets these variables; they are no configuration of mokv.
+  // biome-ignore lint/style/noProcessEnv: the kubelet sets these variables; they are not mokv settings.
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
   if (!host || !port) {
-    throw new MokvError('CONFIG', 'this is no Kubernetes pod: KUBERNETES_SERVICE_HOST is not set', {
-      hint: 'the Helm chart in deploy/helm/mokv runs this inside the cluster',
-    });
+    throw new MokvError(
+      'CONFIG',
+      'not running in a Kubernetes pod: KUBERNETES_SERVICE_HOST is not set',
+      {
+        hint: 'use the Helm chart in deploy/helm/mokv to run this inside the cluster',
+      },
+    );
   }
   const server = { host, port };
   return {
@@ -66,7 +70,7 @@ interface Answer {
   readonly body: string;
 }
 
-/** Reads the credentials for each call, because the kubelet replaces the token. */
+/** Reads the credentials on every call, because the kubelet rotates the token. */
 async function call(
   { host, port }: Server,
   { apiVersion, kind, name }: ObjectName,
@@ -96,8 +100,8 @@ async function call(
 }
 
 function unanswered(host: string, cause: unknown): MokvError {
-  return new MokvError('UNAVAILABLE', `Kubernetes cannot be asked: ${messageOf(cause)}`, {
-    hint: `the pod needs the token of its service account, and a way to the API server at ${host}`,
+  return new MokvError('UNAVAILABLE', `cannot reach the Kubernetes API: ${messageOf(cause)}`, {
+    hint: `the pod needs its service account token and network access to the API server at ${host}`,
     cause,
   });
 }
@@ -106,5 +110,5 @@ function bodyOf({ status, body }: Answer, { kind, name }: ObjectName): string {
   if (status < 300) return body;
   const reason = /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(body)?.[1]?.replaceAll('\\"', '"');
   const code = status === 401 || status === 403 ? 'PERMISSION_DENIED' : 'UNAVAILABLE';
-  throw new MokvError(code, `Kubernetes answers ${status} for ${kind} ${name}: ${reason ?? '-'}`);
+  throw new MokvError(code, `Kubernetes returned ${status} for ${kind} ${name}: ${reason ?? '-'}`);
 }

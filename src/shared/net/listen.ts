@@ -10,19 +10,19 @@ export interface ListenOptions {
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'another process listens there',
-  EACCES: 'the port needs privileges',
-  EADDRNOTAVAIL: 'this machine has no such address',
-  ENOTFOUND: 'the host name is unknown',
+  EADDRINUSE: 'address already in use',
+  EACCES: 'the port requires elevated privileges',
+  EADDRNOTAVAIL: 'address not available on this machine',
+  ENOTFOUND: 'unknown host',
 };
 
 const takenHint =
-  'stop it, or give this node addresses of its own: rpc-port, bind-addr and metrics-port';
+  "stop the other process, or change this node's rpc-port, bind-addr and metrics-port";
 
 /**
- * Binds a server and resolves with its port, which the system chooses for port 0. The caller must listen for later
- * errors of the server, such as running out of file descriptors. Rejects with CONFIG if the address cannot be bound,
- * and with FILE_PERMISSION if the port needs privileges.
+ * Binds a server and resolves with its port, which the OS assigns if it is 0. The caller must handle later server
+ * errors, such as running out of file descriptors. Rejects with FILE_PERMISSION for a privileged port, and with CONFIG
+ * otherwise.
  */
 export async function listenOn(server: Server, options: ListenOptions): Promise<number> {
   await new Promise<void>((resolve, reject) => {
@@ -37,7 +37,7 @@ export async function listenOn(server: Server, options: ListenOptions): Promise<
   return typeof address === 'object' && address !== null ? address.port : options.port;
 }
 
-/** Explains to the user why an address could not be bound. */
+/** Converts a bind error to a user-facing error. */
 export function listenError({ host, port }: ListenOptions, cause: Error): MokvError {
   const errno = errnoCodeOf(cause) ?? '';
   const code = errno === 'EACCES' ? 'FILE_PERMISSION' : 'CONFIG';
@@ -46,7 +46,7 @@ export function listenError({ host, port }: ListenOptions, cause: Error): MokvEr
   return new MokvError(code, `cannot listen on ${host}:${port}: ${reason}`, { cause, hint });
 }
 
-/** Ports of 127.0.0.1 on which nobody listens now, all different. */
+/** Returns distinct ports that are currently free on 127.0.0.1. */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(

@@ -2,16 +2,16 @@ import type { X509Certificate } from 'node:crypto';
 import { formatPem, type PemCertificate } from '../formats/pem.ts';
 import { timeDefectOf } from './certificate-validity.ts';
 
-/** The extended key usages serverAuth and clientAuth (RFC 5280 §4.2.1.12), each with its DER. */
+/** OIDs and DER encodings of the serverAuth and clientAuth extended key usages (RFC 5280 §4.2.1.12). */
 const purposes = [
   { id: '1.3.6.1.5.5.7.3.1', der: Buffer.from('06082b06010505070301', 'hex') },
   { id: '1.3.6.1.5.5.7.3.2', der: Buffer.from('06082b06010505070302', 'hex') },
 ] as const;
 
 /**
- * The option `ca` of TLS for the certificates of a CA file. OpenSSL trusts only chains that end in a root, or in a
- * TRUSTED CERTIFICATE, so an issuing CA without its root becomes one. OpenSSL then checks neither the dates nor the
- * purposes of that CA. So it is one only for its own purposes and while it is valid: the result changes with time.
+ * Builds the TLS `ca` option. OpenSSL only trusts chains that end in a root or a TRUSTED CERTIFICATE, so an
+ * intermediate CA without its root is marked as trusted. OpenSSL then skips that CA's date and key usage checks, so it
+ * is marked only for its own usages and only while valid. The result therefore depends on `nowMs`.
  */
 export function trustedPemOf(authorities: readonly PemCertificate[], nowMs: number): Buffer {
   const all = authorities.map(({ certificate }) => certificate);
@@ -23,14 +23,14 @@ export function trustedPemOf(authorities: readonly PemCertificate[], nowMs: numb
   return Buffer.from(pems.join(''));
 }
 
-/** Whether this is a CA whose issuer is not among these, and that is no root: trust begins with it. */
+/** Whether the certificate is an intermediate CA whose issuer is not in `authorities`, making it a trust anchor. */
 export function lacksRoot(one: X509Certificate, authorities: readonly X509Certificate[]): boolean {
   return one.ca && ![one, ...authorities].some((issuer) => one.checkIssued(issuer));
 }
 
-/** What `openssl x509 -addtrust` writes: the certificate, and after it a SEQUENCE with a SEQUENCE of its purposes. */
+/** Equivalent to `openssl x509 -addtrust`: appends a SEQUENCE containing a SEQUENCE of the trusted usages. */
 function trustedCertificateOf(certificate: X509Certificate): string {
-  // Node's types do not say that a certificate may name no usage.
+  // `keyUsage` can be undefined, despite its declared type.
   const own = purposes.filter(({ id }) => certificate.keyUsage?.includes(id) ?? true);
   if (own.length === 0) return certificate.toString();
   const list = Buffer.concat(own.map(({ der }) => der));

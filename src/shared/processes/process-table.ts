@@ -7,18 +7,18 @@ export interface ProcessInfo {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
-  /** In a unit that depends on the system. It distinguishes processes that had the same pid. */
+  /** In OS-specific units. Used to detect PID reuse. */
   readonly startTime: number;
   readonly state: 'running' | 'stopped' | 'zombie';
-  /** Whether its group has the terminal. Only on Linux. */
+  /** Whether the process is in the terminal's foreground group. Linux only. */
   readonly isForeground?: boolean;
-  /** Only from ps. On Linux it is looked up when needed. */
+  /** Set only when listed by ps. On Linux it is looked up on demand. */
   readonly executable?: string;
   /** Bit masks of the signals 1 to 31. Only on Linux. */
   readonly signals?: { readonly ignored: number; readonly caught: number };
 }
 
-/** Returns undefined if the system does not list its processes. */
+/** Returns undefined if the process table is unavailable. */
 export function listProcesses(): ProcessInfo[] | undefined {
   if (process.platform !== 'linux') return listWithPs();
   if (!hasOwnProc()) return undefined;
@@ -31,7 +31,7 @@ export function findProcess(pid: number): ProcessInfo | undefined {
   return hasOwnProc() ? readStat(pid) : undefined;
 }
 
-/** Undefined if the system does not report it. */
+/** Returns how the process handles `signal`, or undefined if the OS does not report it. */
 export function dispositionOf(
   info: ProcessInfo | undefined,
   signal: NodeJS.Signals,
@@ -48,8 +48,8 @@ export function isShell({ pid, executable }: ProcessInfo): boolean {
 }
 
 /**
- * Whether a script has started `child` with `&`. The shell then makes it ignore SIGINT, which some programs undo, and
- * opens /dev/null for its stdin. Without /proc the answer is false.
+ * Whether a script started `child` with `&`. The shell sets background jobs to ignore SIGINT (which some programs undo)
+ * and redirects their stdin from /dev/null. Always false without /proc.
  */
 export function isBackgroundJob(child: ProcessInfo, shell: ProcessInfo): boolean {
   const ignoresInterrupt = (one: ProcessInfo): boolean =>
@@ -69,7 +69,7 @@ export function environmentOf({ pid }: ProcessInfo): string {
   return attempt(() => readFileSync(`/proc/${pid}/environ`, 'latin1')) ?? '';
 }
 
-/** After `unshare --pid`, /proc may still belong to the outer namespace, whose pids mean other processes here. */
+/** After `unshare --pid`, /proc may still belong to the outer namespace, whose PIDs don't match ours. */
 function hasOwnProc(): boolean {
   return attempt(() => readlinkSync('/proc/self')) === `${process.pid}`;
 }
@@ -110,7 +110,7 @@ function stateOf(letter: string | undefined): ProcessInfo['state'] {
   return letter === 'T' ? 'stopped' : 'running';
 }
 
-/** Any process may exit while it is being read. */
+/** Ignores errors, since a process may exit while it is being inspected. */
 function attempt<Result>(read: () => Result): Result | undefined {
   try {
     return read();

@@ -13,7 +13,7 @@ import {
 const limits = {
   pollMsMin: 5,
   pollMsMax: 100,
-  /** A process that is still there so long after SIGKILL belongs to another user, or is stuck in the kernel. */
+  /** A process that survives SIGKILL for this long belongs to another user or is stuck in the kernel. */
   stuckMs: 2000,
 } as const;
 
@@ -36,8 +36,8 @@ interface Termination {
   /** Time until SIGKILL. */
   readonly graceMs: number;
   /**
-   * Kills children before their parents, which then reap them, so that no zombies are left to a PID 1 that cannot.
-   * A script may run further steps meanwhile, so this suits only commands without side effects.
+   * Kills children first so that their parents reap them, which avoids zombies under a PID 1 that doesn't reap. A
+   * script may keep running in the meantime, so use this only for commands without side effects.
    */
   readonly leavesFirst?: boolean | undefined;
   /** Called when the grace period is over, with the processes that get SIGKILL. */
@@ -46,7 +46,7 @@ interface Termination {
   readonly onStuck?: ((pids: readonly number[]) => void) | undefined;
 }
 
-/** Returns the environment with a new marker, by which descendants are recognized after their parent has exited. */
+/** Adds a unique marker to the environment, which identifies descendants even after their parent exits. */
 export function markEnvironment(env: NodeJS.ProcessEnv): {
   readonly env: NodeJS.ProcessEnv;
   readonly mark: TreeMark;
@@ -76,7 +76,7 @@ export class ProcessTree {
   #hasKilled = false;
   #terminated: Promise<void> | undefined;
 
-  /** `isRootRunning` says whether the root's pid still means the program. */
+  /** `isRootRunning` returns whether the root PID still refers to the program. */
   constructor(root: TreeRoot, isRootRunning: () => boolean) {
     this.#root = root;
     this.#isRootRunning = isRootRunning;
@@ -94,7 +94,7 @@ export class ProcessTree {
     }
   }
 
-  /** Resolves when no process is left. No process gets a second signal before SIGKILL. Later calls join the first. */
+  /** Resolves once all processes have exited. Each gets at most one signal before SIGKILL. Idempotent. */
   terminate(termination: Termination): Promise<void> {
     this.#terminated ??= this.#terminate(termination);
     return this.#terminated;
@@ -120,7 +120,7 @@ export class ProcessTree {
     }
   }
 
-  /** The program itself counts as one, because its parent is outside the tree. */
+  /** Sends SIGTERM to processes whose parent is outside the tree, including the root. */
   #signalOrphans(members: readonly ProcessInfo[]): void {
     const pids = new Set(members.map(({ pid }) => pid));
     const isNew = ({ pid }: ProcessInfo): boolean => !this.#signaled.has(pid);
@@ -157,7 +157,7 @@ export class ProcessTree {
     return [...members].sort((a, b) => a.startTime - b.startTime);
   }
 
-  /** The whole group then acts as one process. Its zombies look alive, so the wait ends at SIGKILL. */
+  /** Fallback that treats the whole group as one process. Zombies look alive here, so waiting stops after SIGKILL. */
   #scanWithoutTable(): ProcessInfo[] {
     const { pid, isGroupLeader } = this.#root;
     const isThere = isGroupLeader ? kill(-pid, 0) : this.#isRootRunning();

@@ -13,7 +13,7 @@ export function formatContact(ms: number): string {
   return ms < 60_000 ? `${(ms / 1000).toFixed(1)}s` : formatAge(ms);
 }
 
-/** Formats a time to live, of which the seconds matter, as in "9.4s", "1m30s" or "2h0m". */
+/** Formats a TTL, keeping the seconds below one hour, as in "9.4s", "1m30s" or "2h0m". */
 export function formatTtl(ms: number): string {
   const seconds = Math.floor(ms / 1000) % 60;
   const hasSeconds = ms > 60_000 && ms < 3_600_000 && seconds > 0;
@@ -79,7 +79,7 @@ export function formatTimeOfDay(unixMs: number): string {
     .join(':');
 }
 
-/** A share from 0 to 1 in percent, for example "0.0 %" or "12 %". */
+/** Formats a fraction from 0 to 1 as a percentage, for example "0.0 %" or "12 %". */
 export function formatShare(share: number): string {
   const percent = share * 100;
   return `${percent < 9.95 ? percent.toFixed(1) : Math.round(percent)} %`;
@@ -96,7 +96,7 @@ function scaled(number: number, base: number, units: readonly string[]): string 
   return `${digits}${units[power]}`;
 }
 
-/** Largest first, which is their order in a duration. */
+/** Ordered from largest to smallest, as they must appear in a duration. */
 const durationUnits = [
   ['w|weeks?', 604_800_000],
   ['d|days?', 86_400_000],
@@ -119,11 +119,11 @@ export function millisecondsOf(text: string): number {
     (sum, [, unitMs], at) => sum + Number(counts[at + 1] ?? 0) * unitMs,
     0,
   );
-  // In floating point, 16.1 * 1000 is not 16100.
+  // Round away floating-point error: 16.1 * 1000 is not exactly 16100.
   return Number(ms.toFixed(6));
 }
 
-/** NaN for a string that is no size. A bare `G` is none: it is 10^9 to Kubernetes, and 2^30 to systemd. */
+/** Parses a size, or returns NaN. A bare `G` is rejected as ambiguous: 10^9 in Kubernetes, 2^30 in systemd. */
 export function bytesOfSize(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   const [, count, prefix = '', unit] =

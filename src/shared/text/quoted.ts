@@ -1,14 +1,16 @@
 const limits = { quotedBytesMax: 128 } as const;
 
 /**
- * Quotes text from outside for a message or a log line. Control characters are escaped, and the text is cut off after
- * 128 bytes, so that nobody can forge a line or flood the log.
+ * Quotes untrusted text for a message or log line. Escapes control characters and truncates to 128 bytes, to prevent
+ * log injection and flooding.
  */
 export function quoted(text: string): string {
   return jsonText(shortened(text));
 }
 
-/** JSON that a terminal only shows: JSON.stringify leaves the controls above U+001F, and those that reorder text. */
+/**
+ * Terminal-safe JSON: also escapes the control characters above U+001F and the bidi controls that JSON.stringify keeps.
+ */
 export function jsonText(value: unknown): string {
   return JSON.stringify(value).replace(
     /[\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g,

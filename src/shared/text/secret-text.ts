@@ -1,12 +1,12 @@
 import { MokvError } from '../errors.ts';
 
-/** What the text of an access file begins with. */
+/** Prefix of an access file's contents. */
 export const accessPrefix = 'mokv-access-';
 
-/** The first group is no secret: the id of a token, or the version of a file. */
+/** The first capture group is safe to show: the token ID or the access file version. */
 const secrets = /(mokv_[0-9a-f]{8,}_|mokv-access-\d+\.)[\w.-]{16,}/g;
 
-/** Hides tokens and the text of access files, which people paste where a name or a path belongs. */
+/** Redacts tokens and access file contents, which users sometimes paste in place of a name or path. */
 export function withoutSecrets(text: string): string {
   return text.replace(secrets, '$1…');
 }
@@ -15,10 +15,10 @@ export function hasSecret(text: string): boolean {
   return withoutSecrets(text) !== text;
 }
 
-/** Throws USAGE for a secret in place of a name, which would be shown or saved. `where` is a flag, for instance. */
+/** Throws USAGE if a name, which would be displayed or saved, contains a secret. `where` is its source, e.g. a flag. */
 export function refuseSecret(text: string, where: string): void {
   if (!hasSecret(text)) return;
-  throw new MokvError('USAGE', `${where} holds a secret, where a name belongs`, {
-    hint: 'name its file; or put a token into MOKV_TOKEN, the text of an access file into MOKV_ACCESS',
+  throw new MokvError('USAGE', `${where} expects a name, but the value looks like a secret`, {
+    hint: 'pass a file path instead, or put the token in MOKV_TOKEN or the access file contents in MOKV_ACCESS',
   });
 }

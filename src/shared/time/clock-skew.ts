@@ -1,10 +1,10 @@
 import { MokvError } from '../errors.ts';
 
-/** A client's clock may differ this much from the leader's. It includes the time that a request takes to arrive. */
+/** Maximum tolerated clock skew between a client and the leader, including request latency. */
 export const clientSkewMsMax = 5000;
 
 export function ambiguousTime(cause: string, revisions: readonly number[]): MokvError {
-  const candidates = revisions.length > 1 ? revisions : [...revisions, 'one that is not known'];
+  const candidates = revisions.length > 1 ? revisions : [...revisions, 'an unknown revision'];
   const last = revisions.at(-1);
   return new MokvError(
     'INVALID_ARGUMENT',

@@ -1,10 +1,10 @@
 import { millisecondsOf } from '../text/quantity.ts';
 import { formatUtcOffset, isLocalOffset, localOffsetsAround, offsetsOfZone } from './time-zones.ts';
 
-/** A time in Unix milliseconds, or so long before the present time of the cluster. */
+/** An absolute time in Unix milliseconds, or a duration before the cluster's current time. */
 export type PastTime = { readonly timeMs: number } | { readonly agoMs: number };
 
-/** A well-formed time that does not identify one moment. */
+/** A well-formed but ambiguous time. */
 interface Unclear {
   /** A sentence with the cause and the fix. */
   readonly problem: string;
@@ -18,8 +18,8 @@ const weekdays = 'SUN MON TUE WED THU FRI SAT'.split(' ');
 const forms = buildForms();
 
 /**
- * Parses a duration, the last time that a clock showed `14:30`, or a date. Without a zone it is local time. Returns
- * undefined for any other text.
+ * Parses a duration, a date, or a time of day such as `14:30` (its most recent occurrence). Defaults to the local time
+ * zone. Returns undefined for any other text.
  */
 export function pastTimeOf(text: string, nowMs: number): PastTime | Unclear | undefined {
   const words = text.trim().replaceAll(/\s+/g, ' ');
@@ -49,7 +49,7 @@ function buildForms(): RegExp[] {
     `${date}[T ]${clock}${zone}?`,
     // date -Ihours
     String.raw`${date}T(?<hour>\d\d)${zone}`,
-    // The names of backup files
+    // Timestamps in backup file names
     String.raw`${year}(?<month>\d\d)(?<day>\d\d)T(?<hour>\d\d)(?<minute>[0-5]\d)(?<second>[0-5]\d)${zone}`,
     // date in the C and English locales, and date -R
     ...[`${month} ${day}`, `${day} ${month}`].flatMap((named) => [
@@ -59,7 +59,7 @@ function buildForms(): RegExp[] {
   ].map((form) => new RegExp(`^${form}$`));
 }
 
-/** NaN for a day that does not exist, or falls on another weekday. */
+/** Returns NaN if the date does not exist or does not match the given weekday. */
 function dayOf({ year, month = '', day, weekday }: Fields): number {
   const monthIndex = months.includes(month) ? months.indexOf(month) : Number(month) - 1;
   const date = new Date(Date.UTC(Number(year), monthIndex, Number(day)));
@@ -67,7 +67,7 @@ function dayOf({ year, month = '', day, weekday }: Fields): number {
   return date.getUTCMonth() === monthIndex && isRightWeekday ? date.getTime() : Number.NaN;
 }
 
-/** NaN for a time that no clock shows. After a date, 24:00 is the end of that day, as in ISO 8601. */
+/** Returns NaN for an invalid time. With a date, 24:00 means the end of that day, as in ISO 8601. */
 function timeOfDayOf({
   year,
   hour = '0',
@@ -83,7 +83,7 @@ function timeOfDayOf({
   return ms < dayMs || (year && ms === dayMs) ? ms : Number.NaN;
 }
 
-/** Adds the last day on which a time of day has passed. In its zone, that is within two days of the day in UTC. */
+/** Finds the most recent occurrence of a time of day. In any zone, it is within two days of the current UTC date. */
 function lastShown(fields: Fields, nowMs: number): number {
   const todayMs = nowMs - (nowMs % dayMs) + timeOfDayOf(fields);
   const hasPassed = (shownMs: number): boolean => {
@@ -106,7 +106,7 @@ function inZone(zone: string, shownMs: number): PastTime | Unclear {
 function inLocalZone({ hour }: Fields, shownMs: number, nowMs: number): PastTime | Unclear {
   const offsets = localOffsetsOf(shownMs);
   const [beforeMs = 0, afterMs] = offsets;
-  // A day has one beginning, and a repetition that is still to come cannot be meant.
+  // Not ambiguous if only a date was given, or if the second occurrence is still in the future.
   if (afterMs === undefined || hour === undefined || shownMs - afterMs > nowMs) {
     return { timeMs: shownMs - beforeMs };
   }
@@ -116,7 +116,7 @@ function inLocalZone({ hour }: Fields, shownMs: number, nowMs: number): PastTime
   };
 }
 
-/** One offset, or those before and after the change that repeats or skips the time. */
+/** Returns the local UTC offset, or both offsets if a DST transition repeats or skips the time. */
 function localOffsetsOf(shownMs: number): number[] {
   const around = localOffsetsAround(shownMs);
   const valid = around.filter((offsetMs) => isLocalOffset(offsetMs, shownMs));

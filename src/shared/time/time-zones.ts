@@ -1,10 +1,10 @@
 import { formatTime } from '../text/quantity.ts';
 
-// In this file, `shownMs` is what a clock shows, counted in Unix milliseconds as if the clock were in UTC.
+// In this file, `shownMs` is a local wall-clock reading, encoded in Unix milliseconds as if it were UTC.
 
 const hourMs = 3_600_000;
 
-/** The abbreviations that date(1) prints, by their offset in hours. Some have several. */
+/** Zone abbreviations printed by date(1), by UTC offset in hours. Some are ambiguous. */
 const abbreviations: readonly (readonly [hours: number, names: string])[] = [
   [-11, 'SST'],
   [-10, 'HST'],
@@ -34,7 +34,9 @@ const abbreviations: readonly (readonly [hours: number, names: string])[] = [
   [13, 'NZDT'],
 ];
 
-/** The offsets in milliseconds that an uppercase zone can mean. The local zone decides between several if it is one. */
+/**
+ * Returns the possible UTC offsets in milliseconds for an uppercase zone. If it is ambiguous, prefers the local zone.
+ */
 export function offsetsOfZone(zone: string, shownMs: number): number[] {
   const [, sign, hours, minutes = 0] =
     /^(?:UTC|GMT)?([+-])([01]\d|2[0-3]|\d(?!\d))(?::?([0-5]\d))?$/.exec(zone) ?? [];
@@ -49,7 +51,7 @@ export function offsetsOfZone(zone: string, shownMs: number): number[] {
   return local.length > 0 ? local : offsets;
 }
 
-/** The local offset, or both if it changes within a day of that time. */
+/** Returns the local UTC offset, or both offsets if it changes within a day of the given time. */
 export function localOffsetsAround(shownMs: number): number[] {
   return [...new Set([-24, 24].map((hours) => localOffsetAt(shownMs + hours * hourMs)))];
 }
@@ -73,7 +75,9 @@ function localOffsetAt(unixMs: number): number {
   return -new Date(unixMs).getTimezoneOffset() * 60_000;
 }
 
-/** Intl has few abbreviations, but the ambiguous ones are the initials of its long names. Taiwan uses China's. */
+/**
+ * Intl lacks most abbreviations, but the ambiguous ones match the initials of its long names. Taiwan uses China's CST.
+ */
 function localAbbreviation(unixMs: number): string {
   const parts = new Intl.DateTimeFormat('en-US', { timeZoneName: 'long' }).formatToParts(unixMs);
   const name = parts.find(({ type }) => type === 'timeZoneName')?.value ?? '';
