@@ -58,16 +58,16 @@ async function endOf(
     const [code, killedBy] = await once(child, 'exit', { signal });
     if (code === 0) return undefined;
     await Promise.race([closed, delay(limits.outputMs)]);
-    return code === null ? `was killed by ${killedBy}` : `ended with exit code ${code}`;
+    return code === null ? `was killed by ${killedBy}` : `exited with code ${code}`;
   } catch (error) {
     if (child.pid === undefined) {
-      const why = errnoCodeOf(error) === 'ENOENT' ? 'there is no such program' : messageOf(error);
+      const why = errnoCodeOf(error) === 'ENOENT' ? 'command not found' : messageOf(error);
       return `cannot run ${child.spawnfile}: ${why}`;
     }
     const root = { pid: child.pid, isGroupLeader: true, ...mark };
     const tree = new ProcessTree(root, () => child.exitCode === null && child.signalCode === null);
     await tree.terminate({ graceMs: 0 });
-    return `was killed, because ${messageOf(signal.reason)}`;
+    return `was killed because ${messageOf(signal.reason)}`;
   } finally {
     child.stdout?.destroy();
     child.stderr?.destroy();
@@ -80,7 +80,7 @@ export function wordsWithoutShell(command: string, file: string): string[] {
   const [syntax] = /[|&;<>$`'"\\]/.exec(command.replaceAll(variable, '')) ?? [];
   if (syntax !== undefined) {
     throw new Error(
-      `backup-command has ${syntax} in it, but there is no ${shell}: give a program and its arguments`,
+      `backup-command contains shell syntax (${syntax}), but ${shell} does not exist: use only a program and its arguments`,
     );
   }
   return command

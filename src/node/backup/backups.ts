@@ -193,7 +193,7 @@ export class Backups {
     this.#isSaving = true;
     try {
       // Record a failure up front in case the node crashes. Any other result overwrites it.
-      const reason = 'the node ended while it saved a backup or ran backup-command';
+      const reason = 'the node exited while saving a backup or running backup-command';
       await this.#keep({ ...this.#record, failure: { timeMs, reason, ofCommand: false } });
       const directory = this.#directory();
       const saved = await this.#save(directory, timeMs);
@@ -329,5 +329,5 @@ export class Backups {
 }
 
 function stopping(): MokvError {
-  return new MokvError('UNAVAILABLE', 'the node stops');
+  return new MokvError('UNAVAILABLE', 'the node is shutting down');
 }

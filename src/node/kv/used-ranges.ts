@@ -5,7 +5,7 @@ import type { Lease } from './leases.ts';
 import { operationsOf } from './transaction.ts';
 
 const limits = {
-  /** The keys of a larger lease count as one range. It is a rule of the state machine. */
+  /** A lease with more keys is treated as one range spanning them all. This limit affects replicated state. */
   leaseKeysMax: 1000,
 } as const;
 
@@ -15,7 +15,7 @@ interface LeaseSource {
 
 type Part = Command | LoggedCommand | TransactionOperation<unknown>;
 
-/** The present keys that a command may read or change, in either branch of a transaction. */
+/** The ranges a command may read or write at the current revision, including both branches of a transaction. */
 export function usedRanges(command: Command | LoggedCommand, store: LeaseSource): KeyRange[] {
   if (command.type === 'revokeLease') return rangesOfLease(store.lease(command.leaseId));
   if (command.type !== 'txn') return rangesOf(command);
@@ -36,7 +36,7 @@ function rangesOf(part: Part): KeyRange[] {
   }
 }
 
-/** A key can have both a lease and a TTL. */
+/** A lease's keys must be included because they can also have their own TTL. */
 function rangesOfLease(lease: Lease | undefined): KeyRange[] {
   const keys = lease?.keys;
   const span = keys?.span;

@@ -5,37 +5,37 @@ import { defaultStateLimits, stateBytesMin } from '../kv/state-limits.ts';
 const mebibyte = 1024 * 1024;
 const gibibyte = 1024 * mebibyte;
 
-/** What a node may use. */
+/** The memory available to a node. */
 export interface Memory {
   readonly bytes: number;
-  /** V8 aborts a process whose heap grows beyond this. It is a part of `bytes`. */
+  /** The V8 heap limit, included in `bytes`. Exceeding it aborts the process. */
   readonly heapBytes: number;
 }
 
-/** What the short-lived consumers of the pool can always have, however full it is. */
+/** Guaranteed minimums for the pool's short-lived consumers, even when the pool is full. */
 export interface Floors {
   readonly log: number;
   readonly calls: number;
   readonly pinned: number;
 }
 
-/** The fixed sizes of a node's memory. How the pool is shared at run time is up to `MemoryPool`. */
+/** The static division of a node's memory. `MemoryPool` shares out the pool at run time. */
 export interface MemoryBudget extends Memory {
-  /** Garbage that waits for a collection. */
+  /** Allowance for uncollected garbage. */
   readonly garbageBytes: number;
-  /** What the runtime and the garbage leave. */
+  /** Memory remaining after the runtime and the garbage allowance. */
   readonly poolBytes: number;
   readonly floors: Floors;
-  /** What connections and watches can have next to a small store. The defaults of their limits follow from it. */
+  /** Memory for connections and watches while the store is small. Their default limits are derived from this. */
   readonly clientBytes: number;
 }
 
 const costs = {
-  /** A node that has been under load, with the space for new objects and the caches of the compilers. */
+  /** Baseline usage of a warmed-up node, including V8's new space and compiler caches. */
   runtimeBytes: 144 * mebibyte,
   /**
-   * Short-lived buffers fragment the allocator's memory, and a small node has no slack for that. So sizes are fractions
-   * of the memory above this.
+   * Budgets scale with the memory above this amount, because a small node has no slack for the allocator fragmentation
+   * that short-lived buffers cause.
    */
   baseBytes: 256 * mebibyte,
   /** Enough for the 2,048 connections that every node allows. */
@@ -44,16 +44,16 @@ const costs = {
   storeHeapShare: 1 / 4,
 } as const;
 
-/** The store gets this much even if history and sessions leave less. */
+/** The minimum store budget, even if history and sessions leave less. */
 export const storeBytesMin = 32 * mebibyte;
 
-/** The approximate memory of idle clients. */
+/** Approximate memory usage of idle clients. */
 export const clientCosts = {
-  /** Most of it belongs to TLS. */
+  /** Mostly TLS state. */
   connectionBytes: 64 * 1024,
   /** A streaming or long-lived call. */
   streamBytes: 7 * 1024,
-  /** A watch, without the stream that it may share with others. */
+  /** One watch, excluding its stream, which may be shared. */
   watchBytes: 2 * 1024,
 } as const;
 
@@ -81,13 +81,13 @@ function scalingBytes(bytes: number): number {
   return Math.max(bytes - costs.baseBytes, bytes / 2);
 }
 
-/** What the floors, and history and sessions at their limits, leave to the store and the clients. It may be negative. */
+/** Memory left for the store and clients after the floors and the history and session limits. May be negative. */
 export function longLivedBytesOf({ poolBytes, floors }: MemoryBudget, limits: StateLimits): number {
   const floorBytes = floors.log + floors.calls + floors.pinned;
   return poolBytes - floorBytes - limits.historyBytes - limits.sessionsBytes;
 }
 
-/** The most that keys, values and leases may use. A full store leaves the clients half of `clientBytes`. */
+/** The memory budget for keys, values and leases. A full store still leaves half of `clientBytes` for clients. */
 export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footprint {
   const bytes = Math.min(
     (memory.bytes - costs.baseBytes) / 2,
@@ -99,7 +99,7 @@ export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footpr
   };
 }
 
-/** The limits of a node on which neither `history-bytes-max` nor `sessions-bytes-max` is set. */
+/** The default limits, used when neither `history-bytes-max` nor `sessions-bytes-max` is set. */
 export function stateLimitsOf({ bytes }: Memory): StateLimits {
   const room = Math.max(Math.floor(scalingBytes(bytes) / 16), stateBytesMin);
   return { ...defaultStateLimits, sessionsBytes: Math.min(defaultStateLimits.sessionsBytes, room) };

@@ -3,7 +3,7 @@ import { formatBytes } from '../../shared/text/quantity.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import type { FoundMemory } from './find-memory.ts';
 
-/** What no node can do without. A store that merely exceeds its budget must open. */
+/** Bare minimum memory costs, so that a store that is only over its budget can still be opened. */
 const costs = {
   idleBytes: 64 * 1024 * 1024,
   perStoredByte: 1.1,
@@ -11,19 +11,21 @@ const costs = {
 
 const remedies: Readonly<Record<FoundMemory['source'], string>> = {
   'memory-max': 'raise memory-max',
-  container: 'raise the memory limit of its container or service',
-  'parent-cgroup': 'raise the memory limit of its parent cgroup (systemd slice, pod or ECS task)',
-  ulimit: 'raise its ulimit -d and ulimit -v (LimitDATA and LimitAS in systemd)',
-  machine: 'start it on a machine with more memory',
-  heap: 'give it a larger heap with NODE_OPTIONS=--max-old-space-size=MEBIBYTES',
+  container: 'raise the memory limit of the container or service',
+  'parent-cgroup': 'raise the memory limit of the parent cgroup (systemd slice, pod or ECS task)',
+  ulimit: 'raise ulimit -d and ulimit -v (LimitDATA and LimitAS in systemd)',
+  machine: 'run the node on a machine with more memory',
+  heap: 'increase the heap size with NODE_OPTIONS=--max-old-space-size=MEBIBYTES',
 };
 
-/** How this node gets more memory. */
+/** Returns a hint for giving this node more memory. */
 export function wayToMoreMemory({ source }: Pick<FoundMemory, 'source'>): string {
   return remedies[source];
 }
 
-/** @throws CONFIG if files of so many bytes cannot be loaded. The kernel would end the node without a word. */
+/**
+ * @throws CONFIG if the stored data cannot fit in memory. Otherwise the node would be OOM-killed with no explanation.
+ */
 export function checkFit(memory: FoundMemory, stored: Footprint): void {
   const bytes = costs.idleBytes + costs.perStoredByte * stored.bytes;
   if (bytes > memory.bytes) {
@@ -35,6 +37,6 @@ export function checkFit(memory: FoundMemory, stored: Footprint): void {
 }
 
 function unfit(needed: string, bytes: number, source: FoundMemory['source']): MokvError {
-  const message = `the data needs more than ${needed}, and this node has ${formatBytes(bytes)}`;
-  return new MokvError('CONFIG', message, { hint: `nothing is lost; ${remedies[source]}` });
+  const message = `the data needs more than ${needed}, but this node has only ${formatBytes(bytes)}`;
+  return new MokvError('CONFIG', message, { hint: `no data was lost; ${remedies[source]}` });
 }

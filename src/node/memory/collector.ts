@@ -2,29 +2,31 @@ import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'no
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-/** V8 would give new objects up to eight times as much on a large machine, without being faster. */
+/** On a large machine, V8 would grow the new space to as much as eight times this size with no speedup. */
 export const newSpaceBytesMax = 16 * 1024 * 1024;
 
-/** What the process holds, dead or alive. */
+/** Memory held by the process, including garbage. */
 export interface UsedBytes {
-  /** Without the new objects that fit into their space, which is there anyway. */
+  /** Excludes objects in the new space (up to `newSpaceBytesMax`), which is allocated regardless. */
   readonly heap: number;
   readonly buffers: number;
   /** Heap and buffers. */
   readonly all: number;
-  /** The size of the space for new objects. */
+  /** Size of V8's new space. */
   readonly newSpace: number;
 }
 
 type Collection = 'young' | 'full';
 
-/** V8's garbage collector: how much has been added since it last ran, and a way to run it now. */
+/** Tracks memory growth since the last garbage collection, and triggers collections on demand. */
 export class Collector {
   readonly #gc: (options: { type: 'minor' }) => void;
-  /** The least since the last collection, because another thread may free dead buffers a little after it. */
+  /** Minimum usage since the last collection. A background thread may free dead buffers shortly after a collection. */
   #leastBytes = 0;
   #leastBufferBytes = 0;
-  /** The report of a collection comes late, and that of `collect` must not count again. */
+  /**
+   * Time of the last full collection. GC events arrive late, and those caused by `collect` must not be counted twice.
+   */
   #fullAtMs = 0;
 
   constructor() {
@@ -41,16 +43,16 @@ export class Collector {
     }).observe({ type: 'gc' });
   }
 
-  /** The growth of all since the last full collection, and that of the buffers since any. */
+  /** Returns total growth since the last full collection, and buffer growth since the last collection of any kind. */
   growthTo({ all, buffers }: UsedBytes): Pick<UsedBytes, 'all' | 'buffers'> {
     this.#leastBytes = Math.min(this.#leastBytes, all);
     this.#leastBufferBytes = Math.min(this.#leastBufferBytes, buffers);
     return { all: all - this.#leastBytes, buffers: buffers - this.#leastBufferBytes };
   }
 
-  /** Returns when the dead buffers are freed. */
+  /** Runs a collection and frees dead buffers synchronously. */
   collect(kind: Collection): void {
-    // This ends a full collection that is under way. A plain `gc()` would add another in the same pause.
+    // Finishes any full collection in progress. A plain `gc()` would run a second one in the same pause.
     if (kind === 'full') setFlagsFromString('--gc-global');
     setFlagsFromString('--no-concurrent-array-buffer-sweeping');
     this.#gc({ type: 'minor' });

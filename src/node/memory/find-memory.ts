@@ -5,10 +5,12 @@ import { type LinuxLimit, readLinuxLimits } from './linux-limits.ts';
 
 const mebibyte = 1024 * 1024;
 
-/** Most of what a node holds lies outside of the heap, but all of it has objects there. */
+/**
+ * Caps usable memory at this multiple of the heap limit. Most data is off-heap, but all of it needs some heap objects.
+ */
 const bytesPerHeapByte = 8;
 
-/** V8 gives its heap half of the memory, up to this size. */
+/** By default, V8 limits the heap to half of the memory, up to this size. */
 const defaultHeapBytesMax = 4096 * mebibyte;
 
 interface Limit {
@@ -16,13 +18,13 @@ interface Limit {
   readonly bytes: number;
 }
 
-/** `source` names the lowest limit. */
+/** `source` identifies the lowest limit. */
 export interface FoundMemory extends Memory, Limit {
-  /** Set if V8 has sized its heap for a cgroup v1 soft limit: the size that suits the real limit. */
+  /** The heap size appropriate for the real limit. Set only if V8 sized its heap from a cgroup v1 soft limit. */
   readonly suitableHeapBytes?: number;
 }
 
-/** What the operating system and V8 report. */
+/** Limits reported by the operating system and V8. */
 export interface MemoryFacts {
   readonly limits: readonly Limit[];
   readonly heapBytes: number;
@@ -30,7 +32,7 @@ export interface MemoryFacts {
   readonly heapBasisBytes: number;
 }
 
-/** The memory of this process. */
+/** Determines how much memory this process may use. */
 export function findMemory(
   settingBytes = Number.POSITIVE_INFINITY,
   { limits, heapBytes, heapBasisBytes }: MemoryFacts = readFacts(),
@@ -48,11 +50,11 @@ function lower(first: Limit, second: Limit): Limit {
 
 function readFacts(): MemoryFacts {
   const limits: Limit[] = [...readLinuxLimits(), { source: 'machine', bytes: totalmem() }];
-  // biome-ignore lint/style/noProcessEnv: this is how the process was started, and no setting of mokv.
+  // biome-ignore lint/style/noProcessEnv: NODE_OPTIONS is a runtime option, not a mokv setting
   const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
   const [, mebibytes] = /.*--max[-_]old[-_]space[-_]size[= ]([1-9]\d*)/.exec(options) ?? [];
-  // V8's own figure includes room for new objects, which a store cannot use. That is a twentieth of a heap that V8 has
-  // sized, but up to 192 MiB next to one that an option has sized.
+  // Prefer the option's value, because V8's figure includes the new space, which the store cannot use. That is 5% of a
+  // default-sized heap, but up to 192 MiB on top of an explicitly sized one.
   const heapBytes = mebibytes ? Number(mebibytes) * mebibyte : getHeapStatistics().heap_size_limit;
   const heapBasisBytes = (!mebibytes && process.constrainedMemory()) || Number.POSITIVE_INFINITY;
   return { limits, heapBytes, heapBasisBytes };

@@ -4,22 +4,23 @@ import { usedBytes } from './collector.ts';
 import type { MemoryPool } from './pool.ts';
 import { trimAllocator } from './trim-allocator.ts';
 
-/** Shares are of the memory limit. */
+/** Shares are fractions of the memory limit. */
 const limits = {
   pollMs: 100,
-  /** The rest is for the kernel's buffers, and for what is allocated until the borrowers have reacted. */
+  /** The remainder covers kernel buffers and allocations made before backpressure takes effect. */
   usableShare: 15 / 16,
-  /** Trimming pauses the node, so it is done only above this share, ... */
+  /** Trimming the allocator pauses the node, so it runs only above this share. */
   trimShare: 13 / 16,
-  /** ... and when this much more is resident and unused than after the last time. */
+  /** Trimming also requires that unused resident memory has grown by this share since the last trim. */
   slackShare: 1 / 32,
 } as const;
 
 const statusFile = '/proc/self/status';
 
 /**
- * Guards against fragmentation, which the pool cannot count. Near the limit it trims the allocator, and if that is not
- * enough, the pool stops lending. Only Linux reports the memory that the kernel cannot reclaim.
+ * Guards against fragmentation, which the pool cannot account for. Near the memory limit, trims the allocator, and
+ * stops the pool from lending if that is not enough. Linux only, since other systems do not report unreclaimable
+ * memory.
  */
 export function followHeadroom(
   pool: Pick<MemoryPool, 'headroomBytes'>,
@@ -45,7 +46,7 @@ export function followHeadroom(
   return () => timer.close();
 }
 
-/** How much the process can grow at this moment. It is negative beyond the usable share, or if it is unknown. */
+/** How much the process can still grow. Negative if usage exceeds the usable share or cannot be measured. */
 export function measureHeadroom(limitBytes: number): number {
   return limits.usableShare * limitBytes - (readResidentBytes() ?? limitBytes);
 }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface LinuxLimit {
-  /** `container` is the process's own cgroup, which may also be that of a systemd service. */
+  /** `container` is the process's own cgroup, which may also belong to a systemd service. */
   readonly source: 'container' | 'parent-cgroup' | 'ulimit';
   /** Infinity if none is set. */
   readonly bytes: number;
@@ -33,12 +33,12 @@ export function readLinuxLimits(root = '/'): LinuxLimit[] {
 
 function readCgroupLimits(root: string): LinuxLimit[] {
   const groups = read(root, 'proc/self/cgroup');
-  // A hybrid host lists both versions, and v2 lacks the controllers that v1 has.
+  // A hybrid host lists both cgroup versions. Prefer v1, since controllers attached to it are unavailable in v2.
   const v1Group = /^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1];
   const isV1 = v1Group !== undefined;
   const group = v1Group ?? /^0::(.*)$/m.exec(groups)?.[1];
   if (group === undefined) return [];
-  // Above memory.high the kernel throttles a process until it is useless, so that is a limit too.
+  // Treat memory.high as a limit too, because the kernel throttles a process severely above it.
   const files = isV1 ? ['memory.limit_in_bytes'] : ['memory.max', 'memory.high'];
   const lowestIn = (directories: readonly string[]): number =>
     Math.min(...directories.flatMap((path) => files.map((file) => parseLimit(read(path, file)))));
@@ -47,7 +47,7 @@ function readCgroupLimits(root: string): LinuxLimit[] {
     const [own, ...parents] = directories;
     const hasFiles = directories.some((path) => files.some((file) => existsSync(join(path, file))));
     if (own === undefined || !hasFiles) continue;
-    // This includes the parents that a container cannot see, and leaves out those without `use_hierarchy`.
+    // This value includes parents that are not visible inside a container, and excludes those without `use_hierarchy`.
     const inherited = /^hierarchical_memory_limit (\d+)$/m.exec(read(own, 'memory.stat'))?.[1];
     return [
       { source: 'container', bytes: lowestIn([own]) },
@@ -57,7 +57,9 @@ function readCgroupLimits(root: string): LinuxLimit[] {
   return [];
 }
 
-/** The usual place comes last, for sandboxes whose mountinfo is missing or incomplete. */
+/**
+ * Lists cgroup mounts, with the default location last as a fallback for sandboxes with missing or incomplete mountinfo.
+ */
 function readMounts(root: string, isV1: boolean): Mount[] {
   const type = isV1 ? / - cgroup \S* (\S*,)?memory(,|$)/ : / - cgroup2 /;
   const listed = read(root, 'proc/self/mountinfo')
@@ -68,16 +70,16 @@ function readMounts(root: string, isV1: boolean): Mount[] {
       return { group, directory: join(root, directory) };
     });
   const usual = { group: '/', directory: join(root, 'sys/fs/cgroup', isV1 ? 'memory' : '') };
-  // A later mount hides an earlier one in the same place.
+  // A later mount shadows an earlier one at the same mount point.
   return [...listed.reverse(), usual];
 }
 
-/** The directories of a cgroup and its ancestors, innermost first. There are none if the mount does not contain it. */
+/** Lists the directories of a cgroup and its ancestors, innermost first. Empty if the cgroup is outside the mount. */
 function listAncestors(group: string, mount: Mount): string[] {
   const names = group.split('/').filter(Boolean);
   const mountNames = mount.group.split('/').filter(Boolean);
   const below = names.slice(mountNames.length);
-  // A path with ".." lies outside of the process's cgroup namespace.
+  // A path containing ".." is outside the process's cgroup namespace.
   if (mountNames.some((name, at) => name !== names[at]) || below.includes('..')) return [];
   const paths = below.map((_, at) => join(mount.directory, ...below.slice(0, at + 1)));
   return [mount.directory, ...paths].reverse();

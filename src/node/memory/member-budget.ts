@@ -3,38 +3,41 @@ import type { MemoryBudget } from './budget.ts';
 import type { MemoryPool } from './pool.ts';
 
 const limits = {
-  /** What the clients leave is rounded up to one of so many steps, so that few connections change the gossip tag. */
+  /**
+   * Memory available to the store is rounded up to one of this many steps, so the gossip tag rarely changes as clients
+   * connect.
+   */
   steps: 64,
   /**
-   * A restore next to a small store may take this multiple of the budget. It exceeds the overshoot of writes in flight,
-   * which is an estimate, so that the backup of any full store fits.
+   * If the existing store is small, a restore may use this multiple of the budget. It is higher than the estimated
+   * overshoot from in-flight writes, so that a backup of any full store fits.
    */
   restoreOvershoot: 1.3,
   /**
-   * Version 0.3.0 gave the store half of what the clients' reservation leaves, and admitted a restore of 1.25 times that
-   * next to it. From about 20 GiB on, this is more than the pool has.
+   * Version 0.3.0 gave the store half of the memory not reserved for clients, and admitted a restore of 1.25 times that
+   * on top. Above about 20 GiB, this exceeds the pool.
    */
   legacyStoresShare: 2.25 / 2,
 } as const;
 
 export const { restoreOvershoot } = limits;
 
-/** The footprints that a member has memory for, in bytes. */
+/** The largest footprints a member can hold, in bytes. */
 export interface StoreSpace {
   readonly storeBytes: number;
-  /** The store and the keys of a restore together. */
+  /** Limit for the store and a staged restore combined. */
   readonly withRestoreBytes: number;
 }
 
-/** What the store may use on one member. */
+/** One member's store budget. */
 export interface MemberBudget {
   readonly member: string;
   readonly heapBytes: number;
-  /** Next to its present clients. */
+  /** With the member's current clients. */
   readonly present: StoreSpace;
   /** Without clients. */
   readonly max: StoreSpace;
-  /** It runs version 0.3.0, so its sizes are in the units of `legacyBytes`. */
+  /** Whether the member runs version 0.3.0, in which case its sizes are compared with `legacyBytes`. */
   readonly isLegacy: boolean;
 }
 
@@ -60,7 +63,7 @@ export function memberBudgetOf(
   };
 }
 
-/** The budget of a member that does not depend on its clients, and has no limit for a store and a restore together. */
+/** Creates a budget that ignores clients and has no combined limit for the store and a restore. */
 export function fixedBudget(
   member: string,
   { bytes, heapBytes }: Footprint,

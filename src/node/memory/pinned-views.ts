@@ -16,24 +16,30 @@ import {
 export type { Reader };
 
 const limits = {
-  /** Holders hurry once this share of the limit is pinned. */
+  /** View holders stop pausing once this share of the limit is pinned. */
   hurryShare: 1 / 2,
-  /** The share of the limit that readers keep while a snapshot or a backup needs memory, too. */
+  /** The share of the limit that readers keep when competing with a snapshot or backup. */
   readersShare: 3 / 4,
-  /** Next to a small store, readers may always pin this many copies of it: one slow list, and some quick ones. */
+  /**
+   * While the store is small, readers may always pin this multiple of its size: enough for one slow list and a few fast
+   * ones.
+   */
   readerStoresMin: 1.25,
-  /** Writes are throttled once draining holders use this share of what the readers leave them. */
+  /** Writes are throttled once draining holders use this share of the memory not used by readers. */
   throttleShare: 3 / 4,
   /** While writes are throttled, one slice of entries is applied after each pause of this length. */
   throttledPauseMs: 100,
-  /** The time between two measurements, and the same while applying is paused. */
+  /** Measurement intervals: normally, and while applying entries is paused. */
   intervalMs: 250,
   pausedIntervalMs: 5,
-  /** A pause ends sooner if the holders get the CPU, so measurements are at least this many times their duration apart. */
+  /**
+   * Measurements are spaced by at least this multiple of their duration, leaving CPU for holders to drain and end the
+   * pause.
+   */
   intervalPerMeasurement: 8,
-  /** A longer measurement was interrupted. */
+  /** Caps the recorded duration of a measurement. Anything longer is assumed to have been interrupted. */
   measurementMsMax: 10,
-  /** A write can copy the page of its key, which has up to this many items. */
+  /** A write can copy its key's whole page, which holds up to this many items. */
   pinnedPerWrittenByte: 64,
 } as const;
 
@@ -45,29 +51,29 @@ export interface HeldView extends Disposable {
 export interface PinnedViewsOptions {
   readonly pool: MemoryPool;
   readonly store: () => Store;
-  /** Those of the replica, so that the simulator controls them. */
+  /** The replica's clock and scheduler, so that the simulator can control them. */
   readonly ports: {
     now(): number;
     defer(work: () => void): void;
     later(delayMs: number, work: () => void): void;
   };
-  /** Called while applying is paused, when `mayApply` should be asked again. */
+  /** Called while applying is paused, to make the replica check `mayApply` again. */
   readonly wake: () => void;
 }
 
 /**
- * Measures the memory that only views of the store still refer to, and keeps it within the pool's limit
- * (docs/internals/decisions.md, "Pinned pages are measured").
+ * Measures the memory pinned by store views and keeps it within the pool's limit (docs/internals/decisions.md, "Pinned
+ * pages are measured").
  */
 export class PinnedViews {
-  /** Totals since the start, for the metrics. */
+  /** Cumulative counters for metrics. */
   cancelledReaders = 0;
   pausedMs = 0;
   readonly #options: PinnedViewsOptions;
   readonly #meter: ViewMeter;
-  /** The most that all writes so far can have pinned. */
+  /** Upper bound on the memory pinned by all writes so far. */
   #changedBytes = 0;
-  /** The next measurement is due at either. */
+  /** The next measurement runs when either threshold is reached. */
   #dueBytes = 0;
   #dueMs = 0;
   #measurementMs = 0;
@@ -93,13 +99,13 @@ export class PinnedViews {
     return this.#isTight;
   }
 
-  /** Whether applying has been paused for longer than throttling does. */
+  /** Whether applying entries has been paused for longer than one throttling pause. */
   get isBlocking(): boolean {
     const sinceMs = this.#pausedSinceMs;
     return sinceMs !== undefined && this.#options.ports.now() - sinceMs > limits.throttledPauseMs;
   }
 
-  /** Counts a view that was just taken, until the result is disposed of or its reader is cancelled. O(1). */
+  /** Tracks a newly created view until the result is disposed or its reader is canceled. O(1). */
   hold(holder: ViewHolder): HeldView {
     const held = this.#meter.add(holder, this.#changedBytes);
     return {
@@ -110,12 +116,14 @@ export class PinnedViews {
     };
   }
 
-  /** Holds trees that do not change. Without a `reader`, the caller must check `throwIfCancelled` after each pause. */
+  /** Tracks immutable trees. Without a `reader`, the caller must call `throwIfCancelled` after each pause. */
   read(trees: readonly Tree[], reader: Reader = polling): HeldView {
     return this.hold({ trees, reader, isFrozen: true });
   }
 
-  /** Holds the trees that the steps pass to `track`, and throws RESOURCE_EXHAUSTED instead of a step once cancelled. */
+  /**
+   * Runs a generator and tracks the trees it passes to `track`. Throws RESOURCE_EXHAUSTED at the next step if canceled.
+   */
   *guard<Result>(
     stepsOf: (track: (...trees: Tree[]) => void) => Iterator<void, Result>,
   ): Generator<void, Result> {
@@ -131,26 +139,26 @@ export class PinnedViews {
   }
 
   /**
-   * Calls `done`, possibly at once, when the views fit into what the pool leaves them now. It cancels readers for that,
-   * and waits for the other holders to drain.
+   * Calls `done`, possibly synchronously, once the views fit within the pool's current limit. Cancels readers as needed
+   * and waits for other holders to drain.
    */
   whenWithinLimit(done: () => void): void {
     this.#waiting.push(done);
     this.#measure();
   }
 
-  /** To be called after each entry, with the size of its data. */
+  /** Call after applying each entry, with the size of its data. */
   applied(bytes: number): void {
     this.#changedBytes += limits.pinnedPerWrittenByte * bytes;
   }
 
-  /** To be called every few tens of milliseconds. */
+  /** Call every few tens of milliseconds. */
   tick(): void {
     if (this.#isPolling) return;
     if (this.#isTight || this.#options.ports.now() >= this.#dueMs) this.#measure();
   }
 
-  /** To be asked before each slice of entries. */
+  /** Check before applying each slice of entries. */
   mayApply(): boolean {
     if (this.#changedBytes >= this.#dueBytes) this.#measure();
     if (this.#writes === 'free') return true;
@@ -194,7 +202,8 @@ export class PinnedViews {
     const { readers, draining, history } = usage;
     const leftBytes = (takenBytes: number): number =>
       Math.max(limit - takenBytes, (1 - limits.readersShare) * limit);
-    // A snapshot releases its history only at its end, so waiting for that would be one long pause.
+    // History is not counted as draining: a snapshot releases it only on completion, so waiting would cause one long
+    // pause.
     const drainingMax = leftBytes(readers + history);
     if (draining > drainingMax) this.#writes = 'blocked';
     else this.#writes = draining > limits.throttleShare * drainingMax ? 'throttled' : 'free';
@@ -208,7 +217,7 @@ export class PinnedViews {
     if (!this.#isTight) for (const done of this.#waiting.splice(0)) done();
   }
 
-  /** Drops the cached views and cancels readers as far as the limit requires. Returns what remains. */
+  /** Drops cached views and cancels readers as needed to meet the limit. Returns the remaining usage. */
   #shed(limit: number): Usage {
     const { store, ports } = this.#options;
     const readers = [...this.#meter.held].filter(({ holder }) => holder.reader !== undefined);
@@ -224,14 +233,14 @@ export class PinnedViews {
       this.#meter.cancel(held);
       this.cancelledReaders += 1;
       const { reader } = held.holder;
-      // No call is cancelled in the middle of the replica's turn.
+      // Deferred so that calls are not canceled in the middle of a replica loop iteration.
       ports.defer(() => reader?.cancel(tooOld()));
       usage = this.#meter.usage();
     }
     return usage;
   }
 
-  /** The part of the store's own budget that it does not use, which a burst of calls must not take from a slow list. */
+  /** Readers are guaranteed part of the store's unused budget, so that a burst of calls cannot evict a slow list. */
   #guaranteedBytes(readers: readonly Held[]): number {
     const { storeMax, used } = this.#options.pool;
     const largest = readers.reduce((max, { holder }) => Math.max(max, sizeOf(holder.trees)), 0);
@@ -244,6 +253,6 @@ const polling: Reader = { cancel: () => undefined };
 function tooOld(): MokvError {
   return overloaded(
     'too much of the store was overwritten while this call was reading it',
-    'nothing was changed; read faster or less at once, or raise memory-max',
+    'nothing was changed; read faster, request fewer keys, or raise memory-max',
   );
 }

@@ -9,30 +9,32 @@ import {
 } from './budget.ts';
 
 const limits = {
-  /** Clients leave the store room to grow by this factor, so they alone never raise its alarm at 80%. */
+  /**
+   * Clients must leave room for the store to grow by this factor, so they cannot trigger its 80% alarm on their own.
+   */
   storeGrowth: 4 / 3,
-  /** They leave an empty store this share of its maximum. */
+  /** Clients must leave this share of the store's maximum free, even when the store is empty. */
   storeShareMin: 1 / 3,
   /**
-   * Only this share of the unused memory is lent. What a borrower frees stays with the allocator, partly in holes
-   * that are too small for the buffers of the next one.
+   * Only this share of unused memory is lent out. Freed memory stays with the allocator, partly in fragments too small
+   * for the next borrower's buffers.
    */
   lentShare: 3 / 4,
   /** The log frees memory only after a snapshot, so it leaves part of the spare memory to calls and views. */
   logSpareShare: 1 / 2,
-  /** The allocator keeps what the log has used, so the log grows to at most this multiple of its floor. */
+  /** The allocator retains memory that the log has freed, so the log is capped at this multiple of its floor. */
   logGrowthMax: 4,
   clientHeapShare: 1 / 2,
 } as const;
 
-/** Connections may exceed the limit of the clients by this factor, so that watches cannot lock an operator out. */
+/** Connections may exceed the client memory limit by this factor, so that watches cannot lock an operator out. */
 export const clientOvershoot = 17 / 16;
 
-/** Everything that uses the pool, in the order in which it is shown. */
+/** The pool's consumers, in display order. */
 export const consumers = [
   /** Keys, values, leases, retained versions and the keys of an unfinished restore. */
   'store',
-  /** The store of a snapshot that is being loaded next to the present one. */
+  /** A snapshot being loaded alongside the current store. */
   'incoming',
   'history',
   'sessions',
@@ -48,14 +50,14 @@ export const consumers = [
 export type Consumer = (typeof consumers)[number];
 
 /**
- * The one pool that all parts of a node draw from (docs/running/memory.md). It only does the arithmetic: each consumer
- * reports its use, asks for its limit, and applies its own backpressure.
+ * The memory pool shared by all parts of a node (docs/running/memory.md). It only does the accounting: each consumer
+ * reports its usage, queries its limit and applies its own backpressure.
  *
- * The store and the clients cannot be made to give memory back, so they are admitted against the worst case of all
- * others. The log, calls and views can, so they borrow whatever is unused at the moment.
+ * Memory cannot be reclaimed from the store or clients, so they are admitted against the worst case of all other
+ * consumers. The log, calls and views can release memory, so they borrow whatever is currently unused.
  */
 export class MemoryPool {
-  /** Bytes. Each consumer keeps its own entry up to date. */
+  /** Usage in bytes. Each consumer updates its own entry. */
   readonly used: Record<Consumer, number> = {
     store: 0,
     incoming: 0,
@@ -72,19 +74,19 @@ export class MemoryPool {
   /** The memory limit of the whole process. */
   readonly processBytes: number;
   readonly floors: Floors;
-  /** The store's budget while clients leave it enough memory. */
+  /** The store's budget when it is not constrained by clients. */
   readonly storeMax: Footprint;
   /** The part of the clients' memory that may be on V8's heap. */
   readonly clientHeapBytesMax: number;
-  /** What the store and the clients share. */
+  /** Memory shared between the store and clients. */
   readonly longLivedBytes: number;
   readonly #stateLimits: StateLimits;
   readonly #storeBytesMin: number;
 
   constructor(budget: MemoryBudget, stateLimits: StateLimits) {
     const fittingBytes = longLivedBytesOf(budget, stateLimits);
-    // A node that is too small for its settings honors them anyway, and has warned at its start. The smallest store
-    // counts twice, for a restore or one slow reader.
+    // A node with too little memory for its settings honors them anyway, and warns at startup. The minimum store size
+    // is counted twice to allow for a restore or one slow reader.
     const neededBytes = budget.clientBytes + 2 * storeBytesMin;
     this.longLivedBytes = Math.max(fittingBytes, neededBytes);
     this.bytes = budget.poolBytes + this.longLivedBytes - fittingBytes;
@@ -102,7 +104,7 @@ export class MemoryPool {
     );
   }
 
-  /** What nobody uses or has a floor for. It is negative while borrowers have yet to give memory back. */
+  /** Memory that is neither used nor reserved by a floor. Negative until borrowers release their excess. */
   get #freeBytes(): number {
     const { used, floors } = this;
     return (
@@ -113,22 +115,22 @@ export class MemoryPool {
     );
   }
 
-  /** What the clients leave for the store and a second one next to it: that of a restore, or of a snapshot. */
+  /** Memory not used by clients, available for the store plus a staged restore or incoming snapshot. */
   get storesBytesMax(): number {
     return Math.floor(this.longLivedBytes - this.used.clients / clientOvershoot);
   }
 
-  /** The unused part of the floors. A store beyond its maximum, as `store-bytes-max` allows, forfeits that guarantee. */
+  /** The unused part of the floors. The guarantee is void if `store-bytes-max` lets the store exceed its budget. */
   get promisedBytes(): number {
     const { used, floors } = this;
     if (used.store > this.storeMax.bytes) return 0;
-    // The calls' floor counts in full, because a single response may be using all of it.
+    // The floor for calls is counted in full, because a single response may be using all of it.
     return (
       floors.calls + Math.max(floors.log - used.log, 0) + Math.max(floors.pinned - used.pinned, 0)
     );
   }
 
-  /** The bytes that a consumer may use at present, including those that it has. */
+  /** A consumer's current limit in bytes, including what it already uses. */
   limitOf(consumer: Consumer): number {
     const { used, floors } = this;
     switch (consumer) {
@@ -155,7 +157,7 @@ export class MemoryPool {
     }
   }
 
-  /** What can be lent of the memory that the long-lived consumers and the floors leave. */
+  /** Memory available for lending, after the long-lived consumers and the floors. */
   get #spareBytes(): number {
     const { used, floors } = this;
     const longLived = used.store + used.incoming + used.history + used.sessions + used.clients;
@@ -163,7 +165,9 @@ export class MemoryPool {
     return Math.floor(Math.min(unused, limits.lentShare * unused, this.headroomBytes));
   }
 
-  /** A store beyond its maximum, as `store-bytes-max` allows, is the operator's decision and locks no client out. */
+  /**
+   * Capped at the store budget, so that a store allowed to exceed it by `store-bytes-max` does not lock clients out.
+   */
   get #storeReserveBytes(): number {
     const wanted = Math.max(limits.storeGrowth * this.used.store, this.#storeBytesMin);
     return Math.min(wanted, this.storeMax.bytes);

@@ -6,24 +6,29 @@ import { Collector, newSpaceBytesMax, type UsedBytes, usedBytes } from './collec
 const mebibyte = 1024 * 1024;
 
 const limits = {
-  /** So much garbage may wait for a full collection, as a share of what the heap and the buffers hold. */
+  /** Garbage allowed before a full collection, as a share of heap and buffer usage. */
   garbageShare: 0.15,
-  /** A small heap would be collected all the time with that share, and has room for a larger one. */
+  /** A small heap gets a larger garbage share, since it has room and would otherwise be collected constantly. */
   smallBytesMax: 256 * mebibyte,
   smallGarbageShare: 0.5,
   /**
-   * A full collection begins, and must end, at these shares of `garbageBytes`. The rest is for what dies meanwhile,
-   * and for the gaps that the allocator cannot fill.
+   * Shares of `garbageBytes` at which a full collection starts and must finish. The remainder covers garbage created
+   * during the collection and allocator fragmentation.
    */
   beginShare: 0.3,
   endShare: 0.45,
-  /** New buffers may take this share of what begins one. V8 would let 128 MiB of them wait for a scavenge. */
+  /** Scavenge once new buffers reach this share of the full-collection threshold. V8 alone would wait for 128 MiB. */
   newBufferShare: 0.4,
-  /** Unless V8 counts buffers as contents, 64 MB of them begin a full collection. This is safely below that. */
+  /**
+   * If V8 does not count buffers toward its heap limit, 64 MB of them trigger a full collection. Stay safely below
+   * that.
+   */
   uncountedBytesMax: 48 * mebibyte,
-  /** V8 13.6 collects without end once what it counts reaches twice the limit of the heap. */
+  /** V8 13.6 collects continuously once the memory it counts reaches twice the heap limit. */
   countedHeapsMax: 1.75,
-  /** A look is due for each such share of `garbageBytes`, or so many bytes, that come or go: it takes up to 0.1 ms. */
+  /**
+   * Poll each time usage changes by this share of `garbageBytes`, capped at `lookBytesMax`. A poll takes up to 0.1 ms.
+   */
   lookShare: 1 / 32,
   lookBytesMax: 8 * mebibyte,
   lookMsMin: 2,
@@ -31,17 +36,20 @@ const limits = {
 } as const;
 
 const v8Version = Number.parseFloat(process.versions.v8);
-/** Earlier versions never count buffers as contents, and later ones always do. */
+/**
+ * Only V8 13.6 has a flag for counting buffers toward its heap limit. Earlier versions never count them; later ones
+ * always do.
+ */
 const hasChoice = v8Version === 13.6;
 
 /**
- * V8 sizes its heap by the memory of the machine, and lets it grow to four times its contents. This keeps garbage within
- * the node's budget instead (docs/internals/decisions.md, "A node sizes its heap"). It changes the whole process, so an
- * embedded node goes without it.
+ * Keeps garbage within the node's budget (docs/internals/decisions.md, "A node sizes its heap"). By default, V8 sizes
+ * the heap from the machine's memory and lets it grow to four times the live data. This affects the whole process, so
+ * embedded nodes do not use it.
  */
 export function keepHeapSteady(budget: MemoryBudget): void {
-  // On a shared core a scavenge waits for helper threads that are not running. V8 reads this flag
-  // anew for each scavenge; those of the other parallel phases must not change once it runs.
+  // On a shared core, a parallel scavenge waits for helper threads that are not scheduled. V8 rereads this flag for
+  // each scavenge; the flags for other parallel phases must not change after startup.
   setFlagsFromString('--no-parallel-scavenge');
   const collector = new Collector();
   const lookBytes = Math.min(limits.lookShare * budget.garbageBytes, limits.lookBytesMax);
@@ -62,7 +70,7 @@ export function keepHeapSteady(budget: MemoryBudget): void {
   look(limits.lookMsMin, 0);
 }
 
-/** The sizes of the spaces are fixed once V8 runs, but it reads their rates of growth at each collection. */
+/** Heap space sizes are fixed at startup, but V8 rereads the growth factors at each collection. */
 function growthFlags(used: UsedBytes, budget: MemoryBudget): string {
   const isCounted = countsBuffers(used, budget);
   const growth = growthBytes(used, budget) / (isCounted ? used.all : used.heap);
@@ -74,12 +82,12 @@ function growthFlags(used: UsedBytes, budget: MemoryBudget): string {
   return flags.join(' ');
 }
 
-/** V8 paces its work by the growth of the heap, and so falls behind when large buffers come and go. */
+/** V8 paces collections by heap growth, so it falls behind under heavy churn of large buffers. */
 function collectIfDue(collector: Collector, used: UsedBytes, budget: MemoryBudget): void {
   const grown = collector.growthTo(used);
   let beginBytes = limits.beginShare * budget.garbageBytes;
   if (!countsBuffers(used, budget)) beginBytes = Math.min(beginBytes, limits.uncountedBytesMax);
-  // Once a full collection has begun, V8 13.6 would end that one in place of a scavenge.
+  // If a full collection has started, V8 13.6 would finish it instead of running the requested scavenge.
   const mayScavenge = grown.all < Math.min(beginBytes, growthBytes(used, budget));
   if (grown.all > limits.endShare * budget.garbageBytes) collector.collect('full');
   else if (mayScavenge && grown.buffers > limits.newBufferShare * beginBytes)

@@ -10,11 +10,11 @@ import { type MemberBudget, restoreOvershoot, withoutClients } from './member-bu
 const limits = {
   /** Writes in flight, and deletes under a retention rule, may take a store to this multiple of its budget. */
   overshoot: 1.25,
-  /** A store counts as if it had a value of this size, too: its first few keys say little of the others. */
+  /** A prior added to the store size when extrapolating, because the first few keys are not representative. */
   priorBytes: 1024 * 1024,
 } as const;
 
-/** A store, or the keys of a restore. */
+/** The size of a store or of a staged restore. */
 export interface Held {
   readonly bytes: number;
   readonly footprint: StoreFootprint;
@@ -25,9 +25,9 @@ export interface QuotaStore extends Held {
   readonly stagedFootprint?: StoreFootprint;
 }
 
-/** How large the store may become: as `store-bytes-max` says, or without it as the smallest member allows. */
+/** The store size limit: `store-bytes-max` if set, otherwise what the member with the least memory can hold. */
 export class StoreQuota {
-  /** The budgets of the other members, as far as they are known. */
+  /** The known budgets of the other members. */
   others: readonly MemberBudget[] = [];
   own: MemberBudget;
   readonly #store: () => QuotaStore;
@@ -45,7 +45,7 @@ export class StoreQuota {
     return this.#setting ?? this.#smallest().bytes;
   }
 
-  /** The size for which this node has memory, whatever the limit is. */
+  /** The store size this node has memory for, regardless of the configured limit. */
   get ownBytesMax(): number {
     return fittingBytes(this.#store(), this.own);
   }
@@ -62,7 +62,10 @@ export class StoreQuota {
     return this.#setting !== undefined;
   }
 
-  /** Undefined without a limit. It ignores clients, because they come and go, and dropped versions do not come back. */
+  /**
+   * Undefined if there is no limit. Ignores client memory, since clients are transient but dropping versions is
+   * permanent.
+   */
   get ceiling(): StoreCeiling | undefined {
     if (this.#setting === 0) return undefined;
     const all = this.#all();
@@ -76,7 +79,7 @@ export class StoreQuota {
 
   get wayToShrink(): string {
     const keptBytes = this.#store().retention?.kept.bytes ?? 0;
-    const purge = `, free the ${formatBytes(keptBytes)} of kept versions with 'mokv retention purge'`;
+    const purge = `, free ${formatBytes(keptBytes)} of retained versions with 'mokv retention purge'`;
     return `delete keys or leases${keptBytes > 0 ? purge : ''}`;
   }
 
@@ -94,7 +97,7 @@ export class StoreQuota {
     return isLowered && store.bytes < fittingBytes(store, withoutClients(budget));
   }
 
-  /** Why nothing may be added while writes of `inFlightBytes` wait for their commit; undefined if it may. */
+  /** Returns an error if the store cannot grow, given `inFlightBytes` of uncommitted writes. */
   refusalToGrow(inFlightBytes: number): MokvError | undefined {
     if (this.#setting === 0) return undefined;
     const [{ bytes }, { bytesMax }] = [this.#store(), this];
@@ -102,13 +105,13 @@ export class StoreQuota {
       const { budget } = this.#smallest();
       const isOfClients = !this.isSet && this.isLimitedByClients(budget);
       const cause = isOfClients ? ` ${nextToClients(budget)}` : '';
-      const message = `the store holds ${bytes} bytes, at most ${bytesMax} are allowed${cause}`;
+      const message = `the store is full: ${bytes} bytes used, limit is ${bytesMax}${cause}`;
       return full(message, this.remedy);
     }
     if (this.isSet) return undefined;
     if (bytes + inFlightBytes < limits.overshoot * bytesMax)
       return this.#refusalDuringRestore(inFlightBytes);
-    return overloaded('the writes under way could fill the store', tryLater);
+    return overloaded('in-flight writes could fill the store', tryLater);
   }
 
   #refusalDuringRestore(inFlightBytes: number): MokvError | undefined {
@@ -122,15 +125,15 @@ export class StoreQuota {
     return (
       budget &&
       overloaded(
-        `a restore in progress uses the free memory of ${budget.member}`,
+        `a restore in progress is using the free memory on ${budget.member}`,
         `${tryLater}; if the restore was interrupted, 'mokv leader transfer' frees that memory`,
       )
     );
   }
 
   /**
-   * Why the keys of a restore do not fit, also if the store is discarded first; undefined if they do. A setting can
-   * allow more than the memory does, but not less.
+   * Returns an error if the staged restore does not fit. `discardsStore` means that the existing data is dropped first.
+   * `store-bytes-max` can raise the memory-based limit for a restore, but not lower it.
    */
   refusalToRestore(staged: Held, discardsStore = false): MokvError | undefined {
     const setting = this.#setting;
@@ -140,7 +143,7 @@ export class StoreQuota {
     if (tooSmall) {
       const bytesMax = Math.max(fittingBytes(staged, withoutClients(tooSmall)), setting ?? 0);
       return full(
-        `the keys to restore take more than the ${formatBytes(bytesMax)} that the store may hold`,
+        `the keys to restore exceed the store limit of ${formatBytes(bytesMax)}`,
         `nothing was changed; ${moreMemory(tooSmall)}, or raise store-bytes-max`,
       );
     }
@@ -156,7 +159,7 @@ export class StoreQuota {
     if (crowded === undefined) return undefined;
     const close = bytes > crowded.max.withRestoreBytes ? '' : `, ${closeClients(crowded)}`;
     return full(
-      `the keys to restore do not fit next to the existing data: together they need ${formatBytes(bytes)} of memory or more, and ${crowded.member} has ${formatBytes(crowded.present.withRestoreBytes)}`,
+      `the keys to restore do not fit alongside the existing data: together they need at least ${formatBytes(bytes)} of memory, but ${crowded.member} has ${formatBytes(crowded.present.withRestoreBytes)}`,
       `nothing was changed; save a backup, then discard the existing data first with 'mokv snapshot restore FILE --discard-existing'${close}, or ${moreMemory(crowded)}`,
     );
   }
@@ -177,7 +180,10 @@ export class StoreQuota {
   }
 }
 
-/** The size at which keys and values like these use up the budget. It is at most their own once they have. */
+/**
+ * Extrapolates the size at which similar keys and values would exhaust the budget. If it is already exhausted, the
+ * result is at most the current size.
+ */
 function fittingBytes({ bytes, footprint }: Held, budget: MemberBudget): number {
   const usedBytes = budget.isLegacy ? footprint.legacyBytes : footprint.bytes;
   const growth = Math.min(
@@ -187,7 +193,7 @@ function fittingBytes({ bytes, footprint }: Held, budget: MemberBudget): number 
   return Math.max(Math.floor(bytes + growth * (bytes + limits.priorBytes)), 1);
 }
 
-/** Whether a restore fits in an empty store. A member of version 0.3.0 keeps the check of that version. */
+/** Whether a restore fits in an empty store. Members running 0.3.0 are checked by that version's rule. */
 function fitsAlone(staged: Held, budget: MemberBudget): boolean {
   if (budget.isLegacy) return staged.bytes < limits.overshoot * fittingBytes(staged, budget);
   const { bytes, heapBytes } = staged.footprint;
@@ -200,7 +206,7 @@ function fitsAlone(staged: Held, budget: MemberBudget): boolean {
 const tryLater = 'nothing was written; try again later';
 
 function nextToClients({ member }: MemberBudget): string {
-  return `next to the connections and watches on ${member}`;
+  return `given the connections and watches on ${member}`;
 }
 
 function closeClients({ member }: MemberBudget): string {

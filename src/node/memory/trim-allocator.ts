@@ -1,4 +1,4 @@
-/** The part of `node:sqlite` that is used. The types of Node 20 lack it. */
+/** The subset of `node:sqlite` used here. The Node 20 typings do not include it. */
 interface Sqlite {
   readonly DatabaseSync: new (
     path: string,
@@ -22,6 +22,6 @@ export function trimAllocator(): void {
     using database = new DatabaseSync(':memory:', { allowExtension: true });
     database.loadExtension('libc.so.6', 'malloc_trim');
   } catch {
-    // Success throws, too: SQLite takes the result 1, "memory was released", for an error code.
+    // Success also throws: SQLite treats the return value 1 ("memory was released") as an error code.
   }
 }

@@ -4,16 +4,19 @@ import type { Store } from '../kv/store.ts';
 import { estimateUnsharedBytes, type Tree } from '../kv/tree/unshared-bytes.ts';
 
 const limits = {
-  /** Samples for each view. A small view needs only those that resolve the pool's floor into `floorSteps`. */
+  /**
+   * Maximum samples per view. Small views use fewer: just enough for a resolution of 1/`floorSteps` of the pool's
+   * floor.
+   */
   samplesMax: 256,
   floorSteps: 64,
-  /** Views are similar if the writes between them can have pinned at most this share of the floor. */
+  /** Two views are considered similar if the writes between them could have pinned at most this share of the floor. */
   stepShare: 1 / 8,
-  /** Similar views are added to the measurement this many at a time. */
+  /** Maximum number of similar views added per measurement. */
   similarViewsAtOnce: 4,
 } as const;
 
-/** A call that holds a view for as long as its client takes. */
+/** A call that holds a view until its client finishes reading. */
 export interface Reader {
   cancel(error: MokvError): void;
   isStalled?(): boolean;
@@ -21,11 +24,11 @@ export interface Reader {
 
 export interface ViewHolder {
   readonly trees: readonly Tree[];
-  /** Whether the trees never change, so that a measurement stays valid. Such a holder must have a reader. */
+  /** Whether the trees are immutable, so that a measurement stays valid. Requires a `reader`. */
   readonly isFrozen?: boolean;
   /**
-   * A holder without one cannot be cancelled, and applying may wait for it. So it must drain its trees, and must not wait
-   * for the log, a client or any disk but that of the data directory.
+   * A holder with no reader cannot be canceled and may block applying entries. It must therefore drain its trees, and
+   * must not wait on the log, a client, or any disk other than the data directory's.
    */
   readonly reader?: Reader | undefined;
   /** Called at each measurement while `isUrgent`, before any reader is cancelled. */
@@ -36,7 +39,7 @@ export interface ViewHolder {
 export interface Held {
   readonly id: number;
   readonly holder: ViewHolder;
-  /** The most that all writes before the view can have pinned. */
+  /** Upper bound on the memory pinned by all writes made before this view. */
   readonly changedBytes: number;
   isMeasured: boolean;
   isCancelled: boolean;
@@ -49,16 +52,16 @@ export interface Held {
 export interface Usage {
   cached: number;
   readers: number;
-  /** The trees of the holders that cannot be cancelled, and the history that they hold. */
+  /** Trees and history pinned by holders that cannot be canceled. */
   draining: number;
   history: number;
 }
 
-/** Adds up what the held views pin, and counts a page that several of them share once. */
+/** Totals the memory pinned by views, counting shared pages once. */
 export class ViewMeter {
   /** Oldest first. */
   readonly held = new Set<Held>();
-  /** Writes that can have pinned less than this are not worth a measurement. */
+  /** Writes that could have pinned less than this do not trigger a measurement. */
   readonly stepBytes: number;
   readonly #strideBytesMin: number;
   readonly #store: () => Store;
@@ -90,7 +93,7 @@ export class ViewMeter {
     this.held.delete(held);
   }
 
-  /** The next view then stands for those that were similar to this one. */
+  /** Removes a view. The next frozen view replaces it as the proxy for similar, unmeasured views. */
   cancel(held: Held): void {
     this.remove(held);
     held.isCancelled = true;
@@ -99,8 +102,8 @@ export class ViewMeter {
   }
 
   /**
-   * Starts a measurement. A thousand watches may start together, so until their views are measured, an older one stands
-   * for them.
+   * Starts a measurement. A thousand watches may start at once, so an older, similar view acts as a proxy for views not
+   * yet measured.
    */
   begin(): void {
     this.#round += 1;
@@ -123,7 +126,7 @@ export class ViewMeter {
     const usage: Usage = { cached: 0, readers: 0, draining: 0, history: 0 };
     const live = store.trees;
     const frozen = this.#distinctFrozen();
-    // A page lives from one write to another, so the views that share it are neighbors. The newest of them counts it.
+    // A page is live between two writes, so the views that share it are adjacent. It is charged to the newest of them.
     for (const [place, held] of frozen.entries()) {
       const newer = frozen[place + 1];
       const basis = newer ? `${newer.id}` : `round ${this.#round}`;
@@ -149,7 +152,7 @@ export class ViewMeter {
     return usage;
   }
 
-  /** Readers of the same revision share one tree, whatever was read in between. */
+  /** Deduplicates by root, since readers of the same revision share a tree even when their views are not adjacent. */
   #distinctFrozen(): Held[] {
     const byRoot = new Map<unknown, Held>();
     for (const held of this.held) {
@@ -187,7 +190,10 @@ function treesOfAll(views: readonly (Held | undefined)[]): Tree[] {
   return views.flatMap((held) => held?.holder.trees ?? []);
 }
 
-/** A store that is behind the view has been dropped for a snapshot. */
+/**
+ * History bytes pinned only by the view. A store behind the view was discarded to load a snapshot, so all of them
+ * count.
+ */
 function forgottenBytes(held: HistoryState | undefined, store: Store): number {
   if (held?.bytesUpTo === undefined) return 0;
   return held.bytesUpTo(

@@ -14,23 +14,18 @@ import { type OpenedStorage, openStorage } from '../storage/open-storage.ts';
 
 export interface DataPlace {
   readonly dataDir: string;
-  /** Undefined if the data may belong to any node. */
+  /** Undefined to accept data from any node. */
   readonly nodeName: string | undefined;
 }
 
-/**
- * What a disk holds while no node runs on it. All entries of its log are applied, whether they were committed or not.
- */
+/** The on-disk state of a stopped node, with all log entries applied, including uncommitted ones. */
 export interface DiskContents {
   readonly nodeId: string;
   readonly store: Store;
   readonly durable: DurableState;
   readonly cluster: ClusterIdentity | undefined;
   readonly servers: readonly Server[];
-  /**
-   * The end of the log. Among several disks of a cluster, the one with the highest term and then the highest index has
-   * most.
-   */
+  /** The last log entry. The most up-to-date disk in a cluster has the highest term, then the highest index. */
   readonly last: LogPosition;
   /** The highest index that the node knew to be committed. Later entries may or may not be. */
   readonly commitIndex: number;
@@ -46,9 +41,8 @@ interface LogPosition {
 }
 
 /**
- * Reads a data directory with the same checks as at the start of a node. The program that wrote the data can still
- * read it afterwards. Rejects with CONFIG if the directory is empty, if a node runs on it or if it belongs to another
- * node, and in the same cases as openStorage.
+ * Reads a data directory with the same checks as node startup. The directory stays readable by the version that wrote
+ * it. Rejects with CONFIG if it is empty, in use or owned by another node, and whenever openStorage would.
  */
 export async function readOfflineData(
   place: DataPlace,
@@ -65,7 +59,7 @@ export async function readOfflineData(
   });
 }
 
-/** Applies all entries of the log to the store, which already has the content of the snapshot. */
+/** Applies all log entries to a store that has already been loaded from the snapshot. */
 export function wholeOf(nodeId: string, durable: DurableState, store: Store): DiskContents {
   for (const entry of durable.entries) {
     if (entry.index > store.appliedIndex) applyEntry(store, entry);
@@ -76,10 +70,7 @@ export function wholeOf(nodeId: string, durable: DurableState, store: Store): Di
   return { nodeId, cluster, servers, last: lastPlaceOf(durable), commitIndex, store, durable };
 }
 
-/**
- * Opens a data directory, which nobody else can use meanwhile. Rejects with CONFIG if a node runs on it, and in the
- * same cases as openStorage.
- */
+/** Opens a data directory exclusively. Rejects with CONFIG if a node is using it, and whenever openStorage would. */
 export function withStorage<Result>(
   dir: string,
   nodeId: string,
@@ -96,11 +87,11 @@ export function withStorage<Result>(
 }
 
 function openUnused(dir: string, nodeId: string): Promise<OpenedStorage> {
-  const onFailure = (): void => undefined; // the failed call rejects, too
+  const onFailure = (): void => undefined; // the failing call also rejects
   return openStorage({ dir, nodeId, onFailure }).catch((error: unknown) => {
     if (!(error instanceof MokvError) || errnoCodeOf(error.cause) !== 'LEVEL_LOCKED') throw error;
-    throw new MokvError('CONFIG', `a node runs on ${dir}`, {
-      hint: "stop it first; while it runs, 'mokv status' and 'mokv snapshot save' ask the node itself",
+    throw new MokvError('CONFIG', `${dir} is in use by a running node`, {
+      hint: "stop the node first, or query it with 'mokv status' or 'mokv snapshot save'",
       cause: error,
     });
   });
@@ -118,7 +109,7 @@ function serversOf({ snapshot, entries }: DurableState): readonly Server[] {
 }
 
 /**
- * Until a log entry contains the id, only the bootstrapping node knows it. It is valid while that node is the only
+ * Until the cluster ID is in the log, only the bootstrapping node has it. It is valid while that node is the only
  * member.
  */
 function clusterOfFounder(
@@ -135,7 +126,7 @@ function applyEntry(store: Store, entry: Entry): void {
 }
 
 function noData(dataDir: string): MokvError {
-  return new MokvError('CONFIG', `${dataDir} holds nothing of a cluster`, {
-    hint: "name the data-dir of the node with --data-dir; 'mokv serve --check-config' shows it",
+  return new MokvError('CONFIG', `${dataDir} contains no cluster data`, {
+    hint: "pass the node's data directory with --data-dir; 'mokv serve --check-config' shows the path",
   });
 }

@@ -16,7 +16,7 @@ import { keepOwner } from '../storage/directory.ts';
 import { copyAside } from '../storage/set-aside.ts';
 import { type DiskContents, lastPlaceOf, type OfflineData, withStorage } from './offline-data.ts';
 
-/** A new cluster of one node with everything that a disk holds. */
+/** A new single-node cluster containing all the data from one disk. */
 export interface Recovery {
   readonly cluster: ClusterIdentity;
   readonly snapshot: SnapshotMeta;
@@ -25,7 +25,7 @@ export interface Recovery {
 
 export type Recoverable<Data> = Omit<Data, 'store'> & { readonly state: StateView };
 
-/** Replaces the store by its state, so that `planRecovery` can free the keys as it copies them. */
+/** Replaces the store with its state, so that `planRecovery` can free the keys as it copies them. */
 export function recoverable<Data extends DiskContents>({
   store,
   ...rest
@@ -34,8 +34,8 @@ export function recoverable<Data extends DiskContents>({
 }
 
 /**
- * Plans what `recover` will write, and changes nothing on disk. It takes the keys out of `data.state`. `address` is used
- * if the node is not in the configuration.
+ * Plans what `recover` will write, without touching the disk. Drains the keys from `data.state`. `address` is used if
+ * the node is not in the Raft configuration.
  */
 export function planRecovery(
   data: Recoverable<DiskContents>,
@@ -62,10 +62,10 @@ export function planRecovery(
 }
 
 /**
- * Turns the data directory into that of the new cluster, and keeps its old content in a subdirectory. The change takes
- * effect when the new snapshot gets its final name. After a crash before that, the node starts with its old data.
- * After a crash later it starts as the new cluster, because every start prefers a snapshot to a log that does not lead
- * to it. @returns the subdirectory.
+ * Converts the data directory to the new cluster, keeping the old contents in a subdirectory. The commit point is the
+ * rename of the new snapshot. After a crash before the rename, the node starts with its old data. After a later crash,
+ * it starts as the new cluster, because startup prefers a snapshot over a log that does not match it.
+ * @returns the subdirectory.
  */
 export async function recover(
   { dataDir, nodeId, cluster, durable, last }: Omit<OfflineData, 'store'>,
@@ -77,8 +77,8 @@ export async function recover(
     const { index, term } = lastPlaceOf(found);
     const isSame = index === last.index && term === last.term;
     if (!isSame || found.hardState.term !== durable.hardState.term) {
-      throw new MokvError('CONDITION_FAILED', `a node has run on ${dataDir} meanwhile`, {
-        hint: 'nothing was changed; stop it, and try again',
+      throw new MokvError('CONDITION_FAILED', `${dataDir} was modified by a node during recovery`, {
+        hint: 'nothing was changed; stop the node and try again',
       });
     }
     await saveSnapshot(storage, snapshot, encodeSnapshot(state));
@@ -111,7 +111,7 @@ export async function leaveAuditRecord(
     .catch(() => undefined);
 }
 
-/** The user who runs this process. In a container the user may have no name. */
+/** The user running this process. In a container, the user may have no name. */
 function systemUser(): string {
   try {
     return userInfo().username;

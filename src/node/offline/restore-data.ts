@@ -21,14 +21,14 @@ import { withStorage } from './offline-data.ts';
 import { leaveAuditRecord, type Recovery } from './recover-data.ts';
 
 /**
- * Where the log of a restored cluster begins. A configuration at index 1 would pass for a bootstrap, which the node
- * advises to give up when another cluster claims it.
+ * The first log position of a restored cluster. A configuration at index 1 would look like a fresh bootstrap, and the
+ * node would advise discarding its data if another cluster claimed it.
  */
 const start = { index: 2, term: 1 } as const;
 
 type RestoredNode = Pick<NodeConfig, 'dataDir' | 'nodeName' | 'advertised'>;
 
-/** Rejects with ALREADY_EXISTS if a node has ever started on the directory. Other files may be in it. */
+/** Rejects with ALREADY_EXISTS if a node has ever used the directory. Unrelated files are allowed. */
 export async function refuseUsedDirectory({ dataDir, nodeName }: RestoredNode): Promise<void> {
   for (const part of dataParts) {
     const isThere = await exists(join(dataDir, part)).catch((error: unknown) => {
@@ -39,7 +39,7 @@ export async function refuseUsedDirectory({ dataDir, nodeName }: RestoredNode): 
   await refuseForeignData(dataDir, nodeName);
 }
 
-/** Plans a new cluster of this node alone with the data of a verified backup, and changes nothing. */
+/** Plans a new single-node cluster from a verified backup, without writing anything. */
 export async function planRestore(
   { nodeName, advertised }: RestoredNode,
   data: AsyncIterable<Uint8Array>,
@@ -59,19 +59,19 @@ export async function planRestore(
   return {
     cluster,
     snapshot: { ...start, configuration, configurationIndex: start.index, cluster },
-    // The lost cluster went on after its backup, and its clients may remember later revisions.
+    // The original cluster kept running after the backup, so its clients may have seen later revisions.
     state: { ...raiseRevisions(backup, Date.now()), cluster, subjects },
   };
 }
 
-/** A function of its own, so that neither the reader nor the store keeps the keys in memory afterwards. */
+/** A separate function, so that the reader and store go out of scope and do not pin the keys in memory. */
 async function readState(data: AsyncIterable<Uint8Array>): Promise<StateView> {
   const reader = new SnapshotReader(start.index);
   for await (const piece of data) reader.push(piece);
   return reader.finish().state();
 }
 
-/** Makes an empty data directory that of the planned cluster. After a failure it is empty again. */
+/** Initializes an empty data directory with the planned cluster. On failure, the directory is emptied again. */
 export async function restoreData(
   { dataDir, nodeName }: RestoredNode,
   plan: Recovery,
@@ -103,7 +103,7 @@ export async function restoreData(
   });
 }
 
-/** The term is written first: a node with a term founds no cluster, so a crash here cannot end in an empty one. */
+/** Writes the term first. A node with a term never bootstraps, so a crash here cannot result in an empty cluster. */
 async function writeCluster(storage: Storage, { cluster, snapshot, state }: Recovery) {
   const hardState = { term: snapshot.term, votedFor: '', votedForAddress: '', cluster };
   await storage.write({ sequence: 1, entries: [], hardState });
@@ -112,7 +112,7 @@ async function writeCluster(storage: Storage, { cluster, snapshot, state }: Reco
 }
 
 function notEmpty(dataDir: string): MokvError {
-  return new MokvError('ALREADY_EXISTS', `${dataDir} holds the data of a node already`, {
+  return new MokvError('ALREADY_EXISTS', `${dataDir} already contains node data`, {
     hint: "nothing was changed; stop the node and move the data away, or restore into the running cluster with 'mokv snapshot restore'",
   });
 }

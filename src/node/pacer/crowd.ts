@@ -1,20 +1,23 @@
 import { setImmediate } from 'node:timers';
 
 const limits = {
-  /** How long connections are served in one turn of the event loop, and how long they then wait for accepts. */
+  /**
+   * Time budget for serving connections per event loop tick. Also how long they then pause while new connections are
+   * accepted.
+   */
   sliceMs: 10,
-  /** More steps do not fit into a slice. */
+  /** Upper bound on the number of steps that fit in one slice. */
   stepsMax: 256,
 } as const;
 
 /**
- * Spreads the small steps of many connections over turns of the event loop, in their order. Node runs no timer until it
- * has served all connections that are ready, so a fleet that calls at once would keep the heartbeats of a leader back.
+ * Spreads work from many connections across event loop ticks, in FIFO order. Node runs no timers until it has served
+ * every ready connection, so a burst from many clients would otherwise delay the leader's heartbeats.
  */
 export class Crowd {
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
-  /** When the first step of this turn was taken, and the last of those that had waited. */
+  /** When the first step of this tick ran, and when the last queued step ran. */
   #firstStepMs: number | undefined;
   #lastStepMs = Number.NEGATIVE_INFINITY;
   #hasAccepted = false;
@@ -24,7 +27,7 @@ export class Crowd {
     this.#now = now;
   }
 
-  /** Whether a step may be taken now. Otherwise it must be given to `later`. */
+  /** Whether a step may run now. If not, queue it with `later`. */
   mayStep(): boolean {
     this.#schedule();
     return this.#waiting.length === 0 && !this.#hasAccepted && this.#hasTime();
@@ -36,8 +39,8 @@ export class Crowd {
   }
 
   /**
-   * Node accepts one connection in each turn, and peers wait behind clients in the queue of the kernel. So while
-   * connections arrive, half of the time goes to turns without steps.
+   * Records an accepted connection. Node accepts one per tick, and peers wait behind clients in the kernel's accept
+   * queue, so while connections are arriving, half of the time goes to ticks that run no steps.
    */
   noteAccepted(): void {
     this.#schedule();
@@ -61,7 +64,7 @@ export class Crowd {
     this.#hasAccepted = false;
     this.#isScheduled = false;
     if (this.#waiting.length === 0) return;
-    // Node runs the promises of one immediate before the next, so their time counts, too.
+    // One immediate per step: Node drains microtasks between immediates, so promise work counts against the slice too.
     const steps = rests ? 0 : Math.min(this.#waiting.length, limits.stepsMax);
     for (let step = 0; step < steps; step += 1) setImmediate(this.#stepInTime);
     this.#schedule();

@@ -2,53 +2,59 @@ import { setImmediate, promises as timers } from 'node:timers';
 import { Crowd } from './crowd.ts';
 
 export const pacing = {
-  /** How long a slice of work may hold the event loop. Its last step may end later. */
+  /** How long a slice of work may block the event loop. The last step may overrun. */
   sliceMs: 2,
-  /** A request, a command or a value with more bytes is large. */
+  /** Requests, commands and values above this size count as large. */
   smallBytesMax: 16 * 1024,
-  /** The bytes that bulk work writes or applies at once: a few milliseconds of work on every node. */
+  /** Maximum bytes that bulk work writes or applies at a time: a few milliseconds of work on each node. */
   bulkBytesMax: 256 * 1024,
-  /** The keys that it writes in one entry. */
+  /** Maximum keys that bulk work writes per log entry. */
   bulkKeysMax: 256,
 } as const;
 
 const limits = {
-  /** Others count as active for so long after one of their small calls. */
+  /** Foreground traffic counts as active for this long after a small call. */
   activeMs: 200,
-  /** The share of a node that one small call in that time asks for. So 5,000 calls a second want all of it. */
+  /**
+   * Share of the node's capacity attributed to each small call within `activeMs`. 5,000 calls per second is full
+   * demand.
+   */
   demandPerCall: 1 / 1000,
-  /** The length of a pause if others want all of the node, as a multiple of the work before it. */
+  /** Pause length at full demand, as a multiple of the preceding work time. */
   pausePerWork: 2,
   pauseMsMax: 50,
-  /** Slices that have taken less do not pause: the work may be nearly done, and timers count whole milliseconds. */
+  /** Do not pause after less work than this: the task may be nearly done, and timers have millisecond resolution. */
   workMsMin: 4,
-  /** Steps between two looks at the clock. */
+  /** Number of steps between clock checks. */
   stepsPerLook: 64,
 } as const;
 
 /**
- * How long work gives way after a slice. That of a `call` yields for one turn of the event loop. `bulk` work also
- * pauses, the longer the more others call. `background` work always pauses: all nodes do it at about the same time,
- * and a follower does not see who waits for it.
+ * Determines how long work yields after each slice. `call` work yields for one event loop tick. `bulk` work also pauses
+ * in proportion to foreground traffic. `background` work always pauses, because all nodes run it at about the same time
+ * and a follower cannot see the requests waiting on it.
  */
 export type Priority = 'call' | 'bulk' | 'background';
 
-/** Decides when the long work of a node gives way to small calls (docs/internals/decisions.md, "Bulk work gives way"). */
+/** Makes long-running work yield to small calls (docs/internals/decisions.md, "Bulk work gives way"). */
 export class Pacer {
   /** Monotonic milliseconds. */
   readonly now: () => number;
   readonly crowd = new Crowd();
-  /** The callers who have taken a heavy step since the last turn of the event loop, or wait for one. */
+  /** Callers that ran a heavy step in this event loop tick or have one queued. */
   readonly #callers = new Map<string, HeavySteps>();
   #lastCallMs = Number.NEGATIVE_INFINITY;
-  /** The small calls up to the last one. Each counts less as it ages, so these are about those of `activeMs`. */
+  /** Decaying count of small calls, approximating the number in the `activeMs` before the latest call. */
   #calls = 0;
 
   constructor(now: () => number = () => performance.now()) {
     this.now = now;
   }
 
-  /** Takes note of a call, or of operations of a pipeline with so many bytes each. Nothing gives way to large ones. */
+  /**
+   * Records `count` calls or pipelined operations of `bytes` each. Large calls are ignored, since work does not yield
+   * to them.
+   */
   noteCall(bytes: number, count = 1): void {
     if (bytes > pacing.smallBytesMax) return;
     const nowMs = this.now();
@@ -65,8 +71,8 @@ export class Pacer {
   }
 
   /**
-   * The pause after so much work. A turn of the event loop is not enough for many others: they also need the processors
-   * of this machine, and the peers that are still applying what the work has written.
+   * How long to pause after `workMs` of work. Under load, yielding for one tick is not enough: other calls also need
+   * this machine's CPUs, and the peers that are still applying the bulk writes.
    */
   pauseMs(priority: Priority, workMs: number): number {
     if (priority === 'call') return 0;
@@ -74,12 +80,12 @@ export class Pacer {
     return Math.min(Math.min(demand, 1) * limits.pausePerWork * workMs, limits.pauseMsMax);
   }
 
-  /** Begins work that grows with the store or with a request. */
+  /** Starts time-slicing a task whose cost grows with the store or request size. */
   slices(priority: Priority): Slices {
     return new Slices(this, priority);
   }
 
-  /** Takes all steps of a generator in the slices of a call, and resolves to what it returns. */
+  /** Runs a generator to completion in `call`-priority slices and resolves to its return value. */
   async run<Result>(steps: Iterator<void, Result>): Promise<Result> {
     const slices = this.slices('call');
     let step = steps.next();
@@ -88,8 +94,8 @@ export class Pacer {
   }
 
   /**
-   * Resolves when the caller may take a step that costs much more than a small call: to decode and submit a batch, or
-   * to answer with a large value. A caller can have thousands of them due at once, which share its slices.
+   * Resolves when the caller may run an expensive step, such as decoding and submitting a batch or sending a large
+   * value. A caller can have thousands of steps pending, and they all share its time slices.
    */
   heavyStep(caller: string): Promise<void> {
     let steps = this.#callers.get(caller);
@@ -101,15 +107,15 @@ export class Pacer {
   }
 }
 
-/** Cuts one piece of long work into slices, between which others are served. */
+/** Splits a long-running task into time slices so that other calls can run in between. */
 export class Slices {
   readonly #pacer: Pacer;
   readonly #priority: Priority;
   #steps = 0;
   #endMs: number;
-  /** When the slice began, by `busyMs`. */
+  /** The value of `busyMs` at the start of the slice. */
   #busySinceMs = busyMs();
-  /** What the slices since the last pause have taken. */
+  /** Work time accumulated since the last pause. */
   #workMs = 0;
 
   constructor(pacer: Pacer, priority: Priority) {
@@ -118,7 +124,7 @@ export class Slices {
     this.#endMs = pacer.now() + pacing.sliceMs;
   }
 
-  /** Counts a step, and says whether the slice must end before the next one. A long step counts as several. */
+  /** Counts a step and returns whether the slice is used up. Pass a higher count for an expensive step. */
   isOver(steps = 1): boolean {
     this.#steps += steps;
     if (this.#steps < limits.stepsPerLook) return false;
@@ -126,7 +132,7 @@ export class Slices {
     return this.#pacer.now() >= this.#endMs;
   }
 
-  /** Ends the slice, and resolves when the next one begins. Work that has become urgent names another priority. */
+  /** Ends the slice and resolves when the next one starts. Work that has become urgent can override `priority`. */
   async next(priority: Priority = this.#priority): Promise<void> {
     const workMs = this.#workMs + busyMs() - this.#busySinceMs;
     const isDue = workMs >= limits.workMsMin;
@@ -138,12 +144,12 @@ export class Slices {
   }
 }
 
-/** A clock that stands while the event loop is idle, for instance while the work waits for a disk or a slow reader. */
+/** A clock that stops while the event loop is idle, e.g. while waiting for a disk or a slow reader. */
 function busyMs(): number {
   return performance.eventLoopUtilization().active;
 }
 
-/** The heavy steps of one caller, taken one after the other for a slice of each turn of the event loop. */
+/** Runs one caller's heavy steps sequentially, for at most one slice per event loop tick. */
 class HeavySteps {
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
@@ -168,7 +174,7 @@ class HeavySteps {
     this.#isTaking = true;
     while (this.#waiting.length > 0 && this.#hasTime()) {
       this.#waiting.shift()?.();
-      // A step goes on in promises, and counts until the last of them has run.
+      // Wait for the microtask queue to drain, so that the step's promise continuations count against the slice.
       await new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve)));
     }
     this.#isTaking = false;

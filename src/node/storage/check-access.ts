@@ -11,8 +11,8 @@ import { segmentNumberOf } from './segments.ts';
 const { R_OK, W_OK, X_OK } = constants;
 
 /**
- * Rejects if this process could not open the data directory, as far as that shows without its lock. It changes nothing,
- * and works beside a running node.
+ * Checks that this process could open the data directory, as far as possible without locking it. Read-only, and safe to
+ * run while a node is using the directory.
  */
 export async function checkDataDirectory(dir: string): Promise<void> {
   await loadLevelDb();
@@ -21,20 +21,20 @@ export async function checkDataDirectory(dir: string): Promise<void> {
   const log = join(dir, 'log');
   const isKnown = await exists(nodeFileIn(dir));
   if (await checkDirectory(log)) {
-    // A start by root leaves files that the user of the service cannot open.
+    // Running the node as root leaves files that the service user cannot open.
     for (const name of await readdir(log)) {
       const isWritten = name === 'LOCK' || segmentNumberOf(name) !== undefined;
       await checkRights(join(log, name), isWritten ? R_OK | W_OK : R_OK);
     }
-  } else if (isKnown) throw corrupt(log, 'the log of this node is gone');
+  } else if (isKnown) throw corrupt(log, 'the Raft log is missing');
   await checkDirectory(join(dir, 'snapshots'));
   await checkRights(join(dir, 'high-water'), R_OK | W_OK);
   await checkRights(join(dir, 'gossip.snapshot'), R_OK);
 }
 
 /**
- * Resolves with whether the directory exists. Rejects with CONFIG or FILE_PERMISSION unless this process may write in
- * it, or may make it.
+ * Resolves to whether the directory exists. Rejects with CONFIG or FILE_PERMISSION if this process cannot write to it
+ * or create it.
  */
 export async function checkDirectory(path: string): Promise<boolean> {
   let nearest = path;
@@ -44,7 +44,7 @@ export async function checkDirectory(path: string): Promise<boolean> {
   const found = await stat(nearest).catch((error: unknown) => refuse(error, nearest));
   if (!found.isDirectory()) {
     throw new MokvError('CONFIG', `${nearest} is not a directory`, {
-      hint: 'name a directory, or a place where one can be made',
+      hint: 'specify an existing directory, or a path where one can be created',
     });
   }
   const rights = nearest === path ? R_OK | W_OK | X_OK : W_OK | X_OK;
@@ -52,7 +52,7 @@ export async function checkDirectory(path: string): Promise<boolean> {
   return nearest === path;
 }
 
-/** Rejects with the error of the system unless this process may append to the file, or may create it. */
+/** Rejects with the system error if this process cannot append to the file or create it. */
 export async function checkAppending(path: string): Promise<void> {
   if (!(await exists(path))) return access(`${dirname(path)}/`, W_OK | X_OK);
   const isDirectory = await stat(path).then(
@@ -60,13 +60,13 @@ export async function checkAppending(path: string): Promise<void> {
     () => false,
   );
   if (isDirectory) throw Object.assign(new Error(`${path} is a directory`), { code: 'EISDIR' });
-  // A link to a file that is not there yet passes.
+  // A dangling symlink is accepted.
   await access(path, W_OK).catch((error: unknown) => {
     if (!isMissing(error)) throw error;
   });
 }
 
-/** A missing file passes: it is made later, or a running node has just removed it. */
+/** A missing file is accepted: it will be created later, or a running node has just removed it. */
 async function checkRights(path: string, rights: number): Promise<void> {
   await access(path, rights).catch((error: unknown) => isMissing(error) || refuse(error, path));
 }
@@ -76,13 +76,13 @@ function refuse(cause: unknown, path: string): never {
   if (error.code !== 'FILE_PERMISSION') throw error;
   if (errnoCodeOf(cause) === 'EROFS') {
     throw new MokvError(error.code, `cannot write to ${path}: the file system is read-only`, {
-      hint: 'mount a volume there; in a unit of systemd, name it in ReadWritePaths',
+      hint: 'mount a writable volume there; under systemd, add the path to ReadWritePaths',
       cause,
     });
   }
   const user = process.getuid?.();
   throw new MokvError(error.code, error.message, {
-    hint: `give it to user ${user}, who runs mokv; this shows whose it is: namei -l ${path}`,
+    hint: `change its owner to UID ${user}, which runs mokv; to see the current owner, run: namei -l ${path}`,
     cause,
   });
 }

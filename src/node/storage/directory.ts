@@ -25,7 +25,7 @@ export async function syncFilesIn(path: string): Promise<void> {
   await syncPath(path);
 }
 
-/** Replaces a file of the data directory. Rejects with DISK or FILE_PERMISSION, as the rest of the storage does. */
+/** Replaces a file in the data directory. Rejects with DISK or FILE_PERMISSION, like other storage operations. */
 export function writeDataFile(path: string, content: string | Uint8Array): Promise<void> {
   return replaceFiles({ path, content, suffix: '.tmp' }).catch(({ cause }: MokvError) => {
     throw diskError(path, cause);
@@ -41,7 +41,7 @@ export async function prepareDirectory(path: string): Promise<void> {
     (error: unknown) => {
       if (errnoCodeOf(error) === 'EEXIST') {
         throw new MokvError('CONFIG', `${path} is not a directory`, {
-          hint: 'name a directory as data-dir',
+          hint: 'set data-dir to a directory',
           cause: error,
         });
       }
@@ -55,9 +55,13 @@ export async function prepareDirectory(path: string): Promise<void> {
 export async function refuseForeignLink(path: string): Promise<void> {
   const link = await lstat(path);
   if (link.isSymbolicLink() && (await stat(path)).uid !== process.getuid?.()) {
-    throw new MokvError('CONFIG', `${path} is a symbolic link to a directory of another user`, {
-      hint: 'name the directory itself as data-dir',
-    });
+    throw new MokvError(
+      'CONFIG',
+      `${path} is a symbolic link to a directory owned by another user`,
+      {
+        hint: 'set data-dir to the target of the link',
+      },
+    );
   }
 }
 
@@ -68,8 +72,8 @@ async function syncParents(last: string, first: string): Promise<void> {
 }
 
 /**
- * Creates a private directory, or makes an existing one private. One of another user stays as it
- * is: a pod that comes back as another user reaches its files through their group.
+ * Creates a directory with mode 0700, or restricts an existing one. A directory owned by another user is left
+ * unchanged, because a pod restarted under a different UID accesses its files through group permissions.
  */
 export async function makePrivateDirectory(path: string): Promise<void> {
   const made = await mkdir(path, { recursive: true, mode: directoryMode });
@@ -77,7 +81,7 @@ export async function makePrivateDirectory(path: string): Promise<void> {
   else if ((await stat(path)).uid === process.getuid?.()) await chmod(path, directoryMode);
 }
 
-/** Writes all bytes. A single write may take only a part of them. */
+/** Writes all bytes, retrying after short writes. */
 export async function writeFully(
   handle: FileHandle,
   bytes: Uint8Array,
@@ -90,7 +94,7 @@ export async function writeFully(
   }
 }
 
-/** What it takes to read a file. */
+/** The subset of FileHandle needed for reading. */
 export interface ReadHandle {
   read(
     bytes: Buffer,
@@ -106,7 +110,7 @@ export type OpenToRead = (path: string) => Promise<ReadHandle>;
 
 export type ReadFile = (path: string) => Promise<Buffer>;
 
-/** Reads up to `length` bytes; fewer if the file ends before. */
+/** Reads `length` bytes, or fewer at the end of the file. */
 export async function readFully(
   handle: ReadHandle,
   position: number,
@@ -123,8 +127,8 @@ export async function readFully(
 }
 
 /**
- * Does some work on a data directory. If root runs it, files that it creates are given to the owner
- * of the log, or of the directory while there is no log, so that the node can open them afterwards.
+ * Runs `work` on a data directory. When running as root, chowns new files to the log's owner (or the directory's owner
+ * if there is no log), so that the node can open them afterward.
  */
 export async function keepOwner<Result>(dir: string, work: () => Promise<Result>): Promise<Result> {
   const isRoot = process.getuid?.() === 0;
@@ -136,7 +140,7 @@ export async function keepOwner<Result>(dir: string, work: () => Promise<Result>
   }
 }
 
-/** Creates a missing data directory. If root runs it, new directories get the owner of their parent. */
+/** Creates the data directory if missing. When running as root, new directories inherit their parent's owner. */
 export async function prepareDirectoryLikeParent(path: string): Promise<void> {
   if (await exists(path)) return;
   await prepareDirectoryLikeParent(dirname(path));
@@ -152,14 +156,13 @@ async function giveTo(
   for (const name of await readdir(dir, { recursive: true })) {
     const path = join(dir, name);
     const file = await statOf(path);
-    // Another link to the file may be outside of the directory, where the file never belonged to
-    // this user.
+    // Skip hard-linked files: another link may be outside the directory, where this user must not gain ownership.
     const isOurs = file?.uid === 0 && (file.isDirectory() || file.nlink === 1);
     if (isOurs) await lchown(path, uid, gid);
   }
 }
 
-/** Returns undefined when the file is gone. The node may be running after all. */
+/** Returns undefined if the file has disappeared, which can happen if the node is still running. */
 function statOf(path: string): Promise<Stats | undefined> {
   return lstat(path).catch(() => undefined);
 }

@@ -2,7 +2,7 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 
-/** Translates an error of the operating system or of LevelDB. A MokvError stays as it is. */
+/** Converts an OS or LevelDB error to a MokvError. An existing MokvError is returned unchanged. */
 export function diskError(path: string, error: unknown): MokvError {
   if (error instanceof MokvError) return error;
   if (error instanceof InvariantViolation) throw error;
@@ -10,7 +10,7 @@ export function diskError(path: string, error: unknown): MokvError {
   const named = text.includes(path) ? text : `${path}: ${text}`;
   if (/EACCES|EPERM|EROFS|Permission denied|Read-only file system/.test(text)) {
     return new MokvError('FILE_PERMISSION', named, {
-      hint: 'give the user that runs mokv the right to write there',
+      hint: 'grant write permission to the user that runs mokv',
       cause: error,
     });
   }
@@ -23,7 +23,7 @@ export function diskError(path: string, error: unknown): MokvError {
   });
 }
 
-/** The bytes at `path` are not what this node wrote. It must not vote or serve from them. */
+/** Creates the error for corrupt data at `path`. The node must not vote or serve requests from that data. */
 export function corrupt(path: string, problem: string, cause?: unknown): MokvError {
   return new MokvError('CORRUPT', `${path}: ${problem}`, {
     hint: startEmptyHint,
@@ -32,21 +32,23 @@ export function corrupt(path: string, problem: string, cause?: unknown): MokvErr
 }
 
 /**
- * An old copy of the directory would start, although it lacks votes and entries that the node has
- * promised since. The cluster would lose acknowledged writes. Of an empty node, the others know
- * that it has forgotten its promises.
+ * A node would start from an old copy of the directory, but without the votes and entries it has since acknowledged, so
+ * the cluster could lose writes. Starting empty is safe because the other members can tell that the node has lost its
+ * state.
  */
 const startEmptyHint =
-  "move the data directory away, put no old copy in its place, and start empty: a member of a cluster with --bootstrap=false --start-join-addrs ADDR, the bind-addr of another member, which sends it everything; a node that was alone as always, then 'mokv snapshot restore FILE'";
+  'move the data directory away and start empty (never from an old copy); for a cluster member, use ' +
+  "--bootstrap=false --start-join-addrs ADDR (another member's bind-addr) to resync its data; " +
+  "for a single node, start as usual, then run 'mokv snapshot restore FILE'";
 
-/** Whether a system call found nothing at its path. */
+/** Whether the error means that the path does not exist. */
 export function isMissing(error: unknown): boolean {
   return errnoCodeOf(error) === 'ENOENT' || errnoCodeOf(error) === 'ENOTDIR';
 }
 
 export type StorageFailure = MokvError | InvariantViolation;
 
-/** Remembers the first failure of the storage, which is final, and reports it to the node once. */
+/** Latches the first storage failure, which is permanent, and reports it to the node once. */
 export class FailureLatch {
   readonly #onFailure: (error: StorageFailure) => void;
   #error: StorageFailure | undefined;

@@ -5,27 +5,27 @@ import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { type ReadHandle, readFully } from './directory.ts';
 
 const limits = {
-  /** A direct read begins and ends at a multiple of the disk's blocks, which are at most this large. */
+  /** Direct I/O must be aligned to the disk's block size, which is at most this large. */
   blockBytes: 4096,
-  /** A chunk of a snapshot, wherever it begins. A write to the log waits for no more than this. */
+  /** Fits one snapshot chunk at any alignment. A log write waits for at most one read of this size. */
   readBytes: 260 * 1024,
   bytesPerSecond: 8 * 1024 * 1024,
-  /** The pause after a read is at least so many times as long as the read, which leaves a slow disk to the log. */
+  /** Pause for at least this multiple of each read's duration, so that a slow disk stays available for log writes. */
   pausePerRead: 4,
 } as const;
 
 /**
- * Reads files slowly, one read at a time, and from the disk itself where the system allows that. The kernel's cache
- * would answer with what was written, whatever became of it.
+ * Reads files sequentially at a throttled rate, using direct I/O where available. Reading through the page cache would
+ * hide on-disk corruption.
  */
 export class DiskReader {
   readonly #signal: AbortSignal;
-  /** A direct read needs memory that begins at a page, as that of a resizable buffer does. */
+  /** Direct I/O needs page-aligned memory, which a resizable ArrayBuffer provides. */
   readonly #memory = Buffer.from(
     new ArrayBuffer(limits.readBytes, { maxByteLength: limits.readBytes }),
   );
 
-  /** The signal ends a pause, and the read rejects. */
+  /** Aborting the signal interrupts the current pause and rejects the read. */
   constructor(signal: AbortSignal) {
     this.#signal = signal;
   }
@@ -40,7 +40,7 @@ export class DiskReader {
     };
   };
 
-  /** Reads a whole file, or its first bytes. */
+  /** Reads a whole file, or its first `length` bytes. */
   readonly readFile = async (path: string, length?: number): Promise<Buffer> => {
     const handle = await this.open(path);
     try {
@@ -50,7 +50,7 @@ export class DiskReader {
     }
   };
 
-  /** Undefined where the system has no direct reads. Some file systems say so only at the first one. */
+  /** Returns undefined if direct I/O is unsupported. Some file systems report this only on the first read. */
   async #openDirect(path: string): Promise<ReadHandle | undefined> {
     if (process.platform !== 'linux') return undefined;
     let handle: ReadHandle | undefined;

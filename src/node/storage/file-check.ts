@@ -7,27 +7,27 @@ import { diskError, isMissing } from './disk-error.ts';
 import type { OpenFiles } from './needed-files.ts';
 import { segmentPath } from './segments.ts';
 
-/** The errors of a file system that has failed. Others, such as too many open files, say nothing about the data. */
+/** Error codes that indicate a failed file system. Others, such as EMFILE, do not imply a problem with the data. */
 const errorsOfDisk = ['EIO', 'ESTALE', 'ENOTCONN', 'ENODEV', 'ENXIO'];
 
-/** LevelDB replaces its files by itself, but makes the next of each kind before it removes the last. */
+/** LevelDB rotates its own files, but always creates the new file of each kind before removing the old one. */
 const levelDbFile = /^(CURRENT|LOCK|MANIFEST-\d+|\d+\.(log|ldb))$/;
 const openLevelDbFile = /^(LOCK|MANIFEST-\d+|\d+\.log)$/;
 
 interface ExpectedFile {
   readonly path: string;
-  /** Only for a file that is open for writing: the least that it holds. */
+  /** The minimum expected size. Set only for files that are open for writing. */
   readonly writtenBytes?: number;
 }
 
 /**
- * Checks that the next start would find what this node writes. The system accepts writes to an open file that was
- * deleted, or whose file system was unmounted or covered, so no write would ever notice.
+ * Checks that the files this node writes would still be there after a restart. Writes alone cannot detect this: they
+ * succeed on an open file even if it was deleted, or its file system was unmounted or mounted over.
  */
 export class FileCheck {
   readonly #files: OpenFiles;
   #directory: BigIntStats | undefined;
-  /** The inode of each open file, by its path. */
+  /** The inode of each open file, keyed by path. */
   #inodes = new Map<string, bigint>();
   #levelDbFiles: readonly string[] = [];
 
@@ -35,12 +35,12 @@ export class FileCheck {
     this.#files = files;
   }
 
-  /** Resolves with what has happened since the first call, or with undefined. It takes as long as the disk does. */
+  /** Resolves to an error if files were lost or replaced since the first call. Has no timeout. */
   async run(): Promise<MokvError | undefined> {
     try {
       const problem =
         (await this.#checkDirectory()) ?? (await this.#checkLog()) ?? (await this.#checkFiles());
-      // What happens to the directory meanwhile shows in one of its files first.
+      // Recheck the directory: if it changed during this check, the problem shows up in a file first.
       if (problem !== undefined) return lost((await this.#checkDirectory()) ?? problem);
       await (await open(this.#files.paths.highWater, 'r+')).close();
       return undefined;
@@ -57,7 +57,7 @@ export class FileCheck {
     this.#directory ??= found;
     const before = this.#directory;
     if (before !== undefined && before.dev !== (found?.dev ?? (await deviceAbove(dir)))) {
-      return `the file system of ${dir} was unmounted or covered`;
+      return `the file system of ${dir} was unmounted or mounted over`;
     }
     if (found === undefined) return `${dir} was deleted or moved`;
     return found.ino === before?.ino ? undefined : `${dir} was replaced by another directory`;
@@ -83,13 +83,13 @@ export class FileCheck {
     const inodes = new Map<string, bigint>();
     for (const { path, writtenBytes } of [...expected(), ...ofLevelDb]) {
       const found = await statOf(path);
-      // The node may have removed it since it was named.
+      // The node may have removed the file itself since the list was built.
       const isLost = found === undefined && expected().some((file) => file.path === path);
       if (isLost) return `${path} was deleted or moved`;
       if (found === undefined || writtenBytes === undefined) continue;
       const { ino, size } = found;
       if (ino !== (this.#inodes.get(path) ?? ino)) return `${path} was replaced by another file`;
-      if (size < writtenBytes) return `${path} was cut off or overwritten`;
+      if (size < writtenBytes) return `${path} was truncated or overwritten`;
       inodes.set(path, ino);
     }
     this.#inodes = inodes;
@@ -97,7 +97,7 @@ export class FileCheck {
   }
 }
 
-/** The files that the next start needs, except those of LevelDB. */
+/** The files needed for a restart, excluding LevelDB's. */
 function expectedFiles({ paths, log, snapshots }: OpenFiles): ExpectedFile[] {
   return [
     { path: paths.node },
@@ -129,8 +129,10 @@ async function deviceAbove(path: string): Promise<bigint> {
 }
 
 function lost(problem: string): MokvError {
-  return new MokvError('DISK', `${problem} while the node ran`, {
-    hint: "if it was only moved or unmounted, put it back and start the node again; otherwise put no copy in its place: start a member of a cluster with an empty data-dir, and a node that was alone from a backup ('mokv data restore')",
+  return new MokvError('DISK', `${problem} while the node was running`, {
+    hint:
+      'if it was only moved or unmounted, put it back and start the node again; otherwise do not replace it with a ' +
+      "copy: start a cluster member with an empty data-dir, or restore a single node with 'mokv data restore'",
   });
 }
 

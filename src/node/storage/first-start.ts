@@ -14,9 +14,8 @@ import { writeNodeFile } from './node-file.ts';
 export const firstGeneration = 1;
 
 /**
- * Creates an empty log under a temporary name and renames it to `path` when it is durable, so that
- * a log at `path` can always be opened. If another process was faster, its log stays. That process
- * may even have removed the unfinished log.
+ * Creates an empty log under a temporary name and renames it to `path` once durable, so a log at `path` can always be
+ * opened. If another process wins the race, its log is kept; it may also have removed our temporary log.
  */
 export async function createLog(path: string, nodeId: string): Promise<void> {
   const unfinished = await mkdtemp(join(dirname(path), unfinishedPrefix));
@@ -31,8 +30,7 @@ export async function createLog(path: string, nodeId: string): Promise<void> {
 }
 
 /**
- * Creates the files that come after the log. Throws CORRUPT when the directory has been used
- * before.
+ * Creates the high-water mark and node.json once the log exists. Throws CORRUPT if the directory has been used before.
  */
 export async function finishFirstStart(
   paths: OpenFiles['paths'],
@@ -40,15 +38,15 @@ export async function finishFirstStart(
   snapshots: number,
 ): Promise<void> {
   if (head.generation !== firstGeneration || snapshots > 0) {
-    throw corrupt(paths.node, 'is gone, though the directory holds the state of a node');
+    throw corrupt(paths.node, 'file is missing, but the directory contains node state');
   }
-  // A killed process may not have synced its name.
+  // A killed process may not have synced the directory entry.
   if (await exists(paths.highWater)) await syncPath(paths.dir);
   else await HighWaterMark.create(paths.highWater, markOf(head));
   await writeNodeFile(paths.node, head.nodeId);
 }
 
-/** Removes what interrupted first starts have left. The caller holds the lock of the log. */
+/** Removes temporary logs left by an interrupted first start. The caller must hold the log's lock. */
 export async function removeUnfinishedLogs(dir: string): Promise<void> {
   for (const file of await readdir(dir)) {
     if (file.startsWith(unfinishedPrefix))

@@ -1,13 +1,13 @@
 import { crc32 } from 'node:zlib';
 import { recordEnd, writeUint64 } from './log-records.ts';
 
-/** The entries of one write, as a segment holds them. */
+/** The entries from one write, as stored in a segment. */
 export interface Frame {
-  /** The number of the write, as the head counts it. */
+  /** The write's sequence number (see `Head.generation`). */
   readonly generation: number;
-  /** The commit index that the node knew, or 0 if it knew none. */
+  /** The commit index at the time of the write, or 0 if unknown. */
   readonly commitIndex: number;
-  /** The write changes the head, too. It has happened only when LevelDB has that head. */
+  /** Whether the write also updates the head record. If so, it takes effect only once that record is in LevelDB. */
   readonly awaitsHead: boolean;
   readonly firstIndex: number;
   /** The records of one or more consecutive entries. */
@@ -15,22 +15,22 @@ export interface Frame {
 }
 
 export interface FoundFrame extends Frame {
-  /** Where it ends in its segment. */
+  /** The frame's end offset in its segment. */
   readonly end: number;
 }
 
-/** A segment that was read. */
+/** A segment loaded into memory. */
 export interface SegmentBytes {
   readonly number: number;
   readonly bytes: Buffer;
 }
 
 /**
- * Returns what stands before the records of a frame that begins at `start` of a segment. Format, big-endian:
- * CRC-32 u32, length of the whole frame u32, generation u64, commit index u64, first index u64, awaitsHead u8.
+ * Encodes the header of a frame at offset `start` in a segment. Format, big-endian: CRC-32 u32, total frame length u32,
+ * generation u64, commit index u64, first index u64, awaitsHead u8.
  *
- * The checksum covers the rest of the frame. Its seed comes from the place, so that a frame is none anywhere else:
- * in a value, or in a block that a removed segment has left.
+ * The checksum covers the rest of the frame and is seeded with the segment number and offset. The same bytes are
+ * therefore invalid anywhere else, such as inside a value or in a stale block from a deleted segment.
  */
 export function encodeFrameHeader(frame: Frame, segment: number, start: number): Buffer {
   const { records } = frame;
@@ -47,17 +47,17 @@ export function encodeFrameHeader(frame: Frame, segment: number, start: number):
   return header;
 }
 
-/** Yields the frames of a segment up to the first place where none begins. Their records are views of the segment. */
+/** Yields a segment's frames, stopping at the first invalid one. The records share memory with the segment. */
 export function* decodeFrames(segment: SegmentBytes): Generator<FoundFrame, void, undefined> {
   for (let frame = frameAt(segment, 0); frame; frame = frameAt(segment, frame.end)) yield frame;
 }
 
-/** Whether there is anything but zeros from this place on. */
+/** Whether there are any nonzero bytes at or after this offset. */
 export function hasRest({ bytes }: SegmentBytes, place: number): boolean {
   return !bytes.subarray(place).equals(Buffer.alloc(bytes.length - place));
 }
 
-/** Whether a frame begins anywhere after this place. Then what is at the place was not the last write. */
+/** Whether a valid frame starts after this offset. If so, bad data at the offset is not just a torn final write. */
 export function hasFrameAfter(segment: SegmentBytes, place: number): boolean {
   for (let start = place + 1; start + headerBytes < segment.bytes.length; start += 1) {
     if (frameAt(segment, start) !== undefined) return true;
@@ -83,7 +83,7 @@ function frameAt({ number, bytes }: SegmentBytes, start: number): FoundFrame | u
   if (recordsStart >= bytes.length) return undefined;
   const end = start + bytes.readUInt32BE(start + offsets.length);
   if (end <= recordsStart || end > bytes.length) return undefined;
-  // Before the checksum, which would take too long for every place that `hasFrameAfter` tries.
+  // Check the record structure first: a checksum is too slow for every offset that `hasFrameAfter` tries.
   const records: Buffer[] = [];
   for (let at = recordsStart; at < end; ) {
     const next = recordEnd(bytes, at);

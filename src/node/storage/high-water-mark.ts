@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import { readFully, writeDataFile, writeFully } from './directory.ts';
 import { corrupt, diskError, type FailureLatch, isMissing } from './disk-error.ts';
 
-/** The newest write that is known to be durable, and the end of the log in it. */
+/** The latest write known to be durable, and the end of the log after that write. */
 export interface Mark {
   readonly generation: number;
   readonly lastIndex: number;
@@ -11,18 +11,16 @@ export interface Mark {
 }
 
 /**
- * Remembers outside of the log how far it has come, because a newest file that is cut, damaged or
- * missing looks like a write that a crash has interrupted. The mark records only writes that are
- * durable. A log that ends before the mark has therefore lost acknowledged writes.
+ * Records the log's progress in a separate file. Without it, a truncated, corrupt or missing last file would look like
+ * a write interrupted by a crash. The mark covers only durable writes, so a log that ends before the mark has lost
+ * acknowledged writes.
  *
- * No write waits for the mark: after a crash of the process it is some tens of milliseconds old,
- * and after a power failure about a second.
+ * Writes never wait for the mark. It lags by tens of milliseconds after a process crash, and by about a second after a
+ * power failure.
  *
- * The generation of a write grows even when the write shortens the log, so the mark never has to be
- * lowered before a truncation.
+ * The generation increases even when a write truncates the log, so the mark never has to be lowered.
  *
- * The file has two slots. Between two syncs only one of them is written, so a power failure cannot
- * damage both.
+ * The file has two slots. Only one is written between syncs, so a power failure cannot corrupt both.
  */
 export class HighWaterMark {
   readonly #path: string;
@@ -38,7 +36,7 @@ export class HighWaterMark {
   #syncDue = false;
   #syncTimer: NodeJS.Timeout | undefined;
   #running: Promise<void> | undefined;
-  /** From then on each write is synced at once, because a timer could end after the file is closed. */
+  /** While closing, each write is synced immediately, because a timer could fire after the file is closed. */
   #isClosing = false;
 
   private constructor(found: FoundMark, path: string, failure: FailureLatch) {
@@ -63,7 +61,7 @@ export class HighWaterMark {
     return { highWaterMark: new HighWaterMark(found, path, failure), mark: found.mark };
   }
 
-  /** Records the mark of a write that is durable. */
+  /** Advances the mark to a write that is already durable. */
   advance(mark: Mark): void {
     this.#pending = mark;
     this.#markTimer ??= setTimeout(() => {
@@ -72,7 +70,7 @@ export class HighWaterMark {
     }, limits.markIntervalMs).unref();
   }
 
-  /** Writes and syncs the newest mark at once. */
+  /** Writes and syncs the latest mark immediately. */
   async flush(): Promise<void> {
     clearTimeout(this.#markTimer);
     this.#markTimer = undefined;
@@ -147,8 +145,7 @@ async function findMark(path: string): Promise<FoundMark> {
   });
   try {
     const found = newestMark(path, await readFully(handle, 0, fileBytes));
-    // The mark of a killed process may not be on disk yet, and the next write goes to the other
-    // slot.
+    // Sync first: a killed process may have left this mark unsynced, and the next write overwrites the other slot.
     await handle.datasync();
     return { handle, ...found };
   } catch (error) {
@@ -165,7 +162,7 @@ export function newestMark(path: string, file: Buffer): Omit<FoundMark, 'handle'
     return { mark: second, slot: 1 };
   }
   if (first !== undefined) return { mark: first, slot: 0 };
-  throw corrupt(path, 'the high-water mark is damaged');
+  throw corrupt(path, 'the high-water mark is corrupt');
 }
 
 /**

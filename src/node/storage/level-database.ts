@@ -11,18 +11,15 @@ interface WriteOptions {
   readonly sync: boolean;
 }
 
-/**
- * A LevelDB with bytes as keys and values. It does not compress, so that verifyTables can read its
- * files.
- */
+/** A LevelDB with binary keys and values. Compression is disabled so that verifyTables can read its files. */
 export class LevelDatabase extends Level<Buffer, Buffer> {
-  /** The method by which abstract-level hands a batch to its implementation. */
+  /** The abstract-level hook that passes a batch to the implementation. */
   declare protected _batch: (
     operations: readonly Operation[],
     options: WriteOptions,
   ) => Promise<void>;
 
-  /** This method of classic-level first moves the write-ahead log into a table, and begins a new one. */
+  /** Provided by classic-level. It first flushes the write-ahead log to a table and starts a new log. */
   declare compactRange: (start: Buffer, end: Buffer) => Promise<void>;
 
   constructor(path: string, createIfMissing: boolean) {
@@ -35,9 +32,9 @@ export class LevelDatabase extends Level<Buffer, Buffer> {
     });
   }
 
-  /** The same as `batch`, without the encodings, hooks and events, which bytes do not need. */
+  /** Like `batch`, but skips encodings, hooks and events, which are not needed for raw buffers. */
   writeEncoded(operations: readonly Operation[], options: WriteOptions): Promise<void> {
-    invariant(this.status === 'open', 'LevelDB is written only while it is open');
+    invariant(this.status === 'open', 'cannot write to a LevelDB that is not open');
     return this._batch(operations, options);
   }
 }

@@ -6,9 +6,8 @@ import type { LevelDatabase } from './level-database.ts';
 export type LogDatabase = LevelDatabase;
 
 /**
- * Opens the LevelDB in `path`. It is locked for this process until it is closed. `createIfMissing`
- * is only for a path that never held a log: elsewhere it would silently replace a damaged log by an
- * empty one.
+ * Opens and locks the LevelDB at `path`. Use `createIfMissing` only for a path that has never held a log, or a corrupt
+ * log could be silently replaced with an empty one.
  */
 export async function openLogDatabase(
   path: string,
@@ -24,7 +23,7 @@ export async function openLogDatabase(
   return database;
 }
 
-/** The package classic-level is native code, and so the only one that is not in the bundle. */
+/** classic-level is a native module, so it is the only dependency that is not bundled. */
 export async function loadLevelDb(): Promise<typeof import('./level-database.ts')> {
   try {
     return await import('./level-database.ts');
@@ -37,11 +36,11 @@ function missingLevelDb(cause: unknown): MokvError {
   if (!String(errnoCodeOf(cause)).endsWith('MODULE_NOT_FOUND')) {
     const [reason] = messageOf(cause).split('\n');
     return new MokvError('CONFIG', `LevelDB is not built for this platform: ${reason}`, {
-      hint: "run 'npx node-gyp rebuild' in node_modules/classic-level of the package mokv",
+      hint: "run 'npx node-gyp rebuild' in the mokv package's node_modules/classic-level",
       cause,
     });
   }
-  const message = 'a node needs the package classic-level: npm install classic-level';
+  const message = 'running a node requires the classic-level package: npm install classic-level';
   return new MokvError('CONFIG', message, { cause });
 }
 
@@ -58,7 +57,7 @@ function openError(path: string, error: unknown): MokvError {
 
 function inUse(path: string, cause: unknown): MokvError {
   return new MokvError('CONFIG', `${path}: another mokv is running on this data directory`, {
-    hint: 'stop it, or give this node a data-dir of its own',
+    hint: 'stop it, or use a different data-dir for this node',
     cause,
   });
 }

@@ -2,10 +2,7 @@ import { crc32 } from 'node:zlib';
 import { type Entry, type EntryType, entryTypes, noBytes } from '../raft/entry.ts';
 import type { HardState } from '../raft/persistence.ts';
 
-/**
- * An index of the log, with its term and the chain value of its record, which is a checksum of all
- * records up to it.
- */
+/** A log index with its term and chain value (a running checksum of all records up to that index). */
 export interface Position {
   readonly index: number;
   readonly term: number;
@@ -26,7 +23,7 @@ export type DecodedRecord =
  * extensions length u32, data length u32, index u64, term u64, the three byte strings, chain u32.
  *
  * The chain value is the CRC-32 of everything before it, seeded with the chain value of the
- * previous entry. A damaged, missing, swapped or stale record therefore breaks the chain at its own
+ * previous entry. A corrupt, missing, swapped or stale record therefore breaks the chain at its own
  * position or at the next.
  */
 export function encodeRecord(
@@ -54,19 +51,19 @@ export function encodeRecord(
 
 /** Decodes an entry. Its byte strings are views of `bytes`. */
 export function decodeRecord(bytes: Buffer, previousChain: number): DecodedRecord {
-  if (bytes.length < headerBytes + chainBytes) return damaged('its record is too short');
+  if (bytes.length < headerBytes + chainBytes) return damaged('record too short');
   const bodyEnd = bytes.length - chainBytes;
   const chain = bytes.readUInt32BE(bodyEnd);
   if (crc32(bytes.subarray(0, bodyEnd), previousChain) !== chain) {
-    return damaged('its checksum does not match');
+    return damaged('checksum mismatch');
   }
-  if (bytes.readUInt8(0) !== recordVersion) return damaged('its record has an unknown version');
+  if (bytes.readUInt8(0) !== recordVersion) return damaged('unknown record version');
   const type = entryTypeOf(bytes.readUInt8(1));
-  if (type === undefined) return damaged('its entry type is unknown');
+  if (type === undefined) return damaged('unknown entry type');
   const dataEnd = headerBytes + bytes.readUInt32BE(8);
   const extensionsEnd = dataEnd + bytes.readUInt32BE(4);
   if (extensionsEnd + bytes.readUInt16BE(2) !== bodyEnd)
-    return damaged('its lengths do not add up');
+    return damaged('inconsistent field lengths');
   const entry: Entry = {
     index: Number(bytes.readBigUInt64BE(12)),
     term: Number(bytes.readBigUInt64BE(20)),
@@ -78,7 +75,7 @@ export function decodeRecord(bytes: Buffer, previousChain: number): DecodedRecor
   return { type: 'entry', entry, chain };
 }
 
-/** Returns where the record ends that begins at `start`, by its header alone. Undefined if none begins there. */
+/** Returns the end offset of the record at `start`, using only its header. Undefined if no record starts there. */
 export function recordEnd(bytes: Buffer, start: number): number | undefined {
   if (start + headerBytes > bytes.length || bytes[start] !== recordVersion) return undefined;
   const strings =
@@ -108,8 +105,7 @@ function entryTypeOf(byte: number): EntryType | undefined {
 }
 
 /**
- * Two fields are empty in nearly every entry. A view of nothing would need as much memory as a
- * small entry.
+ * Empty fields share one array. Two are empty in almost every entry, and an empty view costs as much as a small entry.
  */
 function viewOf(bytes: Buffer, start: number, end: number): Uint8Array {
   return start === end ? noBytes : bytes.subarray(start, end);
@@ -119,7 +115,7 @@ function damaged(problem: string): DecodedRecord {
   return { type: 'damaged', problem };
 }
 
-/** The key of the head. It sorts before all entries, so that an iteration finds it first. */
+/** The head record's key. It sorts before all entries, so iteration returns it first. */
 export const headKey = Buffer.from([0]);
 
 export function entryKey(index: number): Buffer {
@@ -129,7 +125,7 @@ export function entryKey(index: number): Buffer {
   return key;
 }
 
-/** Returns undefined for a key that is not an entry's. */
+/** Returns undefined if the key is not an entry key. */
 export function indexOfKey(key: Buffer): number | undefined {
   if (key.length !== entryKeyBytes || key[0] !== entryPrefix) return undefined;
   return Number(key.readBigUInt64BE(1));
@@ -139,11 +135,10 @@ const entryPrefix = 1;
 const entryKeyBytes = 9;
 
 /**
- * The record in LevelDB that has the hard state, and says where the log begins and where it ended
- * with this write. Later frames may have appended to it.
+ * The LevelDB record that holds the hard state and the log's bounds as of this write. Later frames may extend the log.
  */
 export interface Head {
-  /** Counts the writes of this directory from 1. It never goes back. */
+  /** Sequence number of writes to this directory. Starts at 1 and never decreases. */
   readonly generation: number;
   readonly nodeId: string;
   readonly hardState: HardState;
@@ -151,7 +146,7 @@ export interface Head {
   readonly base: Position;
   /** The position of the last entry, or `base` when there is none. */
   readonly last: Position;
-  /** The commit index that the node knew. Absent after a write of mokv 0.1.0. */
+  /** The last known commit index. Absent if written by mokv 0.1.0. */
   readonly commitIndex?: number | undefined;
 }
 
@@ -165,7 +160,7 @@ export function encodeHead(head: Head): Buffer {
   return bytes;
 }
 
-/** Returns undefined for bytes that encodeHead did not make. */
+/** Returns undefined if the bytes are not a valid head record. */
 export function decodeHead(bytes: Buffer): Head | undefined {
   if (bytes.length <= jsonOffset) return undefined;
   if (crc32(bytes.subarray(checksumBytes)) !== bytes.readUInt32BE(0)) return undefined;

@@ -14,11 +14,11 @@ import type { IndexRange, StoredLog } from './stored-log.ts';
 
 const limits = {
   /**
-   * How many covered entries one batch deletes from LevelDB; later batches delete the rest. A snapshot may cover a
-   * hundred thousand, and no acknowledgement should wait for all of them.
+   * Maximum compacted entries deleted from LevelDB per batch; later batches delete the rest. A snapshot may cover
+   * 100,000 entries, and an acknowledgment should not wait for all of them.
    */
   compactedPerChangeMax: 256,
-  /** The records of most frames fit. Only what was used of it takes memory. */
+  /** Large enough for most frames. Only the part that has been used becomes resident. */
   frameMemoryBytes: 4 * 1024 * 1024,
 } as const;
 
@@ -33,9 +33,9 @@ export interface LogStoreParts {
 }
 
 /**
- * The log and the hard state (docs/internals/decisions.md, "Entries are appended to segments"). The caller makes one
- * change at a time, and none after a failure: LevelDB continues after a failed append, but loses what it acknowledges
- * from then on.
+ * Persists the log and hard state (docs/internals/decisions.md, "Entries are appended to segments"). The caller must
+ * apply one change at a time and stop after a failure: LevelDB keeps acknowledging writes after a failed append, but
+ * loses them.
  */
 export class LogStore {
   readonly nodeId: string;
@@ -44,7 +44,9 @@ export class LogStore {
   readonly #format: DirectoryFormat;
   readonly #highWaterMark: HighWaterMark;
   readonly #log: StoredLog;
-  /** Serves one frame after the other: new memory costs more than the copy, and stays until a collection. */
+  /**
+   * Reused for every frame. Allocating costs more than copying, and the memory would linger until garbage collection.
+   */
   readonly #frameMemory = Buffer.allocUnsafeSlow(limits.frameMemoryBytes);
   #generation: number;
   #hardState: HardState;
@@ -77,7 +79,7 @@ export class LogStore {
     return this.#commitIndex;
   }
 
-  /** The last index that only a snapshot has. */
+  /** The last index that has been compacted into a snapshot. */
   get baseIndex(): number {
     return this.#log.base.index;
   }
@@ -86,7 +88,7 @@ export class LogStore {
     return this.#segments.all;
   }
 
-  /** The change is durable when this resolves. A crash leaves all of it or nothing. */
+  /** Resolves once the change is durable. The change is atomic across crashes. */
   async apply(change: LogChange): Promise<void> {
     const { hardState, resetTo, truncateFrom, entries } = change;
     this.#generation += 1;
@@ -102,7 +104,7 @@ export class LogStore {
     this.#highWaterMark.advance(markOf({ generation: this.#generation, last: this.#log.last }));
   }
 
-  /** Goes on in new files, and removes the old segments that have no entry after this index. */
+  /** Rotates to new files and removes old segments that have no entries after `compactTo`. */
   async renew(compactTo: number): Promise<void> {
     await this.#segments.seal();
     await this.#database.compactRange(headKey, headKey);
@@ -116,7 +118,7 @@ export class LogStore {
     await this.#database.close();
   }
 
-  /** Until then LevelDB gets the entries, too, so that the node can go back to the program before. */
+  /** Until the directory format allows segments, entries are written to LevelDB so that the node can be downgraded. */
   get #hasSegments(): boolean {
     return this.#format.allows(clusterVersions.segments);
   }
@@ -134,7 +136,7 @@ export class LogStore {
     this.#remove(batch, log.compact(this.#compactTo, entriesMax));
     batch.push({ type: 'put', key: headKey, value: encodeHead(this.#head()) });
     await this.#database.writeEncoded(batch, { sync: true });
-    // LevelDB may have started a file, and does not sync its name.
+    // LevelDB may have created a file, and it does not sync the directory entry.
     await syncPath(this.path);
     this.#segments.removeThrough(log.base.index);
   }
@@ -162,7 +164,9 @@ export class LogStore {
     }
   }
 
-  /** Entries in segments stay there: the head and later frames say that they are gone. */
+  /**
+   * Deletes only from LevelDB. Entries in segments stay on disk and are superseded by the head record and later frames.
+   */
   #remove(batch: Operation[], { from, to }: IndexRange): void {
     for (let index = from; index <= Math.min(to, this.#lastInDatabase); index += 1) {
       batch.push({ type: 'del', key: entryKey(index) });
@@ -179,7 +183,7 @@ export class LogStore {
 
   #adopt(hardState: HardState): void {
     const { term } = this.#hardState;
-    invariant(hardState.term >= term, `term ${hardState.term} after term ${term}`);
+    invariant(hardState.term >= term, `term moved backward from ${term} to ${hardState.term}`);
     this.#hardState = hardState;
   }
 

@@ -12,17 +12,17 @@ import { type SnapshotDirectory, verifySnapshot } from './snapshot-directory.ts'
 import { findJournalDamage, verifyTable } from './verify-tables.ts';
 
 const limits = {
-  /** These take about a millisecond to check. */
+  /** A slice of this size takes about a millisecond to verify. */
   framesPerSlice: 512,
   bytesPerSlice: 1024 * 1024,
 } as const;
 
-/** A file that the next start would read. */
+/** A file that the node needs in order to restart. */
 export interface NeededFile {
   readonly path: string;
-  /** A new snapshot and `Storage.renewLog` make it needless, or write it anew. */
+  /** Whether taking a snapshot and calling `Storage.renewLog` rewrites the file or makes it obsolete. */
   readonly isRenewable: boolean;
-  /** Rejects with CORRUPT, or with the error of a system call. A write under way may cause either. */
+  /** Rejects with CORRUPT or a system error. A concurrent write can cause either one spuriously. */
   verify(reader: DiskReader): Promise<unknown>;
 }
 
@@ -32,7 +32,7 @@ export interface OpenFiles {
   readonly snapshots: SnapshotDirectory;
 }
 
-/** The files of a storage that is in use, each with the check that a start makes of it. */
+/** Lists the files of an open storage, each with the check that runs on it at startup. */
 export async function neededFiles({ paths, log, snapshots }: OpenFiles): Promise<NeededFile[]> {
   const ofLevelDb = (await readdir(log.path)).flatMap((name) => levelDbFile(log.path, name) ?? []);
   return [
@@ -41,7 +41,7 @@ export async function neededFiles({ paths, log, snapshots }: OpenFiles): Promise
       isRenewable: false,
       verify: async ({ readFile }) => {
         if (await checkNodeFile(paths.node, log.nodeId, readFile)) return;
-        throw corrupt(paths.node, 'it is gone');
+        throw corrupt(paths.node, 'file is missing');
       },
     },
     {
@@ -63,7 +63,7 @@ export async function neededFiles({ paths, log, snapshots }: OpenFiles): Promise
   ];
 }
 
-/** What lies after the last frame of the newest segment is being written, and is not read. */
+/** The newest segment is read only up to its last complete frame, since a write may be in progress after that. */
 function segmentFile(directory: string, { number, end }: Segment, isNewest: boolean): NeededFile {
   const path = segmentPath(directory, number);
   const verify = async ({ readFile }: DiskReader): Promise<void> => {
@@ -79,13 +79,15 @@ function segmentFile(directory: string, { number, end }: Segment, isNewest: bool
       slice = { frames: 0, from: intactTo };
     }
     if (intactTo < end || hasRest(segment, end)) {
-      throw corrupt(path, `it is damaged at byte ${intactTo}`);
+      throw corrupt(path, `corrupt data at byte ${intactTo}`);
     }
   };
   return { path, isRenewable: true, verify };
 }
 
-/** Undefined for a file that LevelDB does not read. Its lock must not be opened: closing it would release it. */
+/**
+ * Returns undefined for files that LevelDB does not read. Never open its LOCK file: closing it would release the lock.
+ */
 function levelDbFile(directory: string, name: string): NeededFile | undefined {
   const path = join(directory, name);
   if (/^\d+\.ldb$/.test(name)) {
@@ -104,5 +106,7 @@ function levelDbFile(directory: string, name: string): NeededFile | undefined {
 
 async function findCurrentDamage(directory: string, file: Buffer): Promise<string | undefined> {
   const name = /^(MANIFEST-\d+)\n$/.exec(file.toString('latin1'))?.[1] ?? '';
-  return (await readdir(directory)).includes(name) ? undefined : 'it names no manifest';
+  return (await readdir(directory)).includes(name)
+    ? undefined
+    : 'does not point to an existing manifest';
 }

@@ -10,9 +10,9 @@ export function nodeFileIn(dataDir: string): string {
 }
 
 /**
- * Rejects like checkNodeFile if the data belongs to another node. A start calls this first and
- * changes nothing before. Otherwise a node with a wrong name, such as a container with a new host
- * name, would get an error about certificates for that name, or would create some.
+ * Rejects like checkNodeFile if the data belongs to another node. Startup calls this before changing anything.
+ * Otherwise a misnamed node, such as a container with a new hostname, would report a certificate error or generate
+ * certificates for the wrong name.
  */
 export async function refuseForeignData(dataDir: string, nodeId: string): Promise<void> {
   const path = nodeFileIn(dataDir);
@@ -22,15 +22,14 @@ export async function refuseForeignData(dataDir: string, nodeId: string): Promis
   } catch (error) {
     throw diskError(path, error);
   }
-  // The node would begin empty beside the data, and seem to have lost it.
-  throw new MokvError('CONFIG', `${dataDir} holds the data of mökv, which mokv does not open`, {
-    hint: 'give another --data-dir, and join the running cluster or import its keys (docs/from-mokv.md)',
+  // Otherwise the node would start empty next to the mökv data, which would look like data loss.
+  throw new MokvError('CONFIG', `${dataDir} contains mökv data, which mokv cannot open`, {
+    hint: 'use a different --data-dir, then join the running cluster or import its keys (docs/from-mokv.md)',
   });
 }
 
 /**
- * Returns the name of the node that owns the data. Undefined if no node was ever ready there.
- * Throws CORRUPT.
+ * Returns the name of the node that owns the data, or undefined if the directory was never initialized. Throws CORRUPT.
  */
 export async function ownerOfData(dataDir: string): Promise<string | undefined> {
   const path = nodeFileIn(dataDir);
@@ -41,9 +40,8 @@ export async function ownerOfData(dataDir: string): Promise<string | undefined> 
 }
 
 /**
- * The content of node.json: the owner of the directory, and what a program must know to read it.
- * `format` is the newest cluster version that the log may hold. A first start writes this file
- * last, so a directory without it was never ready.
+ * The contents of node.json: the directory's owner and format. `format` is the highest cluster version the log may
+ * contain. The first start writes this file last, so a directory without it was never fully initialized.
  */
 interface NodeFields {
   readonly format: number;
@@ -57,8 +55,8 @@ export async function writeNodeFile(path: string, nodeId: string): Promise<void>
 }
 
 /**
- * Returns false when there is no such file. Throws CONFIG when it belongs to another node or to a
- * newer mokv, and CORRUPT when it is damaged.
+ * Returns false if the file does not exist. Throws CONFIG if it belongs to another node or a newer mokv, and CORRUPT if
+ * it is invalid.
  */
 export async function checkNodeFile(
   path: string,
@@ -69,7 +67,7 @@ export async function checkNodeFile(
   if (fields === undefined) return false;
   if (fields.format > clusterVersions.current) {
     throw new MokvError('CONFIG', `${path}: written by a newer mokv (format ${fields.format})`, {
-      hint: `this mokv reads up to format ${clusterVersions.current}: start the newer one`,
+      hint: `this version supports up to format ${clusterVersions.current}; run the newer version`,
     });
   }
   if (fields.nodeId !== nodeId) throw otherNode(path, { owner: fields.nodeId, nodeId });
@@ -77,8 +75,7 @@ export async function checkNodeFile(
 }
 
 /**
- * Raises the format of the directory before anything is written that older programs would
- * misunderstand. They refuse to start then.
+ * Raises the directory format before writing anything that older versions would misread, so that they fail to start.
  */
 export class DirectoryFormat {
   readonly #path: string;
@@ -102,7 +99,8 @@ export class DirectoryFormat {
   async raise(version: number): Promise<void> {
     if (this.allows(version)) return;
     const fields = await readFields(this.#path);
-    if (fields === undefined) throw corrupt(this.#path, 'is gone while the node runs');
+    if (fields === undefined)
+      throw corrupt(this.#path, 'file disappeared while the node was running');
     await writeFields(this.#path, { ...fields, format: version });
     this.#format = version;
   }
@@ -112,9 +110,9 @@ export function otherNode(
   path: string,
   { owner, nodeId }: { readonly owner: string; readonly nodeId: string },
 ): MokvError {
-  const message = `${path}: the data is of node ${JSON.stringify(owner)}, and node-name is ${nodeId}`;
+  const message = `${path}: the data belongs to node ${JSON.stringify(owner)}, but node-name is ${nodeId}`;
   return new MokvError('CONFIG', message, {
-    hint: `start with --node-name ${owner} to go on with it; a further node needs a data-dir of its own`,
+    hint: `start with --node-name ${owner} to use this data; each additional node needs its own data-dir`,
   });
 }
 
@@ -139,13 +137,13 @@ async function readFields(
       return { format, nodeId, created };
     }
   }
-  throw corrupt(path, 'format or nodeId is missing or damaged');
+  throw corrupt(path, 'format or nodeId is missing or invalid');
 }
 
 function parseJson(path: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw corrupt(path, 'is not JSON any more', error);
+    throw corrupt(path, 'invalid JSON', error);
   }
 }

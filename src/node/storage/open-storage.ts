@@ -27,9 +27,9 @@ import { verifyTables } from './verify-tables.ts';
 export interface StorageOptions {
   readonly dir: string;
   readonly nodeId: string;
-  /** Called once, when the storage has failed for good. The node must stop. */
+  /** Called once when the storage fails permanently. The node must stop. */
   readonly onFailure: (error: StorageFailure) => void;
-  /** When a segment is full. The short logs of the simulator would never fill one of the usual length. */
+  /** Overrides the segment size for the simulator, whose short logs would never fill a default segment. */
   readonly segmentBytes?: number;
 }
 
@@ -38,18 +38,16 @@ export interface OpenedStorage {
   readonly durable: DurableState;
   /** Nothing was ever written to this directory: no vote and no entry. */
   readonly firstStart: boolean;
-  /** Damaged snapshots that the log could replace. They are reported to the operator. */
+  /** Errors for corrupt snapshots that were skipped because the log covers them. Reported to the operator. */
   readonly repairs: readonly MokvError[];
 }
 
 /**
- * Opens the data directory and checks everything in it. On an error nothing of value was changed.
- * Throws CONFIG for a directory that is in use, or belongs to another node or a newer mokv; CORRUPT
- * for lost or damaged data; DISK; FILE_PERMISSION.
+ * Opens and verifies the data directory. A failure leaves the data intact. Throws CONFIG if the directory is in use or
+ * belongs to another node or a newer mokv, CORRUPT if data is missing or corrupt, DISK, or FILE_PERMISSION.
  *
- * A first start creates the log, the high-water mark and node.json in this order. Each is durable
- * before the next is created. A crash in between leaves a directory that can start again, and
- * node.json without a log proves damage.
+ * The first start creates the log, the high-water mark and node.json, in that order, syncing each before the next. A
+ * crash in between leaves a usable directory, and a node.json without a log always indicates corruption.
  */
 export async function openStorage(options: StorageOptions): Promise<OpenedStorage> {
   const dir = resolve(options.dir);
@@ -62,7 +60,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
   }
 }
 
-/** What `openStorage` will read into memory. It counts no file that cannot be read: opening tells what is wrong. */
+/** The number of bytes `openStorage` will load into memory. Skips unreadable files, which `openStorage` reports. */
 export async function segmentBytesIn(dir: string): Promise<number> {
   const { log } = pathsIn(dir);
   let bytes = 0;
@@ -114,9 +112,9 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   const segments = await Segments.open(paths.log, found.segments, failure, opening.segmentBytes);
   opened.push(segments);
   const format = await DirectoryFormat.of(paths.node);
-  // Segments prove the format, whatever became of node.json.
+  // The presence of segments implies this format, regardless of what node.json contains.
   if (found.segments.length > 0) await format.raise(clusterVersions.segments);
-  // A killed process may not have synced the names of its files.
+  // A killed process may not have synced its directory entries.
   for (const path of [paths.log, paths.snapshots, paths.dir]) await syncPath(path);
   if (found.head.generation > mark.generation) highWaterMark.advance(markOf(found.head));
   const log = new LogStore({ database, segments, format, highWaterMark, found });
@@ -136,7 +134,7 @@ async function prepareLog({ paths, nodeId }: Opening): Promise<void> {
   await prepareDirectory(paths.dir);
   const known = await checkNodeFile(paths.node, nodeId);
   if (!(await exists(paths.log))) {
-    if (known) throw corrupt(paths.log, 'the log of this node is gone');
+    if (known) throw corrupt(paths.log, 'the Raft log is missing');
     await createLog(paths.log, nodeId);
   }
 }
@@ -153,12 +151,12 @@ async function openSnapshots(opening: Opening, head: Head): Promise<SnapshotDire
 /** The log is written before the mark, so it may be newer than the mark but never older. */
 function checkMark({ log, highWater }: Paths, head: Head, mark: Mark): void {
   if (head.generation < mark.generation) {
-    const problem = `acknowledged writes are lost: the log ends at index ${head.last.index} with write ${head.generation}, but ${highWater} knows of index ${mark.lastIndex} with write ${mark.generation}`;
+    const problem = `acknowledged writes were lost: the log ends at index ${head.last.index} (write ${head.generation}), but ${highWater} records index ${mark.lastIndex} (write ${mark.generation})`;
     throw corrupt(log, problem);
   }
   if (head.generation > mark.generation) return;
   if (head.last.index !== mark.lastIndex || head.last.chain !== mark.chain) {
-    throw corrupt(log, `it is not the log that ${highWater} knows`);
+    throw corrupt(log, `the log does not match ${highWater}`);
   }
 }
 
@@ -169,9 +167,9 @@ interface Joining {
 }
 
 /**
- * Returns the entries to start with. If the log does not lead to the snapshot, a crash happened
- * just after the snapshot was installed. The snapshot is committed state, so the log starts again
- * after it (Raft paper §7). The write that the crash prevented would have done the same.
+ * Returns the entries to start with. If the log does not match the snapshot, the node crashed right after installing
+ * the snapshot. A snapshot is committed state, so the log is reset to start after it (Raft paper §7), as the
+ * interrupted write would have done.
  */
 async function joinLogToSnapshot(paths: Paths, joining: Joining): Promise<readonly Entry[]> {
   const { found, snapshot, log: store } = joining;
@@ -180,10 +178,10 @@ async function joinLogToSnapshot(paths: Paths, joining: Joining): Promise<readon
   const { index, term } = snapshot;
   if (index <= last.index && found.log.positionOf(index).term === term) return found.entries;
   if (index === base.index) {
-    const problem = `the snapshot ${index}-${term} is not the one of term ${base.term} that the log begins after`;
+    const problem = `snapshot ${index}-${term} does not match the log, which expects term ${base.term} at that index`;
     throw corrupt(paths.snapshots, problem);
   }
-  // A snapshot of a later term proves that term, in which this node has not voted.
+  // If the snapshot has a later term, adopt it. This node cannot have voted in that term.
   const hardState = store.hardState.term >= term ? store.hardState : inTerm(store.hardState, term);
   await store.apply({ hardState, resetTo: snapshot, entries: [] });
   return [];

@@ -9,13 +9,13 @@ import type { Segment } from './segments.ts';
 import { StoredLog } from './stored-log.ts';
 
 export interface FoundLog {
-  /** As of the last write, which may have been a frame. */
+  /** Reflects the last write, even if that write only appended a frame. */
   readonly head: Head;
   readonly log: StoredLog;
   readonly entries: Entry[];
 }
 
-/** The log with the places of its entries: the first ones may be in LevelDB, and the others are in segments. */
+/** The log and where its entries are stored: the oldest may be in LevelDB, and the rest are in segments. */
 export interface LogOnDisk extends FoundLog {
   /** LevelDB has no entry after this index. */
   readonly lastInDatabase: number;
@@ -23,8 +23,8 @@ export interface LogOnDisk extends FoundLog {
 }
 
 /**
- * Reads the log. It must be exactly what the last write left: LevelDB drops damaged blocks and
- * returns damaged values without an error.
+ * Reads the log and verifies that it exactly matches the last write, because LevelDB silently drops corrupt blocks and
+ * returns corrupt values.
  */
 export async function readLog(database: LogDatabase, path: string): Promise<LogOnDisk> {
   const reader = new LogReader(path);
@@ -54,19 +54,22 @@ export class LogReader {
     this.#path = path;
   }
 
-  /** What has been read so far. */
+  /** The log as read so far. */
   get found(): FoundLog {
     if (this.#found === undefined) throw this.#noHead();
     return this.#found;
   }
 
-  /** Takes the next row of LevelDB. */
+  /** Consumes the next LevelDB row. */
   take(key: Buffer, value: Buffer): void {
     if (this.#found === undefined) this.#found = this.#begin(key, value);
     else this.#takeRow(key, value);
   }
 
-  /** Follows the last row. The log ends where the head says, unless frames were appended since. */
+  /**
+   * Call after the last LevelDB row. The log ends at the position in the head record, unless frames were appended
+   * later.
+   */
   takeSegments({ records, appended }: FoundSegments): void {
     const { head, log } = this.found;
     this.#takeThrough(head.last.index, records);
@@ -78,16 +81,16 @@ export class LogReader {
     this.#found = { ...this.found, head: { ...head, generation, commitIndex, last: log.last } };
   }
 
-  /** Checks that the log ends as its head says. */
+  /** Checks that the end of the log matches the head record. */
   finish(): FoundLog {
     const { head, log } = this.found;
     const { last } = log;
     if (last.index !== head.last.index) {
-      const problem = `the log ends at ${last.index}, but was written to ${head.last.index}`;
+      const problem = `the log ends at index ${last.index}, expected ${head.last.index}`;
       throw corrupt(this.#path, problem);
     }
     if (last.term !== head.last.term || last.chain !== head.last.chain) {
-      throw corrupt(this.#path, `entry ${last.index} is not the one that was written last`);
+      throw corrupt(this.#path, `entry ${last.index} does not match the last entry written`);
     }
     return this.found;
   }
@@ -121,11 +124,11 @@ export class LogReader {
     const expected = last.index + 1;
     const record = decodeRecord(value, last.chain);
     if (record.type === 'damaged') {
-      throw corrupt(this.#path, `entry ${expected} is damaged: ${record.problem}`);
+      throw corrupt(this.#path, `entry ${expected} is corrupt: ${record.problem}`);
     }
     const { index, term } = record.entry;
     if (index !== expected || term < last.term) {
-      const problem = `entry ${expected} is damaged: it holds index ${index}, term ${term}`;
+      const problem = `entry ${expected} is corrupt: found index ${index}, term ${term}`;
       throw corrupt(this.#path, problem);
     }
     log.append({ index, term, chain: record.chain });
@@ -133,6 +136,6 @@ export class LogReader {
   }
 
   #noHead(): Error {
-    return corrupt(this.#path, 'the record of term, vote and log ends is missing or damaged');
+    return corrupt(this.#path, 'the head record (term, vote and log bounds) is missing or corrupt');
   }
 }

@@ -10,19 +10,19 @@ import {
 import type { Head } from './log-records.ts';
 import { emptySegment, type Segment, segmentNumberOf, segmentPath } from './segments.ts';
 
-/** What the segments add to LevelDB. */
+/** The part of the log that is stored in segments. */
 export interface FoundSegments {
   /** Oldest first. */
   readonly segments: readonly Segment[];
-  /** The newest record of each index after the base. Those after the end of the log were truncated. */
+  /** The latest record for each index after the base. Records past the end of the log belong to truncated entries. */
   readonly records: ReadonlyMap<number, Buffer>;
   /** The last frame that was written after the head, if there is one. */
   readonly appended: FoundFrame | undefined;
 }
 
 /**
- * Reads the segments of the log that has this head, and changes nothing. Only the last write can be unfinished: it is
- * left out, and the high-water mark tells whether it was acknowledged. Any other fault throws CORRUPT.
+ * Reads the log's segments without modifying them. Only the last write may be incomplete; it is skipped, and the
+ * high-water mark shows whether it was acknowledged. Any other inconsistency throws CORRUPT.
  */
 export async function readSegments(directory: string, head: Head): Promise<FoundSegments> {
   const numbers = (await readdir(directory)).flatMap((name) => segmentNumberOf(name) ?? []);
@@ -63,14 +63,14 @@ function finishedFrames(
   const end = last?.end ?? 0;
   const isTorn = hasRest(segment, end);
   if (isTorn && (!isNewest || hasFrameAfter(segment, end))) {
-    throw corrupt(path, `it is damaged at byte ${end}`);
+    throw corrupt(path, `corrupt data at byte ${end}`);
   }
   const lacksHead = isNewest && !isTorn && last?.awaitsHead && last.generation > head.generation;
   return lacksHead ? frames.slice(0, -1) : frames;
 }
 
-/** After the head there are only appends, and none is missing. */
+/** Frames written after the head record must be plain appends with consecutive generations. */
 function checkAppended(path: string, frame: FoundFrame, expected: number): void {
   if (frame.generation === expected && !frame.awaitsHead) return;
-  throw corrupt(path, `it goes on from write ${expected}, which is missing`);
+  throw corrupt(path, `write ${expected} is missing, but the log continues after it`);
 }

@@ -5,12 +5,12 @@ import { MokvError } from '../../shared/errors.ts';
 const mebibyte = 1024 * 1024;
 
 const limits = {
-  /** The share of the file system that stays free for the log, but at most `logBytesMax`. */
+  /** Fraction of the file system reserved for the Raft log, capped at `logBytesMax`. */
   logShare: 0.05,
   logBytesMax: 256 * mebibyte,
 } as const;
 
-/** The `type` of ZFS, whose file systems have sizes of their own and take their room from one pool. */
+/** The statfs `type` of ZFS, whose file systems report different sizes but share one pool. */
 const zfs = 0x2fc12fc1;
 
 export interface FileSystem extends Pick<StatsFs, 'type' | 'bsize' | 'blocks' | 'bavail'> {
@@ -18,30 +18,30 @@ export interface FileSystem extends Pick<StatsFs, 'type' | 'bsize' | 'blocks' | 
 }
 
 /**
- * The room that backups, the audit log and a log file leave on the file system of the data directory, because a node
- * stops when it cannot write its Raft log or its next snapshot.
+ * Disk space that backups, the audit log and log files must leave free on the data directory's file system, because a
+ * node stops if it cannot write its Raft log or next snapshot.
  */
 export class Reserve {
-  /** Estimates the size of the next snapshot, as soon as the store is loaded. */
+  /** Estimates the size of the next snapshot. Set once the store is loaded. */
   snapshotBytes: () => number = () => 0;
   #data: FileSystem | undefined;
 
-  /** Nothing is refused before this. */
+  /** Enables the reserve. Until this is called, all writes are allowed. */
   async keepFor(dataDir: string): Promise<void> {
     this.#data = await fileSystemOf(dataDir);
   }
 
-  /** Rejects with RESOURCE_EXHAUSTED if so many more bytes at this path would take from the reserve. */
+  /** Rejects with RESOURCE_EXHAUSTED if writing `bytes` to `path` would use reserved space. */
   async check(path: string, bytes: number): Promise<void> {
     const data = this.#data;
-    // The data directory itself is not asked: when it hangs, the log must still tell that.
+    // Uses cached stats for the data directory, so that logging still works if that directory hangs.
     const target = data && (await fileSystemOf(path));
     if (data === undefined || target === undefined) return;
     const reserved = reservedBytes(target, data, this.snapshotBytes());
     if (reserved === 0 || target.bavail * target.bsize - bytes >= reserved) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `its disk is nearly full, and the last ${Math.ceil(reserved / mebibyte)} MiB are left to data-dir`,
+      `the disk is nearly full, and the last ${Math.ceil(reserved / mebibyte)} MiB are reserved for data-dir`,
     );
   }
 }
@@ -49,7 +49,7 @@ export class Reserve {
 /** How much of `target` must stay free. */
 export function reservedBytes(target: FileSystem, data: FileSystem, snapshotBytes: number): number {
   const size = sizeOf(target);
-  // A subvolume of Btrfs, or the overlay of a container, is another device with the size of the disk below it.
+  // Btrfs subvolumes and container overlays have their own device ID, but report the size of the underlying disk.
   const isShared =
     target.dev === data.dev || size === sizeOf(data) || (target.type === zfs && data.type === zfs);
   if (!isShared || size === 0) return 0;
@@ -60,7 +60,7 @@ function sizeOf({ blocks, bsize }: FileSystem): number {
   return blocks * bsize;
 }
 
-/** Undefined if it does not tell. A write there then reports what is wrong. */
+/** Returns undefined on error. The subsequent write will report the problem. */
 async function fileSystemOf(path: string): Promise<FileSystem | undefined> {
   try {
     return { ...(await statfs(path)), dev: (await stat(path)).dev };

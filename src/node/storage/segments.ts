@@ -7,24 +7,24 @@ import { diskError, type FailureLatch } from './disk-error.ts';
 import { encodeFrameHeader, type Frame } from './frames.ts';
 
 const limits = {
-  /** A segment that is this long gets no further frame. Removing one takes the disk a few milliseconds. */
+  /** Segments are rotated at this size. Deleting one takes a few milliseconds. */
   segmentBytes: 8 * 1024 * 1024,
   /**
-   * The zeros after a frame that makes its file longer. The next frames overwrite them, which takes half as long,
-   * because the file system has neither blocks to allocate nor a length to record.
+   * Zero padding preallocated whenever a frame extends the file. Overwriting it is twice as fast as appending, because
+   * the file system does not have to allocate blocks or update the file size.
    */
   zerosBytes: 256 * 1024,
-  /** A frame of this size gains less from zeros than it costs to write them. */
+  /** For frames this large, preallocating zeros costs more than it saves. */
   largeFrameBytes: 64 * 1024,
 } as const;
 
-/** A file of frames in the directory of the log. */
+/** A file in the log directory that holds frames. */
 export interface Segment {
   readonly number: number;
-  /** Where its last frame begins and ends. */
+  /** Start and end offsets of the last frame. */
   lastStart: number;
   end: number;
-  /** The highest index of its entries, also of those that were truncated later. */
+  /** The highest entry index in the segment, including entries that were later truncated. */
   highestIndex: number;
 }
 
@@ -36,7 +36,7 @@ export function segmentPath(directory: string, number: number): string {
   return join(directory, `${String(number).padStart(6, '0')}.entries`);
 }
 
-/** Returns undefined for the name of another file. */
+/** Returns undefined if the name is not a segment file name. */
 export function segmentNumberOf(name: string): number | undefined {
   const digits = /^(\d{6,15})\.entries$/.exec(name)?.[1];
   return digits === undefined ? undefined : Number(digits);
@@ -47,7 +47,7 @@ export class Segments {
   readonly #directory: string;
   readonly #failure: FailureLatch;
   readonly #segmentBytes: number;
-  /** Oldest first, without the newest. */
+  /** All segments except the newest, oldest first. */
   readonly #full: Segment[];
   #newest: SegmentFile | undefined;
   #removing: Promise<void> = Promise.resolve();
@@ -64,7 +64,7 @@ export class Segments {
     this.#failure = failure;
   }
 
-  /** Goes on after the last frame of these segments, and drops what an unfinished write has left there. */
+  /** Opens the segments for appending after the last complete frame, discarding any partial write. */
   static async open(
     directory: string,
     found: readonly Segment[],
@@ -82,7 +82,7 @@ export class Segments {
     return this.#newest === undefined ? this.#full : [...this.#full, this.#newest.segment];
   }
 
-  /** Counts the newest segment as full, so that it can be removed. */
+  /** Rotates to a new segment so that the current one can be removed. */
   async seal(): Promise<void> {
     if (this.#newest?.segment.end) await this.#startSegment();
   }
@@ -95,7 +95,7 @@ export class Segments {
     await file.append(frame, Math.min(limits.zerosBytes, this.#segmentBytes >> 2));
   }
 
-  /** Removes the full segments without a later entry. No write waits for that. */
+  /** Removes, in the background, full segments that have no entries after `index`. */
   removeThrough(index: number): void {
     const needed = this.#full.findIndex(({ highestIndex }) => highestIndex > index);
     for (const { number } of this.#full.splice(0, needed === -1 ? this.#full.length : needed)) {
@@ -123,8 +123,8 @@ export class Segments {
 }
 
 /**
- * With this flag a write returns when it is durable, which saves a second trip through the thread pool. On other
- * systems it is missing, or does not empty the cache of the disk.
+ * With O_DSYNC, a write returns once it is durable, which saves a second trip through the thread pool. Outside Linux,
+ * the flag is missing or does not flush the disk cache.
  */
 const syncFlag = process.platform === 'linux' ? constants.O_DSYNC : 0;
 
@@ -144,8 +144,8 @@ class SegmentFile {
   }
 
   /**
-   * Creates the file, or cuts it after its last frame. That frame is written again: after a kill it may be in the
-   * kernel's cache alone, and after a failed write no sync would take it from there.
+   * Creates the file, or truncates it after its last frame. That frame is rewritten because it may exist only in the
+   * page cache after a kill, and after a failed write, fsync alone would not flush it.
    */
   static async open(directory: string, segment: Segment): Promise<SegmentFile> {
     const flags = constants.O_RDWR | constants.O_CREAT | syncFlag;
@@ -174,7 +174,7 @@ class SegmentFile {
       written += zerosBytes;
     }
     const taken = await writeParts(this.#handle, parts, start);
-    // The rest meets the error that ended the write.
+    // After a short write, writing the remainder surfaces the underlying error.
     if (taken < written) {
       await writeFully(this.#handle, Buffer.concat(parts).subarray(taken), start + taken);
     }
@@ -193,7 +193,7 @@ class SegmentFile {
   }
 }
 
-/** Resolves with the number of bytes that were written. The method of the handle costs more. */
+/** Resolves to the number of bytes written. Uses the callback API, which is cheaper than FileHandle's method. */
 function writeParts(handle: FileHandle, parts: Buffer[], position: number): Promise<number> {
   return new Promise((resolve, reject) => {
     writev(handle.fd, parts, position, (error, bytes) => (error ? reject(error) : resolve(bytes)));

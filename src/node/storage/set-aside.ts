@@ -5,7 +5,7 @@ import { syncPath } from '../../shared/files/replace-files.ts';
 import { exists, syncFilesIn } from './directory.ts';
 import { diskError } from './disk-error.ts';
 
-/** What a node stores about its cluster. Other files in the directory stay. */
+/** The files and directories that hold a node's cluster state. Anything else in the data directory is left alone. */
 export const dataParts = ['node.json', 'log', 'high-water', 'snapshots'] as const;
 
 /**
@@ -19,7 +19,7 @@ export async function setAside(dir: string, clusterId: string): Promise<string> 
   return moveInto(dir, clusterId, unfinished);
 }
 
-/** Completes a move that a crash has interrupted. The rest of the data could not be opened. */
+/** Completes a move that was interrupted by a crash, since partially moved data cannot be opened. */
 export async function finishSettingAside(dir: string, clusterId: string): Promise<void> {
   const unfinished = pathOf(dir, clusterId, '.tmp');
   if (await exists(unfinished)) await moveInto(dir, clusterId, unfinished);
@@ -84,7 +84,7 @@ function linkOrCopy(from: string, to: string): Promise<void> {
   return link(from, to).catch(() => copyCheaply(from, to));
 }
 
-/** Shares the blocks of the file if the file system can. */
+/** Uses a copy-on-write clone (reflink) if the file system supports it. */
 function copyCheaply(from: string, to: string): Promise<void> {
   return copyFile(from, to, constants.COPYFILE_FICLONE);
 }

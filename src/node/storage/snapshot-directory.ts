@@ -30,7 +30,7 @@ export class SnapshotDirectory {
   /** Newest first. */
   #names: readonly SnapshotName[];
   #sinks = 0;
-  /** The snapshots that are being read, by their paths. */
+  /** Snapshots currently being read, keyed by path. */
   readonly #readings = new Map<string, Reading>();
 
   private constructor(path: string, names: readonly SnapshotName[]) {
@@ -83,21 +83,25 @@ export class SnapshotDirectory {
     }
   }
 
-  /**
-   * The caller must close the file. Throws NOT_FOUND when newer snapshots have replaced it,
-   * CORRUPT, or DISK.
-   */
+  /** The caller must close the file. Throws NOT_FOUND if a newer snapshot has replaced it, CORRUPT, or DISK. */
   async openFile(name: SnapshotName, openToRead?: OpenToRead): Promise<SnapshotFile> {
     const path = this.pathOf(name);
     const file = await SnapshotFile.open(path, openToRead).catch((error: unknown) => {
       if (!isMissing(error)) throw diskError(path, error);
-      throw new MokvError('NOT_FOUND', `${path} is gone: newer snapshots have replaced it`, {
-        cause: error,
-      });
+      throw new MokvError(
+        'NOT_FOUND',
+        `${path} no longer exists: it was replaced by newer snapshots`,
+        {
+          cause: error,
+        },
+      );
     });
     if (file.meta.index === name.index && file.meta.term === name.term) return file;
     await file.close();
-    throw corrupt(path, `it holds the snapshot ${file.meta.index}-${file.meta.term}`);
+    throw corrupt(
+      path,
+      `file name does not match its contents (snapshot ${file.meta.index}-${file.meta.term})`,
+    );
   }
 
   async remove(name: SnapshotName): Promise<void> {
@@ -109,7 +113,7 @@ export class SnapshotDirectory {
     else reading.removed.push(file);
   }
 
-  /** Removes what interrupted writers have left. */
+  /** Removes temporary files left by interrupted writes. */
   async removeTemporaryFiles(): Promise<void> {
     for (const file of await readdir(this.path)) {
       if (file.endsWith('.tmp')) await rm(join(this.path, file));
@@ -126,10 +130,7 @@ export class SnapshotDirectory {
 }
 
 const limits = {
-  /**
-   * The older snapshot is used when the newest is damaged and the log still reaches back to the
-   * older one.
-   */
+  /** The older snapshot is a fallback if the newest is corrupt and the log still goes back far enough. */
   snapshotsKept: 2,
 } as const;
 
@@ -145,14 +146,13 @@ function newestFirst(a: SnapshotName, b: SnapshotName): number {
 
 export interface SnapshotChoice {
   readonly snapshot: SnapshotMeta | undefined;
-  /** Newer snapshots that are damaged. The log replaces them. */
+  /** Newer snapshots that are corrupt. Their state is rebuilt from the log. */
   readonly damaged: readonly { readonly name: SnapshotName; readonly error: MokvError }[];
 }
 
 /**
- * Returns the newest intact snapshot, after reading all of it. It must cover the entries up to
- * `baseIndex`, which the log does not hold any more. Otherwise this throws CORRUPT and names the
- * damaged or missing file.
+ * Verifies and returns the newest intact snapshot. It must cover the compacted entries up to `baseIndex`; otherwise
+ * this throws CORRUPT, naming the corrupt or missing file.
  */
 export async function chooseSnapshot(
   snapshots: SnapshotDirectory,
@@ -172,11 +172,14 @@ export async function chooseSnapshot(
   if (baseIndex === 0) return { snapshot: undefined, damaged };
   throw (
     damaged[0]?.error ??
-    corrupt(snapshots.path, `the log begins after index ${baseIndex}, but no snapshot reaches it`)
+    corrupt(
+      snapshots.path,
+      `the log begins after index ${baseIndex}, but no snapshot covers that index`,
+    )
   );
 }
 
-/** Reads all of a snapshot. Throws the errors of `openFile`. */
+/** Verifies a snapshot by reading it in full. Throws the same errors as `openFile`. */
 export async function verifySnapshot(
   snapshots: SnapshotDirectory,
   name: SnapshotName,

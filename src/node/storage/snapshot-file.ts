@@ -28,9 +28,7 @@ function encodeHeader(meta: SnapshotMeta): Buffer {
   return bytes;
 }
 
-/**
- * Returns the length of the header that begins with these bytes. Undefined if they begin no header.
- */
+/** Returns the header's total length given its first bytes, or undefined if they are invalid. */
 export function headerLength(prefix: Buffer): number | undefined {
   if (prefix.length < headerPrefixBytes) return undefined;
   if (prefix.toString('latin1', 0, 8) !== headerMagic) return undefined;
@@ -39,7 +37,7 @@ export function headerLength(prefix: Buffer): number | undefined {
   return headerPrefixBytes + jsonBytes + checksumBytes;
 }
 
-/** Returns undefined for bytes that encodeHeader did not make. */
+/** Returns undefined if the bytes are not a valid header. */
 function decodeHeader(bytes: Buffer): SnapshotMeta | undefined {
   if (headerLength(bytes) !== bytes.length) return undefined;
   const bodyEnd = bytes.length - checksumBytes;
@@ -82,17 +80,17 @@ const snapshotVersion = 1;
 const checksumBytes = 4;
 
 const limits = {
-  /** Enough for thousands of servers. A damaged length must not reserve gigabytes of memory. */
+  /** Enough for thousands of servers. Prevents a corrupt length from allocating gigabytes of memory. */
   metaBytesMax: 1024 * 1024,
   chunkBytes: 256 * 1024,
-  /** The file is synced as it grows, because a sync of the log waits for all that the disk was given. */
+  /** Sync incrementally, because a log fsync has to wait for all data already queued on the disk. */
   unsyncedBytesMax: 1024 * 1024,
 } as const;
 
 /** The metadata in the file, where the removed members are called `former`. */
 type StoredMeta = Omit<SnapshotMeta, 'removed'> & { readonly former?: readonly ServerId[] };
 
-/** Takes only the fields of the type, because an object may carry more. */
+/** Copies only the declared fields, because the object may have extra properties. */
 function storedMeta(meta: SnapshotMeta): StoredMeta {
   const { index, term, configuration, configurationIndex, cluster, removed, expelled } = meta;
   return {
@@ -128,7 +126,7 @@ export class SnapshotFile {
     this.#trailer = frame.trailer;
   }
 
-  /** Throws CORRUPT for a damaged header or trailer, and DISK for a file that cannot be read. */
+  /** Throws CORRUPT for an invalid header or trailer, and DISK if the file cannot be read. */
   static async open(path: string, openToRead: OpenToRead = open): Promise<SnapshotFile> {
     const handle = await openToRead(path);
     try {
@@ -169,12 +167,12 @@ export class SnapshotFile {
     const chunk = await readFully(this.#handle, position, length).catch((error: unknown) => {
       throw diskError(this.#path, error);
     });
-    if (chunk.length < length) throw corrupt(this.#path, 'the snapshot is cut short');
+    if (chunk.length < length) throw corrupt(this.#path, 'the snapshot is truncated');
     return chunk;
   }
 }
 
-const checksumProblem = 'the checksum of the snapshot does not match';
+const checksumProblem = 'snapshot checksum mismatch';
 
 interface SnapshotFrame {
   readonly meta: SnapshotMeta;
@@ -187,7 +185,7 @@ async function readFrame(path: string, handle: ReadHandle): Promise<SnapshotFram
   const header = payloadStart === undefined ? undefined : await readFully(handle, 0, payloadStart);
   const meta = header === undefined ? undefined : decodeHeader(header);
   if (payloadStart === undefined || meta === undefined) {
-    throw corrupt(path, 'the header of the snapshot is damaged');
+    throw corrupt(path, 'the snapshot header is corrupt');
   }
   const payloadBytes = (await handle.stat()).size - payloadStart - trailerBytes;
   const trailer =
@@ -195,21 +193,18 @@ async function readFrame(path: string, handle: ReadHandle): Promise<SnapshotFram
       ? undefined
       : decodeTrailer(await readFully(handle, payloadStart + payloadBytes, trailerBytes));
   if (trailer === undefined || trailer.payloadBytes !== payloadBytes) {
-    throw corrupt(path, 'the snapshot is cut short or its end is damaged');
+    throw corrupt(path, 'the snapshot is truncated or its trailer is corrupt');
   }
   return { meta, payloadStart, trailer };
 }
 
 export interface SnapshotFileNames {
-  /** The name while the file is written. A start removes such files. */
+  /** The name used while writing. Leftover temporary files are removed at startup. */
   readonly temporary: string;
   readonly final: string;
 }
 
-/**
- * Writes one snapshot. Only one call may be under way at a time. Errors are DISK or
- * FILE_PERMISSION.
- */
+/** Writes one snapshot. Calls must not overlap. Errors are DISK or FILE_PERMISSION. */
 export class SnapshotSink {
   readonly #names: SnapshotFileNames;
   readonly #handle: FileHandle;
@@ -264,9 +259,7 @@ export class SnapshotSink {
     });
   }
 
-  /**
-   * When this resolves, the snapshot is durable under its name, and only the newest two are left.
-   */
+  /** Resolves once the snapshot is durable under its final name and all but the newest two snapshots are removed. */
   async commit(): Promise<void> {
     await this.#exclusively(async () => {
       const trailer = encodeTrailer({
@@ -296,7 +289,7 @@ export class SnapshotSink {
   }
 
   async #exclusively(work: () => Promise<void>): Promise<void> {
-    invariant(this.#state === 'idle', 'a snapshot takes one call at a time, and none at its end');
+    invariant(this.#state === 'idle', 'snapshot sink is busy or already closed');
     this.#state = 'busy';
     try {
       await work();

@@ -19,12 +19,12 @@ interface StorageParts extends OpenFiles {
 }
 
 /**
- * What a node must not forget: its log, hard state and snapshots.
+ * A node's durable state: its log, hard state and snapshots.
  *
  *     open --- a write fails, or its files are gone ---> failed --- close ---> closed
  *       \---------------------------- close --------------------------------->/
  *
- * A failed storage accepts nothing more, because LevelDB would acknowledge further writes and lose
+ * Once failed, it rejects all calls, because LevelDB would acknowledge further writes and lose
  * them. Only a restart, which checks everything, can use the directory again.
  */
 export class Storage {
@@ -49,7 +49,7 @@ export class Storage {
     return this.#closed;
   }
 
-  /** From this call on, the storage fails when its files are not where the next start would look for them. */
+  /** Starts monitoring the files. The storage fails if any file needed for a restart is moved, deleted or replaced. */
   async watchFiles(): Promise<void> {
     this.#watch.after(await this.#checkFiles());
   }
@@ -60,7 +60,7 @@ export class Storage {
    */
   async write(write: Write): Promise<void> {
     this.#requireOpen();
-    invariant(this.#writing === undefined, 'one write is under way at a time');
+    invariant(this.#writing === undefined, 'writes must not overlap');
     invariant(write.sequence === this.#sequence + 1, `write ${write.sequence} is out of sequence`);
     this.#requireSnapshotFor(write);
     this.#sequence = write.sequence;
@@ -74,18 +74,18 @@ export class Storage {
     }
   }
 
-  /** Resolves when the write that is under way has ended. */
+  /** Resolves when the in-flight write has settled. */
   async whenWritten(): Promise<void> {
     await Promise.allSettled([this.#writing, this.#renewing]);
   }
 
   /**
-   * Drops the log up to an applied index that a snapshot covers, and with it the files that held it. It runs between
-   * two writes, and fails as they do.
+   * Compacts the log up to an applied index covered by a snapshot, and deletes the files that held those entries. Runs
+   * between writes, and a failure is handled like a failed write.
    */
   async renewLog(compactTo: number): Promise<void> {
     this.#requireOpen();
-    invariant(this.#renewing === undefined, 'the log is renewed once at a time');
+    invariant(this.#renewing === undefined, 'log renewals must not overlap');
     this.#requireSnapshotFor({ compactTo });
     this.#renewing = Promise.resolve(this.#writing).then(() => this.#files.log.renew(compactTo));
     try {
@@ -109,9 +109,8 @@ export class Storage {
   }
 
   /**
-   * Yields the payload in chunks of 256 KiB. The last chunk comes only if the checksum of the whole
-   * payload is right. Throws NOT_FOUND when newer snapshots have replaced this one, CORRUPT when it
-   * is damaged, and DISK.
+   * Yields the payload in 256 KiB chunks, verifying the checksum before the last one. Throws NOT_FOUND if newer
+   * snapshots have replaced this one, CORRUPT, or DISK.
    */
   async *readSnapshot(meta: SnapshotMeta): AsyncGenerator<Uint8Array, void, undefined> {
     this.#requireOpen();
@@ -126,7 +125,7 @@ export class Storage {
     return file.payloadBytes;
   }
 
-  /** Waits for the write under way. Owners of open snapshot sinks must close these themselves. */
+  /** Waits for the in-flight write. Open snapshot sinks must be closed by their owners. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
@@ -174,11 +173,11 @@ export class Storage {
   }
 }
 
-/** Returns the cluster version that a program must know to understand this write. */
+/** Returns the minimum cluster version needed to read this write. */
 function versionOf({ hardState, resetTo, entries }: Omit<Write, 'sequence'>): number {
   let version: number = clusterVersions.first;
   for (const cluster of [hardState?.cluster, resetTo?.cluster]) {
-    // A founder has a cluster id before the log holds one, and an older program would lose it.
+    // A founding member has a cluster ID before it appears in the log, and an older version would discard it.
     if (cluster !== undefined) version = Math.max(version, cluster.version, clusterVersions.withId);
   }
   for (const { type, data } of entries) {

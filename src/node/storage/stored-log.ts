@@ -1,15 +1,15 @@
 import { invariant } from '../../shared/invariant.ts';
 import { originAt, type Position } from './log-records.ts';
 
-/** Indices to delete, both included. Empty when `to` is below `from`. */
+/** An inclusive range of indices to delete. Empty if `to` is less than `from`. */
 export interface IndexRange {
   readonly from: number;
   readonly to: number;
 }
 
 /**
- * The entries that are on disk after the write under way. Only their terms and chain values are
- * kept, which takes twelve bytes each.
+ * Tracks the entries that will be on disk once the in-flight write completes. Keeps only each entry's term and chain
+ * value (12 bytes).
  */
 export class StoredLog {
   #base: Position;
@@ -46,7 +46,7 @@ export class StoredLog {
     this.#chains.push(position.chain);
   }
 
-  /** Forgets all entries. The log starts again after a snapshot. */
+  /** Discards all entries and restarts the log after a snapshot. */
   reset(index: number, term: number): IndexRange {
     const range = { from: this.#base.index + 1, to: this.last.index };
     this.#base = originAt(index, term);
@@ -66,7 +66,7 @@ export class StoredLog {
     return range;
   }
 
-  /** Moves the base towards `to`, but past at most `entriesMax` entries. */
+  /** Advances the base toward `to`, by at most `entriesMax` entries. */
   compact(to: number, entriesMax: number): IndexRange {
     const from = this.#base.index + 1;
     const end = Math.min(to, this.last.index, this.#base.index + entriesMax);

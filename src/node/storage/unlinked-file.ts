@@ -1,11 +1,11 @@
 import { type FileHandle, open, rm } from 'node:fs/promises';
 
 const limits = {
-  /** Freeing this much delays a sync of the log by some milliseconds; 160 MiB at once, by 100. */
+  /** Freeing this much delays a log fsync by a few milliseconds. Freeing 160 MiB at once delays it by 100 ms. */
   pieceBytes: 8 * 1024 * 1024,
 } as const;
 
-/** A removed file whose space on the disk is not freed yet. */
+/** An unlinked file whose disk space has not been freed yet. */
 export class UnlinkedFile {
   readonly #handle: FileHandle | undefined;
 
@@ -13,7 +13,7 @@ export class UnlinkedFile {
     this.#handle = handle;
   }
 
-  /** Removes the name, if it exists. A file that cannot be opened is freed at once. */
+  /** Unlinks the file if it exists. If it cannot be opened first, its space is freed immediately. */
   static async of(path: string): Promise<UnlinkedFile> {
     const handle = await open(path, 'r+').catch(() => undefined);
     try {
@@ -25,7 +25,7 @@ export class UnlinkedFile {
     return new UnlinkedFile(handle);
   }
 
-  /** Frees the space in pieces, unless the file has another name. Nobody may read it any more. */
+  /** Frees the space incrementally, unless the file has another hard link. The file must have no remaining readers. */
   async free(): Promise<void> {
     const handle = this.#handle;
     if (handle === undefined) return;
@@ -34,7 +34,7 @@ export class UnlinkedFile {
       if (nlink > 0) return;
       for (let left = size - limits.pieceBytes; left > 0; left -= limits.pieceBytes) {
         await handle.truncate(left);
-        // A journal would collect the pieces and free them together.
+        // Sync each step, or the file system journal would batch the truncations into one.
         await handle.datasync();
       }
     } finally {

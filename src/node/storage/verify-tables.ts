@@ -4,36 +4,36 @@ import type { ReadFile } from './directory.ts';
 import { corrupt, isMissing } from './disk-error.ts';
 
 /**
- * Returns what is wrong with a LevelDB table file (.ldb), or undefined if every block has the right
- * checksum. LevelDB does not check these, and a damaged block makes it abort the process.
+ * Describes any corruption in a LevelDB table file (.ldb), or returns undefined if all block checksums match. LevelDB
+ * does not verify them, and a corrupt block makes it abort the process.
  *
- * A file consists of data blocks, filter block, metaindex block, index block and footer. Each block
- * is followed by a type byte and a masked CRC-32C (LevelDB's doc/table_format.md).
+ * A file consists of data blocks, filter block, metaindex block, index block and footer. Each block is followed by a
+ * type byte and a masked CRC-32C (LevelDB's doc/table_format.md).
  */
 export function findTableDamage(file: Buffer): string | undefined {
   const footerStart = file.length - footerBytes;
   if (footerStart < 0 || file.readBigUInt64LE(file.length - 8) !== magic) {
-    return 'its footer is damaged';
+    return 'corrupt footer';
   }
   const footer = new VarintReader(file, footerStart);
   const metaindex = footer.handle();
   const index = footer.handle();
-  if (metaindex === undefined || index === undefined) return 'its footer is damaged';
+  if (metaindex === undefined || index === undefined) return 'corrupt footer';
   if (endOf(metaindex) !== index.offset || endOf(index) !== footerStart) {
-    return 'its footer is damaged';
+    return 'corrupt footer';
   }
   for (const block of [metaindex, index]) {
-    if (!isIntact(file, block)) return `its block at offset ${block.offset} is damaged`;
+    if (!isIntact(file, block)) return `corrupt block at offset ${block.offset}`;
   }
   const blocks = [...handlesIn(file, index), ...handlesIn(file, metaindex)];
   let offset = 0;
   for (const block of blocks) {
     if (block.offset !== offset || !isIntact(file, block)) {
-      return `its block at offset ${offset} is damaged`;
+      return `corrupt block at offset ${offset}`;
     }
     offset = endOf(block);
   }
-  return offset === metaindex.offset ? undefined : `nothing accounts for its bytes from ${offset}`;
+  return offset === metaindex.offset ? undefined : `unexpected data at offset ${offset}`;
 }
 
 /** The position of a block, without the type and checksum after it. */
@@ -112,14 +112,12 @@ class VarintReader {
   }
 }
 
-/**
- * CRC-32C (Castagnoli), the checksum of LevelDB's files. Node's zlib has only the other polynomial.
- */
+/** CRC-32C (Castagnoli), as used by LevelDB. Node's zlib provides only the IEEE polynomial. */
 export function crc32c(bytes: Uint8Array): number {
   const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let crc = -1;
   let at = 0;
-  // A start checks hundreds of megabytes, so this takes eight bytes at a time ("slicing by 8").
+  // Startup verifies hundreds of megabytes, so process eight bytes at a time (slicing-by-8).
   for (; at + 8 <= bytes.length; at += 8) {
     crc = ofWord(crc ^ words.getInt32(at, true), 4) ^ ofWord(words.getInt32(at + 4, true), 0);
   }
@@ -127,7 +125,7 @@ export function crc32c(bytes: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-/** What four bytes add to the checksum when so many bytes follow them. */
+/** The CRC contribution of a 32-bit word that has `following` bytes after it. */
 function ofWord(word: number, following: number): number {
   return (
     ofByte(word, following + 3) ^
@@ -150,15 +148,15 @@ const table = Int32Array.from({ length: 8 * 256 }, (_, place) => {
 });
 
 /**
- * Checks the table files of a LevelDB before it is opened, but only files that its manifest names
- * with their present length. A crash may leave others incomplete, and LevelDB removes those. A
- * damaged manifest makes LevelDB fail when it is opened.
+ * Verifies LevelDB's table files before the database is opened. Only files listed in the manifest with their current
+ * size count: a crash may leave others incomplete, and LevelDB removes those. LevelDB itself detects a corrupt manifest
+ * on open.
  */
 export async function verifyTables(logPath: string): Promise<void> {
   for (const name of await readdir(logPath)) await verifyTable(logPath, name, readFile);
 }
 
-/** The same for one file. One that is no table passes. */
+/** Like `verifyTables`, for one file. Files that are not tables are ignored. */
 export async function verifyTable(logPath: string, name: string, read: ReadFile): Promise<void> {
   const number = /^(\d+)\.ldb$/.exec(name)?.[1];
   const bytes = number === undefined ? undefined : await readIfExists(join(logPath, name), read);
@@ -173,8 +171,8 @@ export async function verifyTable(logPath: string, name: string, read: ReadFile)
 const journal = { blockBytes: 32 * 1024, headerBytes: 7 } as const;
 
 /**
- * Returns what is wrong with a write-ahead log (.log) or a manifest of LevelDB. A record is a masked CRC-32C u32, a
- * length u16, a type u8 and the data, and lies within one block (LevelDB's doc/log_format.md).
+ * Describes any corruption in a LevelDB write-ahead log (.log) or manifest. A record is a masked CRC-32C u32, a length
+ * u16, a type u8 and the data, and never spans blocks (LevelDB's doc/log_format.md).
  */
 export function findJournalDamage(file: Buffer): string | undefined {
   const { blockBytes, headerBytes } = journal;
@@ -189,7 +187,7 @@ export function findJournalDamage(file: Buffer): string | undefined {
     const isIntact =
       end <= file.length &&
       mask(crc32c(file.subarray(dataStart - 1, end))) === file.readUInt32LE(at);
-    if (!isIntact) return `its record at offset ${at} is damaged`;
+    if (!isIntact) return `corrupt record at offset ${at}`;
     at = end;
   }
   return undefined;
@@ -214,9 +212,7 @@ async function readIfExists(path: string, read: ReadFile = readFile): Promise<Bu
   }
 }
 
-/**
- * Returns the bytes by which a manifest names a table: its number and its length, both as varints.
- */
+/** Returns the bytes that identify a table in the manifest: its number and size, both as varints. */
 function fileRecord(number: number, length: number): Buffer {
   return Buffer.from([...varintOf(number), ...varintOf(length)]);
 }

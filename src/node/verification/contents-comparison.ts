@@ -26,9 +26,12 @@ import { judge, type Standings } from './standings.ts';
 
 const limits = {
   pollMs: 250,
-  /** A node that starts has other work for this long, or for a period if that is less. */
+  /** Hashing is skipped for this long after startup (at most one period), while the node is busy with other work. */
   startMs: 60_000,
-  /** How long a difference without a majority waits for the reports of slower nodes, or a period if that is less. */
+  /**
+   * How long to wait for slower nodes' reports before raising an alarm for a mismatch with no majority. At most one
+   * period.
+   */
   patienceMs: 60_000,
 } as const;
 
@@ -57,23 +60,26 @@ export interface ComparisonPool {
 }
 
 /**
- * Compares the store of this node with those of the others, once in each period
- * (docs/internals/decisions.md, "Nodes compare their contents by gossip").
+ * Compares this node's store with the other nodes' once per period (docs/internals/decisions.md, "Nodes compare their
+ * contents by gossip").
  */
 export class ContentsComparison {
   readonly #options: ComparisonOptions;
   readonly #stop = new AbortController();
-  /** Has the id of the cluster that has outvoted this node, so that a restart does not make it serve again. */
+  /**
+   * Marker file holding the ID of the cluster this node has diverged from, so that it stays out of service after a
+   * restart.
+   */
   readonly #path: string;
   readonly #writes = serialQueue();
   #standings: Standings = new Map();
   #isOutvoted = false;
   #timer: Interval | undefined;
   #notBeforeMs = Number.POSITIVE_INFINITY;
-  /** Periods are counted by the clock of the store. */
+  /** Periods are measured on the store clock. */
   #appliedPeriod = 0;
   #hashedPeriod = 0;
-  /** The state that is hashed next. */
+  /** The state waiting to be hashed. */
   #due: { readonly state: Contents; readonly held: Disposable } | undefined;
   #isHashing = false;
   #own: ContentsReport | undefined;
@@ -87,12 +93,12 @@ export class ContentsComparison {
     return this.#isOutvoted;
   }
 
-  /** Takes up the verdict of an earlier run. To be called before the node serves. */
+  /** Loads the divergence marker left by a previous run. Call before the node starts serving. */
   async recall(): Promise<void> {
     const { self, replica } = this.#options;
     const text = await readSmallText(this.#path).catch(() => undefined);
     if (text === undefined) return;
-    // The node was emptied or recovered since.
+    // The marker is obsolete if the node has since been wiped or recovered.
     if (text !== this.#fileText(replica.clusterId)) return rm(this.#path, { force: true });
     this.#standings = new Map([[self, { type: 'outvoted' }]]);
     this.#isOutvoted = true;
@@ -110,7 +116,9 @@ export class ContentsComparison {
     this.#stop.abort();
   }
 
-  /** To be called after each entry. The first one of a period is the same on every node. */
+  /**
+   * Call after each entry. Hashes the store at the first entry of each period, which is the same entry on every node.
+   */
   applied(store: Store): void {
     const period = Math.floor(store.timeMs / this.#options.everyMs);
     if (period === this.#appliedPeriod) return;
@@ -120,7 +128,7 @@ export class ContentsComparison {
 
   #poll(pool: ComparisonPool): void {
     const { everyMs, replica } = this.#options;
-    // Half a period without an entry: all nodes stand at the same index.
+    // After half a period with no entries, all nodes are at the same index, so hash without waiting for an entry.
     const periods = replica.timeMs / everyMs;
     const period = Math.floor(periods);
     if (period !== this.#hashedPeriod && periods % 1 >= 0.5 && replica.hasStore)
@@ -208,8 +216,8 @@ export class ContentsComparison {
   }
 
   /**
-   * An outvoted node may be elected, because it may be the only one with the whole log. Its successor is drawn by lot,
-   * or two such nodes could hand over to each other for ever.
+   * Transfers leadership away from a diverged node, which can still be elected since it may have the only complete log.
+   * The successor is random, so that two diverged nodes do not pass leadership back and forth forever.
    */
   #handOver(): void {
     const { replica, self } = this.#options;
@@ -224,18 +232,19 @@ export class ContentsComparison {
 function outvotedAlarm(id: string) {
   return {
     subject: id,
-    message: `the contents of ${id} differ from those of the majority, so it serves no keys`,
-    remedy: `check the memory and the disk of ${id}; then ${startEmpty(id)}`,
+    message: `the data on ${id} has diverged from the majority, so the node has stopped serving keys`,
+    remedy: `check the memory and disk on ${id}; then ${startEmpty(id)}`,
   };
 }
 
 function disputeAlarm(ids: readonly string[]) {
   return {
-    message: `the contents of ${ids.join(', ')} differ, and no majority tells who is right`,
-    remedy: `start every voter that is down; else compare the nodes as docs/running/damage.md says`,
+    message: `the data on ${ids.join(', ')} differs, and there is no majority to determine which is correct`,
+    remedy:
+      'start any voters that are down; otherwise compare the nodes as described in docs/running/damage.md',
   };
 }
 
 export function startEmpty(id: string): string {
-  return `stop ${id}, move its data-dir away, and start it with --bootstrap=false --start-join-addrs ADDR, the bind-addr of another member`;
+  return `stop ${id}, move its data-dir away, and start it with --bootstrap=false --start-join-addrs ADDR (another member's bind-addr)`;
 }

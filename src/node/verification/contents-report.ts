@@ -6,24 +6,27 @@ import { contentFieldsOf, type PackedItem, unpack } from '../kv/tree/packed-item
 import type { Pacer } from '../pacer/pacer.ts';
 
 const limits = {
-  /** Hashed at once: a call for each item would take twice as long. */
+  /** Items are hashed in chunks of this size. One hash update per item would take twice as long. */
   chunkBytes: 64 * 1024,
-  /** A hash is cut to 48 bits in Base64. The tags of a member have 512 bytes together. */
+  /** Hashes are truncated to 48 bits of Base64, because a member's gossip tags are limited to 512 bytes in total. */
   hashCharacters: 8,
 } as const;
 
-/** What a node had in memory at one index of the log. */
+/** Hashes of a node's in-memory state at one log index. */
 export interface ContentsReport {
   readonly index: number;
-  /** From the running hash of the log. A node that began with a snapshot of mökv has another one than the others. */
+  /** Derived from the log's running hash. Differs from the other nodes' if this node started from a mökv snapshot. */
   readonly lineage: string;
   /** The hash of the keys and values. */
   readonly values: string;
-  /** The hash of revisions, versions, times to live, leases, authors, retention and users. A snapshot of mökv has none. */
+  /**
+   * The hash of revisions, versions, TTLs, leases, authors, retention and users, none of which exist in a mökv
+   * snapshot.
+   */
   readonly metadata: string;
 }
 
-/** The parts of a state that are hashed. The history and the sessions would stay in memory for nothing. */
+/** Selects the parts of the state to hash, to avoid pinning the history and sessions in memory. */
 export function contentsOf(state: StateView) {
   const { items, leases, retention, subjects, revision, appliedIndex, appliedHash } = state;
   return { items, leases, retention, subjects, revision, appliedIndex, appliedHash };
@@ -35,7 +38,10 @@ function* drainItems(items: Items): Generator<PackedItem> {
   for (const piece of items.drain()) yield* piece.allPacked();
 }
 
-/** Drains the state, with pauses for other work unless `isUrgent`. What it hashes, and how, belongs to the format of the tag. */
+/**
+ * Hashes and drains the state, pausing for other work unless `isUrgent`. Changing what is hashed, or how, requires a
+ * new gossip tag format.
+ */
 export async function reportOn(
   state: Contents,
   pacer: Pacer,
@@ -51,7 +57,7 @@ export async function reportOn(
   };
   for (const packed of drainItems(state.items)) {
     values.add(contentFieldsOf(packed));
-    // Not their bytes: an item keeps those that it had in a snapshot, which may spell out a 0.
+    // Hash the decoded fields, not the raw bytes: an item loaded from a snapshot may encode zero values explicitly.
     const {
       createRevision,
       modRevision,
@@ -74,7 +80,7 @@ export async function reportOn(
     metadata.add(record);
     if (slices.isOver(1 + (record.length >> 10))) await pause();
   }
-  // Older releases, which have none, must come to the same hash.
+  // Skipped until a user or role is created, so that the hash matches older releases, which do not store them.
   if (state.subjects.version > 0)
     metadata.add(Buffer.from(JSON.stringify(messageOfSubjects(state.subjects))));
   metadata.add(`${state.revision}`);
@@ -109,7 +115,7 @@ class ChunkedHash {
   }
 }
 
-/** The value of the gossip tag. It begins with its format, and reports of another format are not compared. */
+/** Formats the gossip tag value. It starts with a format number; reports in other formats are ignored. */
 export function tagOf({ index, lineage, values, metadata }: ContentsReport): string {
   return [1, index, lineage, values, metadata].join();
 }

@@ -9,14 +9,17 @@ import type { NeededFile } from '../storage/needed-files.ts';
 import type { Storage } from '../storage/storage.ts';
 
 const limits = {
-  /** The pause after a pass is at least so many times as long as the pass, however large the files are. */
+  /** Pause for at least this multiple of each pass's duration, regardless of file size. */
   pausePerPass: 9,
-  /** A segment may hold entries that the first snapshot does not cover, or another snapshot may be under way. */
+  /**
+   * Repair is retried because a segment may hold entries newer than the first snapshot, or another snapshot may be in
+   * progress.
+   */
   repairAttempts: 3,
   repairPauseMs: 1000,
 } as const;
 
-/** How a disk or a file system says that bytes are lost. Other errors, such as too many open files, are no damage. */
+/** Error codes that indicate data loss. Others, such as EMFILE, do not imply corruption. */
 const lossCodes = ['EIO', 'EBADMSG', 'EUCLEAN', 'ENOENT'];
 
 export interface FileScrubOptions {
@@ -24,19 +27,19 @@ export interface FileScrubOptions {
   readonly storage: Pick<Storage, 'neededFiles' | 'whenWritten' | 'renewLog'>;
   readonly alarms: Alarms;
   readonly log: Logger;
-  /** Writes the store to a snapshot, even if there is one of this index, and resolves with that index. */
+  /** Takes a snapshot, even if one already exists at the current index, and resolves to that index. */
   takeSnapshot(): Promise<number>;
-  /** How this node is given a new data directory. */
+  /** Returns instructions for replacing this node's data directory. */
   remedy(): string;
 }
 
 interface Damage {
   readonly file: NeededFile;
-  /** It names the file. */
+  /** Includes the file path. */
   readonly problem: string;
 }
 
-/** Reads the files of a running node again and again, and replaces damaged ones by what the node has in memory. */
+/** Periodically verifies a running node's files and rewrites corrupt ones from the in-memory state. */
 export class FileScrub {
   readonly #options: FileScrubOptions;
   readonly #stop = new AbortController();
@@ -48,7 +51,7 @@ export class FileScrub {
     this.#task.after(options.everyMs);
   }
 
-  /** Does not wait for a read under way, which may hang. */
+  /** Does not wait for an in-flight read, which may hang. */
   close(): void {
     this.#task.close();
     this.#stop.abort();
@@ -66,8 +69,8 @@ export class FileScrub {
         .filter(({ file }) => !left.some((one) => one.file.path === file.path))
         .map(({ file, problem }) => ({
           subject: file.path,
-          message: `a damaged file was replaced from memory, and nothing is lost: ${problem}`,
-          remedy: 'check the disk and the kernel log: a disk that has lost bytes will lose more',
+          message: `a corrupt file was repaired from memory with no data loss: ${problem}`,
+          remedy: 'check the disk and the kernel log; the disk is likely to fail again',
         })),
     );
   }
@@ -90,13 +93,16 @@ export class FileScrub {
       'damaged-file',
       damage.map(({ file, problem }) => ({
         subject: file.path,
-        message: `a file that its next start needs is damaged: ${problem}`,
+        message: `a file needed to restart the node is corrupt: ${problem}`,
         remedy: `check the disk, its free space and the kernel log; ${remedy()}`,
       })),
     );
   }
 
-  /** Resolves with the damage that is left. Nothing is written to a directory that has to be replaced anyway. */
+  /**
+   * Resolves to the corruption that remains. Skips repair if any file is unrepairable, since the directory must then be
+   * replaced.
+   */
   async #repair(found: readonly Damage[]): Promise<readonly Damage[]> {
     const { storage, log, takeSnapshot } = this.#options;
     if (!found.every(({ file }) => file.isRenewable)) return found;
@@ -114,7 +120,7 @@ export class FileScrub {
     return left;
   }
 
-  /** A file may have been written, replaced or removed while it was read. Damage is found again, at the same place. */
+  /** Rechecks suspect files, which may have changed while being read. Real corruption recurs at the same offset. */
   async #confirmed(suspects: readonly Damage[]): Promise<Damage[]> {
     if (suspects.length === 0) return [];
     await this.#options.storage.whenWritten();
@@ -145,12 +151,12 @@ export class FileScrub {
   }
 }
 
-/** Throws an error that tells nothing of the file's bytes. */
+/** Describes the corruption, or rethrows the error if it is unrelated to the file's contents. */
 function problemOf({ path }: NeededFile, error: unknown): string {
   const isOwn = error instanceof MokvError;
   // CONFIG: node.json names another node, or a format that does not exist.
   if (isOwn && (error.code === 'CORRUPT' || error.code === 'CONFIG')) return error.message;
   const code = errnoCodeOf(isOwn ? error.cause : error) ?? '';
   if (!lossCodes.includes(code)) throw error;
-  return `${path}: ${code === 'ENOENT' ? 'it is gone' : `it cannot be read (${code})`}`;
+  return `${path}: ${code === 'ENOENT' ? 'file is missing' : `cannot read file (${code})`}`;
 }

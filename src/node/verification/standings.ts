@@ -1,14 +1,16 @@
 import { majorityOf } from '../../shared/cluster/majority.ts';
 import type { ContentsReport } from './contents-report.ts';
 
-/** What the last comparison with a node has shown, unless that was agreement. */
+/** The result of the last comparison with a node. Nodes that agree have no entry. */
 export type Standing =
-  /** It differs from a majority of the voters. */
+  /** The node has diverged from a majority of the voters. */
   | { readonly type: 'outvoted' }
-  /** It differs from this node, and no majority has decided between them since this monotonic time. */
+  /**
+   * The node differs from this one, and neither has a majority. `sinceMs` is the monotonic time this was first seen.
+   */
   | { readonly type: 'disputed'; readonly sinceMs: number };
 
-/** The standing of each node, by its name. */
+/** Keyed by node name. */
 export type Standings = ReadonlyMap<string, Standing>;
 
 export interface Comparison {
@@ -20,8 +22,8 @@ export interface Comparison {
 }
 
 /**
- * Compares the reports of the index that this node has reported. A node whose report is of another index keeps its
- * standing. Another node without a report has started anew or is no member, and loses it.
+ * Compares the reports at this node's reported index. A node that reported a different index keeps its previous
+ * verdict. A peer with no report has restarted or left the cluster, so its verdict is cleared.
  */
 export function judge(before: Standings, comparison: Comparison): Standings {
   const { self, voters, reports, nowMs } = comparison;
@@ -29,7 +31,7 @@ export function judge(before: Standings, comparison: Comparison): Standings {
   const answers = answersAt(reports, reports.get(self)?.index);
   const majority = [...answers.values()].find((answer) => {
     const agreeing = [...answers.keys()].filter((id) => answers.get(id) === answer);
-    // The only voter proves nothing against a non-voter.
+    // A single voter is not enough to declare a non-voter diverged.
     if (agreeing.length < 2) return false;
     return agreeing.filter((id) => voters.includes(id)).length >= majorityOf(voters.length);
   });
@@ -44,7 +46,7 @@ export function judge(before: Standings, comparison: Comparison): Standings {
   return standings;
 }
 
-/** What must be equal on the nodes that have reported this index. */
+/** Returns the hash to compare for each node that reported this index. */
 function answersAt(reports: Comparison['reports'], index: number | undefined): Map<string, string> {
   const comparable = [...reports].filter(([, report]) => report.index === index);
   const isOneLineage = new Set(comparable.map(([, { lineage }]) => lineage)).size === 1;

@@ -3,23 +3,26 @@ import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
 import { bytesOfSlots, noPage, type Owner, Page, pageBytesOf, type Slot } from './page.ts';
 
 const limits = {
-  /** The size of a page for a leaf that grows, as a multiple of its items. Less room means more copies. */
+  /** Page capacity for a growing leaf, as a multiple of its item bytes. A lower factor means more copying. */
   growth: 1.2,
-  /** A page that is larger than so many times its items is replaced. The footprint depends on it. */
+  /**
+   * A page is reallocated when its capacity exceeds this multiple of its item bytes. The footprint depends on this
+   * value.
+   */
   wasteMax: 1.28,
-  /** The size of the page that replaces it, which leaves room for a change in either direction. */
+  /** Capacity factor after shrinking a page. Leaves slack for the leaf to grow or shrink again. */
   shrunk: 1.1,
 } as const;
 
 export const pageWasteMax = limits.wasteMax;
 
-/** The items of a leaf, in the order of their keys. Only the owner may call the functions that change them. */
+/** A leaf's items, sorted by key. Only the owner may call the mutating functions. */
 export interface LeafItems {
   readonly owner: Owner;
-  /** Copies of the leaf share it. It also holds items that were replaced or removed. */
+  /** Shared with copies of the leaf. May also contain replaced or removed items. */
   page: Page;
   slots: Slot[];
-  /** A character for each item's key: a search mostly reads one item from memory, where a binary one reads six. */
+  /** One hash character per key. A lookup usually reads one item, whereas a binary search would read six. */
   fingerprints: string;
 }
 
@@ -27,7 +30,7 @@ export function itemAt({ page, slots }: LeafItems, place: number): PackedItem {
   return page.at(slots[place] as Slot);
 }
 
-/** -1 when the leaf does not have the key. */
+/** Returns -1 if the key is not in the leaf. */
 export function placeOfItem(
   { page, slots, fingerprints }: LeafItems,
   key: ByteString,
@@ -40,7 +43,7 @@ export function placeOfItem(
   return place;
 }
 
-/** The first item at or after the key. The end is tried first, for keys that come in order. */
+/** Index of the first item at or after the key. Checks the last item first, to speed up sequential inserts. */
 export function placeFrom({ page, slots }: LeafItems, key: ByteString): number {
   let low = 0;
   let high = slots.length;
@@ -70,7 +73,7 @@ export function replaceItem(leaf: LeafItems, place: number, packed: PackedItem):
   dropWaste(leaf);
 }
 
-/** The places must be in order. */
+/** The indexes must be in ascending order. */
 export function removeItems(leaf: LeafItems, places: readonly number[]): void {
   const kept: string[] = [];
   let from = 0;
@@ -84,7 +87,7 @@ export function removeItems(leaf: LeafItems, places: readonly number[]): void {
   dropWaste(leaf);
 }
 
-/** The items of a new leaf, in a full page. They must be in the order of their keys. */
+/** Builds a leaf's contents in an exactly sized page. The items must be sorted by key. */
 export function leafItemsOf(owner: Owner, items: readonly PackedItem[]): LeafItems {
   const page = new Page(
     items.reduce((sum, packed) => sum + pageBytesOf(packed), 0),
@@ -94,7 +97,7 @@ export function leafItemsOf(owner: Owner, items: readonly PackedItem[]): LeafIte
   return { owner, page, slots: items.map((packed) => page.add(packed)), fingerprints };
 }
 
-/** Removes the items from one place to before another, and returns them in a page of their own. */
+/** Removes the items at indexes [from, to) and returns them in a new page. */
 export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems {
   const { owner, page, slots, fingerprints } = leaf;
   const taken = {
@@ -110,14 +113,14 @@ export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems 
   return taken;
 }
 
-/** Adds the items of the next leaf, which stays as it is. */
+/** Appends the items of `next`, which is not modified. */
 export function addItems(leaf: LeafItems, next: LeafItems): void {
   makeRoom(leaf, bytesOfSlots(next.slots));
   leaf.slots = leaf.slots.concat(leaf.page.addFrom(next.page, next.slots));
   leaf.fingerprints = spliced(next.fingerprints, 0, 0, leaf.fingerprints);
 }
 
-/** Leaves the page with room for so many bytes, and with nothing that was replaced or removed. */
+/** Compacts the live items into a new page with at least `roomBytes` of free space. */
 export function moveToNewPage(leaf: LeafItems, roomBytes: number, growth = 1): void {
   const capacity = Math.floor(bytesOfSlots(leaf.slots) * growth) + roomBytes;
   const page = capacity === 0 ? noPage : new Page(capacity, leaf.owner);
@@ -125,7 +128,7 @@ export function moveToNewPage(leaf: LeafItems, roomBytes: number, growth = 1): v
   leaf.page = page;
 }
 
-/** It may give the leaf other slots. */
+/** Adds the item to the page. May reallocate the page and replace `leaf.slots`. */
 function added(leaf: LeafItems, packed: PackedItem): Slot {
   makeRoom(leaf, pageBytesOf(packed));
   return leaf.page.add(packed);
@@ -141,7 +144,7 @@ function dropWaste(leaf: LeafItems): void {
     moveToNewPage(leaf, 0, limits.shrunk);
 }
 
-/** `+` would leave a tree of strings, which are five objects instead of one. */
+/** Uses `join` because `+` would create a rope of five string objects instead of one flat string. */
 function spliced(text: string, from: number, to: number, inserted: string): string {
   return [text.slice(0, from), inserted, text.slice(to)].join('');
 }

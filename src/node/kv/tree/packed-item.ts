@@ -14,24 +14,24 @@ import {
 } from '../protobuf-fields.ts';
 import { isStampSize, type Stamp, stampBytesMax } from '../stamp.ts';
 
-/** What the store has for a key. Revisions are those of the state machine, the same on every node. */
+/** A key's value and metadata. Revisions are assigned by the state machine and are the same on every node. */
 export interface Item {
   readonly value: StoredBytes;
-  /** The author of the last change; undefined if that was before the cluster version `authors`. */
+  /** The author of the last change. Undefined if the change predates cluster version `authors`. */
   readonly stamp?: Stamp | undefined;
   readonly createRevision: number;
   readonly modRevision: number;
-  /** 1 when the key is created, and one more at every change. */
+  /** Starts at 1 and is incremented on every change. */
   readonly version: number;
-  /** When the key expires by the clock of the state machine, Unix milliseconds; 0: never. */
+  /** Expiry time on the state machine clock, in Unix milliseconds, or 0 if the key never expires. */
   readonly expiresAtMs: number;
-  /** The lease with which the key expires; 0: none. */
+  /** The attached lease, or 0 if none. */
   readonly leaseId: number;
-  /** The alias of its lease. The item keeps it, because the history has items of leases that have ended. */
+  /** The lease's alias. Stored on the item because items in the history outlive their leases. */
   readonly leaseAlias?: string;
 }
 
-/** Stands for an item that a key did not have. */
+/** Placeholder for a missing item. */
 export const noItem: Item = {
   value: '' as ByteString,
   createRevision: 0,
@@ -42,17 +42,17 @@ export const noItem: Item = {
 };
 
 /**
- * A key and its item in one piece: the bytes of their mokv.v1.SnapshotRecord (docs/internals/decisions.md, "The store
- * is a tree of packed items"). Keys and values that are taken from it share its memory.
+ * A key and its item, encoded together as a mokv.v1.SnapshotRecord (docs/internals/decisions.md, "The store is a tree
+ * of packed items"). Keys and values extracted from it share its memory.
  */
 export type PackedItem = StoredBytes & { readonly __packed: unique symbol };
 
-/** The tags of a mokv.v1.SnapshotRecord. */
+/** Protobuf tags of mokv.v1.SnapshotRecord. */
 export const tags = {
   key: 0x0a,
   value: 0x12,
   stamp: 0x22,
-  /** Tags of two bytes, which all end with the same one. */
+  /** First bytes of the two-byte tags. The second byte is always `tagEnd`. */
   createRevision: 0x80,
   modRevision: 0x88,
   version: 0x90,
@@ -65,14 +65,14 @@ export const tags = {
 } as const;
 export const tagEnd = 0x01;
 
-/** Two lengths of up to 5 bytes, five numbers of up to 8, an alias, a stamp, and all tags. */
+/** Worst-case overhead: two 5-byte lengths, five 8-byte numbers, a lease alias, author metadata and all tags. */
 const overheadBytes = 103 + stampBytesMax;
-/** Those numbers alone, with their tags. */
+/** Maximum size of the five numeric fields, including tags. */
 export const numbersBytesMax = 50;
-/** A revision, a flag, a stamp and their tags. */
+/** Maximum size of an event's revision, expired flag and author metadata, including tags. */
 export const eventFieldsBytesMax = 17 + stampBytesMax;
 
-/** Short items are put together here. Joining strings takes three times as long. */
+/** Buffer for assembling small items. Concatenating strings is three times slower. */
 const scratch = Buffer.allocUnsafeSlow(stringBytesMax + overheadBytes);
 
 export function pack(key: ByteString, item: Item): PackedItem {
@@ -104,18 +104,18 @@ function writeMetadata(buffer: Buffer, start: number, item: Item): number {
   return end;
 }
 
-/** Returns where they end. */
+/** Returns the end offset. */
 export function writeNumbers(buffer: Buffer, start: number, item: Omit<Item, 'value'>): number {
   const { createRevision, modRevision, version, expiresAtMs, leaseId } = item;
   let end = writeNumber(buffer, start, tags.createRevision, createRevision);
   end = writeNumber(buffer, end, tags.modRevision, modRevision);
   end = writeNumber(buffer, end, tags.version, version);
-  // proto3 has no bytes for a 0.
+  // proto3 omits zero values.
   if (expiresAtMs > 0) end = writeNumber(buffer, end, tags.expiresAtMs, expiresAtMs);
   return leaseId > 0 ? writeNumber(buffer, end, tags.leaseId, leaseId) : end;
 }
 
-/** Makes an event of the record that ends at `at`, and returns where it ends then. */
+/** Appends the event fields to the record that ends at `at`, and returns the new end offset. */
 export function writeEventFields(
   chunk: Buffer,
   at: number,
@@ -133,7 +133,7 @@ function writeNumber(buffer: Buffer, at: number, tag: number, number: number): n
   return writeVarint(buffer, at + 2, number);
 }
 
-/** Where the function that was called last has got to. A reader as an object would cost an allocation for each key. */
+/** Read offset shared by the functions below. A reader object would cost an allocation per key. */
 let at = 0;
 
 export function unpack(packed: PackedItem): Item {
@@ -154,20 +154,22 @@ export function unpack(packed: PackedItem): Item {
     : { ...item, leaseAlias: stringOf(takeBytes(packed, aliasLength)) };
 }
 
-/** A mokv.v1.SnapshotRecord of a key, or of an event with the item that it replaced. */
+/** A mokv.v1.SnapshotRecord holding either a key, or an event and the item it replaced. */
 export interface ItemRecord extends EventFields {
   readonly packed: PackedItem;
   readonly item: Omit<Item, 'value'>;
 }
 
 interface EventFields {
-  /** 0: it is a key. */
+  /** 0 for a key record. */
   readonly eventRevision: number;
   readonly expired: boolean;
   readonly eventStamp: Stamp | undefined;
 }
 
-/** Reads what `pack` and `writeEventFields` write, unless it has an alias. Undefined for any other record. */
+/**
+ * Reads the output of `pack` and `writeEventFields`. Returns undefined for other records, or if there is a lease alias.
+ */
 export function readItemRecord(bytes: Buffer, start: number, end: number): ItemRecord | undefined {
   const all = partOf(bytes, start, end) as PackedItem;
   skipKey(all);
@@ -187,7 +189,7 @@ export function keyOf(packed: PackedItem): ByteString {
   return stringOf(takeBytes(packed, takeLength(packed)));
 }
 
-/** The byte order of the item's key and another one, without making a string of the first. */
+/** Compares the item's key with `key` in byte order, without allocating a string. */
 export function compareKey(packed: PackedItem, key: ByteString): number {
   if (typeof packed !== 'string') return compareKeyAt(packed, 0, key);
   const length = keyBytesOf(packed);
@@ -200,7 +202,7 @@ export function compareKey(packed: PackedItem, key: ByteString): number {
   return length - key.length;
 }
 
-/** The same for an item that begins at `start` of a page. Its key's length has one byte or two. */
+/** Like `compareKey`, for an item at offset `start` in a page. The key length varint is one or two bytes. */
 export function compareKeyAt(page: Buffer, start: number, key: ByteString): number {
   const first = page[start + 1] as number;
   const length = first < 128 ? first : (first & 127) | ((page[start + 2] as number) << 7);
@@ -213,14 +215,14 @@ export function compareKeyAt(page: Buffer, start: number, key: ByteString): numb
   return length - key.length;
 }
 
-/** A hash of a key, as one character. */
+/** A one-character hash of a key. */
 export function fingerprintOf(key: ByteString): string {
   let hash = 0;
   for (let place = 0; place < key.length; place += 1) hash = mixed(hash, key.charCodeAt(place));
   return String.fromCharCode(hash >>> 24);
 }
 
-/** The same as a byte. */
+/** Like `fingerprintOf`, but reads from a buffer and returns a byte. */
 export function fingerprintOfBytes(bytes: Buffer, start: number, end: number): number {
   let hash = 0;
   for (let place = start; place < end; place += 1) hash = mixed(hash, bytes[place] as number);
@@ -247,13 +249,13 @@ export function contentBytesOf(packed: PackedItem): number {
   return keyBytes + takeLength(packed);
 }
 
-/** The fields of the key and the value. */
+/** Returns the encoded key and value fields. */
 export function contentFieldsOf(packed: PackedItem): StoredBytes {
   skipContent(packed);
   return partOf(packed, 0, at);
 }
 
-/** The `expiresAtMs` of the item, without making an object of it. */
+/** Reads `expiresAtMs` without unpacking the item. */
 export function expiryOf(packed: PackedItem): number {
   skipRevisions(packed);
   return takeNumber(packed, tags.expiresAtMs);
@@ -265,7 +267,7 @@ export function leaseIdOf(packed: PackedItem): number {
   return takeNumber(packed, tags.leaseId);
 }
 
-/** What the tree counts of an item. */
+/** The item properties needed to compute subtree totals. */
 export interface ItemShape extends Pick<Item, 'expiresAtMs' | 'leaseId'> {
   readonly keyBytes: number;
   readonly valueBytes: number;
@@ -316,7 +318,7 @@ function skipKey(packed: PackedItem): void {
   at += keyBytes;
 }
 
-/** Passes a tag of one byte, too. */
+/** Skips a one-byte tag and reads the length that follows. */
 function takeLength(packed: PackedItem): number {
   at += 1;
   return takeVarint(packed);
@@ -335,7 +337,7 @@ function takeBytes(packed: PackedItem, length: number): StoredBytes {
   return partOf(packed, at - length, at);
 }
 
-/** 0 when the field does not come next. */
+/** Returns 0 if the field is absent. */
 function takeNumber(packed: PackedItem, tag: number): number {
   if (at + 2 >= packed.length || byteAt(packed, at) !== tag) return 0;
   if (byteAt(packed, at + 1) !== tagEnd) return 0;
@@ -343,10 +345,10 @@ function takeNumber(packed: PackedItem, tag: number): number {
   return takeVarint(packed);
 }
 
-/** A number that is cut short or too large leaves the reader beyond the end. */
+/** A truncated or oversized varint moves the read offset past the end. */
 function takeVarint(packed: PackedItem): number {
   let number = 0;
-  // Up to four bytes stay an integer for V8, which would put a double into an object of its own.
+  // Fast path: up to four bytes fit in a V8 small integer, which avoids a heap-allocated double.
   for (let shift = 0; shift < 28 && at < packed.length; shift += 7) {
     const byte = byteAt(packed, at);
     at += 1;

@@ -5,39 +5,41 @@ import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-it
 
 const limits = {
   /**
-   * The bits of a slot that hold the length, up to `stringBytesMax`. Another 20 hold the start, so that it stays a small
-   * integer for V8.
+   * Bits in a slot for the length, up to `stringBytesMax`. The offset uses 20 more, so a slot fits in a V8 small
+   * integer.
    */
   lengthBits: 11,
 } as const;
 
-/** Where an item lies in a page, or the item itself. A long one keeps its own Buffer: copying it would be costly. */
+/**
+ * An item's offset and length in a page, or the item itself. Large items keep their own Buffer to avoid costly copies.
+ */
 export type Slot = number | PackedItem;
 
-/** Only its owner changes a node of the tree, or overwrites an item in a page. */
+/** A copy-on-write ownership token. Only the owner may modify a tree node or overwrite an item in a page. */
 export type Owner = symbol;
 
 const record = new KeyRecord();
-/** Grows to twice the largest page of a leaf. */
+/** Grows to twice the size of the largest leaf page. */
 let scratch = Buffer.alloc(0);
 
 /**
- * Packed items in one piece of memory outside of V8's heap, so that the garbage collector sees one object instead of
- * each of them (docs/internals/decisions.md, "Items lie in pages"). Everybody who has the page may add to it, because
- * that changes nothing that a slot refers to.
+ * Stores packed items in one off-heap buffer, so the garbage collector tracks one object instead of one per item
+ * (docs/internals/decisions.md, "Items lie in pages"). Any holder may append, since that does not affect existing
+ * slots.
  */
 export class Page {
   readonly #bytes: Buffer;
   readonly #owner: Owner | undefined;
   #used = 0;
 
-  /** At most 1 MiB. */
+  /** `capacity` must not exceed 1 MiB. */
   constructor(capacity: number, owner?: Owner) {
     this.#bytes = Buffer.allocUnsafeSlow(capacity);
     this.#owner = owner;
   }
 
-  /** A full page with a copy of these bytes. */
+  /** Creates an exactly sized page holding a copy of `bytes`. */
   static of(bytes: Buffer, owner?: Owner): Page {
     const page = new Page(bytes.length, owner);
     page.#used = bytes.copy(page.#bytes);
@@ -52,7 +54,7 @@ export class Page {
     return this.#bytes.length - this.#used;
   }
 
-  /** A full page in which the slots of this one hold. */
+  /** Returns a copy with no spare capacity. Existing slots remain valid. */
   withoutRoom(): Page {
     return Page.of(this.#bytes.subarray(0, this.#used), this.#owner);
   }
@@ -64,7 +66,7 @@ export class Page {
     return this.#bytes.toString('latin1', start, start + lengthOf(slot)) as PackedItem;
   }
 
-  /** The byte order of the item's key and another one. */
+  /** Compares the item's key with `key` in byte order. */
   compareKey(slot: Slot, key: ByteString): number {
     if (typeof slot !== 'number') return compareKey(slot, key);
     return compareKeyAt(this.#bytes, startOf(slot), key);
@@ -75,7 +77,7 @@ export class Page {
     else into.read(this.#bytes, startOf(slot), startOf(slot) + lengthOf(slot));
   }
 
-  /** The `expiresAtMs` of the item. */
+  /** Returns the item's `expiresAtMs`. */
   expiryAt(slot: Slot): number {
     if (typeof slot !== 'number') return expiryOf(slot);
     this.read(slot, record);
@@ -89,7 +91,7 @@ export class Page {
     return this.#take(packed.length);
   }
 
-  /** Puts an item in the place of one with the same length, if nobody else can see that. Returns whether it did. */
+  /** Overwrites an item in place if the lengths match and `owner` owns the page. Returns whether it did. */
   overwrite(slot: Slot, packed: PackedItem, owner: Owner): boolean {
     if (owner !== this.#owner || typeof slot !== 'number') return false;
     if (typeof packed !== 'string' || lengthOf(slot) !== packed.length) return false;
@@ -97,7 +99,7 @@ export class Page {
     return true;
   }
 
-  /** Adds items of another page, and returns their slots in this one. */
+  /** Copies items from another page and returns their new slots. */
   addFrom(source: Page, slots: readonly Slot[]): Slot[] {
     // The items are gathered in the scratch buffer, because a copy within one buffer is much cheaper than one between two.
     if (scratch.length < 2 * source.capacity) scratch = Buffer.allocUnsafeSlow(2 * source.capacity);
@@ -107,7 +109,7 @@ export class Page {
     let [from, to, end] = [0, 0, source.capacity];
     const added = slots.map((slot) => {
       if (typeof slot !== 'number') return slot;
-      // Neighbors in the source are copied together.
+      // Adjacent items are copied in one call.
       if (startOf(slot) !== to) {
         buffer.copyWithin(end, from, to);
         end += to - from;
@@ -122,8 +124,8 @@ export class Page {
   }
 
   /**
-   * Writes items as the records of a snapshot, and returns where they end. After them the chunk needs room for the whole
-   * page: a copy within one buffer takes half the time of one between two.
+   * Writes items as snapshot records and returns the end offset. The chunk needs extra space for the whole page, which
+   * is staged there first because copying within a buffer is twice as fast as copying between buffers.
    */
   writeRecords(slots: readonly number[], chunk: Buffer, at: number): number {
     const copyStart = chunk.length - this.#used;
@@ -146,15 +148,15 @@ export class Page {
   }
 }
 
-/** Branches and leaves without items share this page. */
+/** Shared by branches and empty leaves. */
 export const noPage = new Page(0);
 
-/** The room that an item would take in a page. */
+/** The page space an item needs. */
 export function pageBytesOf(packed: PackedItem): number {
   return typeof packed === 'string' ? packed.length : 0;
 }
 
-/** The room that these items take in their page. */
+/** The page space used by these slots. */
 export function bytesOfSlots(slots: readonly Slot[]): number {
   let bytes = 0;
   for (const slot of slots) if (typeof slot === 'number') bytes += lengthOf(slot);

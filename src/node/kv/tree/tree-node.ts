@@ -6,44 +6,46 @@ import { type ItemShape, keyOf, type PackedItem, shapeOf } from './packed-item.t
 import { noPage, type Owner } from './page.ts';
 
 const limits = {
-  /** The items of a leaf, and the children of a branch. */
+  /** Maximum items per leaf and children per branch. */
   widthMax: 64,
-  /** What stays in a node that is split because it grows at its end, as with keys that come in order. */
+  /** Entries kept in the left node when a split is caused by sequential inserts. */
   widthInOrder: 56,
-  /** A narrower node joins a neighbour that has room for it. */
+  /** A node with fewer entries is merged with a sibling, if they fit in one node. */
   widthMin: 24,
 } as const;
 
-/** What the items of a subtree add up to, so that whole subtrees can be counted, skipped and removed. */
+/** Subtree totals, which allow whole subtrees to be counted, skipped and removed. */
 export interface Summary {
   size: number;
   /** The size of the keys and values. */
   bytes: number;
-  /** The numbers of their footprint. */
+  /** The subtree's `StoreFootprint`, flattened. */
   memoryBytes: number;
   heapBytes: number;
   legacyBytes: number;
   /** How many items have a lease. */
   leased: number;
-  /** The lowest `expiresAtMs`; infinite when no item has one. */
+  /** The lowest `expiresAtMs`, or Infinity if no item expires. */
   firstExpiryMs: number;
 }
 
 /**
- * A leaf has items, and a branch has children. One shape for both keeps the code that walks them fast. Whoever does not
- * own a node copies it before a change.
+ * A leaf (with items) or a branch (with children). Both use one object shape to keep traversal code monomorphic. A
+ * non-owner must copy a node before modifying it.
  */
 export interface TreeNode extends Summary, LeafItems {
   children: TreeNode[];
-  /** The keys of child `n + 1` are at or after separator `n`, those of child `n` before it. Copies share the array. */
+  /**
+   * Separator `n` is above all keys in child `n`, and at or below all keys in child `n + 1`. Copies share the array.
+   */
   separators: readonly ByteString[];
 }
 
 const never = Number.POSITIVE_INFINITY;
-/** Stands for the arrays of the other kind of node, and is never changed. */
+/** Shared placeholder for a leaf's children and separators and a branch's slots. Never modified. */
 const none: never[] = [];
 
-/** `summary` must be that of the items; without it they are read. */
+/** If `summary` is given, it must match the items. Otherwise it is computed from them. */
 export function leafOf(items: LeafItems, summary?: Summary): TreeNode {
   const leaf = nodeOf(summary ?? nothing, items, none, none);
   if (summary !== undefined) return leaf;
@@ -68,7 +70,7 @@ export function branchOf(
   return branch;
 }
 
-/** The node itself if the owner may change it, or else a copy. */
+/** Returns the node if `owner` already owns it, and otherwise a copy. */
 export function owned(node: TreeNode, owner: Owner): TreeNode {
   if (node.owner === owner) return node;
   const { page, slots, fingerprints, children, separators } = node;
@@ -110,7 +112,7 @@ export function childAt({ children }: TreeNode, place: number): TreeNode {
   return child;
 }
 
-/** The child of a branch that is being changed, ready to be changed, too. */
+/** Returns a writable child of a writable branch, copying the child if needed. */
 export function ownedChild(branch: TreeNode, place: number): TreeNode {
   const child = childAt(branch, place);
   if (child.owner === branch.owner) return child;
@@ -164,7 +166,7 @@ export function add(node: Summary, part: Summary): void {
   if (part.firstExpiryMs < node.firstExpiryMs) node.firstExpiryMs = part.firstExpiryMs;
 }
 
-/** The part must have left the node already. */
+/** Subtracts totals from a node. The corresponding items must already have been removed. */
 export function subtract(node: TreeNode, part: Summary): void {
   node.size -= part.size;
   node.bytes -= part.bytes;
@@ -177,7 +179,7 @@ export function subtract(node: TreeNode, part: Summary): void {
   for (const child of node.children) firstMs = Math.min(firstMs, child.firstExpiryMs);
   for (const slot of node.slots) {
     firstMs = Math.min(firstMs, node.page.expiryAt(slot) || never);
-    // Keys of one batch often expire together, and none can be earlier.
+    // Stop early: nothing can expire before the old minimum, and keys from one batch often share it.
     if (firstMs === part.firstExpiryMs) break;
   }
   node.firstExpiryMs = firstMs;
@@ -193,17 +195,17 @@ export function isTooWide(node: TreeNode): boolean {
   return widthOf(node) > limits.widthMax;
 }
 
-/** Makes two children of one that the branch owns. `isInOrder`: it has grown at its end. */
+/** Splits a writable child in two. Set `isInOrder` if the child overflowed through an append. */
 export function splitChild(branch: TreeNode, place: number, isInOrder: boolean): void {
   const left = childAt(branch, place);
   const at = isInOrder ? limits.widthInOrder : limits.widthMax / 2;
   const [separator, right] = isLeaf(left) ? splitLeaf(left, at, isInOrder) : splitBranch(left, at);
-  invariant(separator !== undefined, 'a node that is too wide has something to give');
+  invariant(separator !== undefined, 'splitting an overfull node must produce a separator');
   subtract(left, right);
   insertChild(branch, place, separator, right);
 }
 
-/** Puts a child after the one at `place`. */
+/** Inserts a child after the one at `place`. */
 export function insertChild(
   branch: TreeNode,
   place: number,
@@ -218,7 +220,7 @@ type Split = readonly [separator: ByteString | undefined, right: TreeNode];
 
 function splitLeaf(leaf: TreeNode, at: number, isInOrder: boolean): Split {
   const right = leafOf(takeItems(leaf, at, leaf.slots.length));
-  // No further key will come.
+  // With sequential inserts the left leaf will not grow again, so drop its spare capacity.
   if (isInOrder) moveToNewPage(leaf, 0);
   return [keyOf(itemAt(right, 0)), right];
 }
@@ -230,7 +232,7 @@ function splitBranch(branch: TreeNode, at: number): Split {
   return [separators[at - 1], branchOf(branch.owner, children.slice(at), separators.slice(at))];
 }
 
-/** Drops a child that has become empty, or joins a narrow one with a neighbour. */
+/** Removes an empty child, or merges an underfull child with a sibling. */
 export function tidyChild(branch: TreeNode, place: number): void {
   const child = childAt(branch, place);
   if (child.size === 0) {
@@ -241,7 +243,10 @@ export function tidyChild(branch: TreeNode, place: number): void {
   }
 }
 
-/** Joins a child with the next one. Returns false when one of them is missing or empty, or they are too wide. */
+/**
+ * Merges a child with its right sibling. Returns false if either is missing or empty, or if they do not fit in one
+ * node.
+ */
 function join(branch: TreeNode, place: number): boolean {
   const separator = place < 0 ? undefined : branch.separators[place];
   if (separator === undefined) return false;

@@ -6,14 +6,14 @@ import { isLeaf, type TreeNode } from './tree-node.ts';
 
 /** In bytes. */
 const costs = {
-  /** A leaf without its items, and each of its slots. */
+  /** Overhead per leaf and per slot. */
   leaf: 300,
   slot: 9,
-  /** A page or a long item without its contents. */
+  /** Overhead per page or large item. */
   buffer: 420,
 } as const;
 
-/** Its multiples cover the unit interval evenly, so samples do not line up with leaves of equal size. */
+/** Multiples of the golden ratio spread evenly modulo 1, so samples do not line up with equally sized leaves. */
 const goldenRatio = (Math.sqrt(5) - 1) / 2;
 
 export interface Tree {
@@ -21,8 +21,8 @@ export interface Tree {
 }
 
 /**
- * Estimates the memory that only `tree` refers to, and none of the `others`. It takes one sample for each `strideBytes`
- * of the tree's footprint. Estimates with different seeds have independent errors.
+ * Estimates the memory referenced by `tree` but by none of `others`, taking one sample per `strideBytes` of the tree's
+ * footprint. Estimates with different seeds have independent errors.
  */
 export function estimateUnsharedBytes(
   tree: Tree,
@@ -49,7 +49,7 @@ export function estimateUnsharedBytes(
     }
     if (!isLeaf(node)) return;
     for (const leafBytes = bytesOfLeaf(node); offset < start + node.memoryBytes; ) {
-      // The footprint is an upper bound, so the sample is scaled to what the leaf really takes.
+      // The footprint is an upper bound, so scale the sample to the leaf's actual size.
       const scale = leafBytes / node.memoryBytes;
       if (!isShared(node, (offset - start) * scale, roots)) bytes += stride * scale;
       sample += 1;
@@ -74,7 +74,10 @@ function bytesOfPage({ page }: TreeNode): number {
   return page.capacity === 0 ? 0 : page.capacity + costs.buffer;
 }
 
-/** Whether another tree has the byte at this offset of a leaf: its long items come first, then its page and its node. */
+/**
+ * Whether another tree shares the byte at `offset` in a leaf. Offsets cover the large items, then the page, then the
+ * node.
+ */
 function isShared(leaf: TreeNode, offset: number, roots: readonly TreeNode[]): boolean {
   const isInOther = (key: ByteString, test: (other: TreeNode) => boolean): boolean =>
     roots.some((root) => test(leafFor(root, key)));

@@ -6,28 +6,28 @@ import { ClientMemory, type WatchLimits } from './client-memory.ts';
 import { MemoryQueue, type Probe, type Reservation, type Share } from './memory-queue.ts';
 
 export const sizes = {
-  /** A message of up to this size takes less than its call does. It is not counted, and never waits. */
+  /** Messages up to this size are smaller than the per-call overhead, so they are not counted and never wait. */
   freeBytes: 1024,
-  /** Only a response of etcd's API can be larger, or one to a follower. */
+  /** Only etcd API responses and responses to followers can exceed this size. */
   largeBytesMax: 4 * 1024 * 1024,
-  /** What a call with one request and one response takes beside those, about. */
+  /** Approximate overhead of a unary call, excluding its request and response. */
   unaryCallBytes: 4096,
 } as const;
 
-/** Sizes are in units of the calls' floor in the pool, which the floors of all queues add up to. */
+/** Sizes are fractions of the pool's floor for calls. The floors of all queues sum to 1. */
 interface QueueSize {
   readonly floor: number;
-  /** More in flight would only add latency, so a queue borrows no more than this. */
+  /** The most a queue may use. More data in flight would only add latency. */
   readonly ceiling: number;
-  /** How many times its size a message takes. */
+  /** Memory used per message, as a multiple of its size. */
   readonly copies: number;
 }
 
 const usual = { floor: 1 / 7, ceiling: 4 / 7, copies: 1 } as const;
 
 /**
- * A call holds its request while it waits for the memory of its response, so one queue could deadlock. Small messages
- * have queues of their own, so that they pass large ones.
+ * Requests and responses use separate queues to avoid deadlock, since a call holds its request while waiting for
+ * response memory. Small messages have their own queues so that large ones do not block them.
  */
 const queueSizes = {
   // A request is copied on its way to the log, or to the leader.
@@ -36,17 +36,20 @@ const queueSizes = {
   smallResponses: usual,
   responses: usual,
   hugeResponses: usual,
-  /** What cannot wait: the calls themselves, and bytes that arrive before their turn. Beyond it, calls are rejected. */
+  /**
+   * Memory that cannot wait: per-call overhead, and data received ahead of its reservation. When full, calls are
+   * rejected.
+   */
   backlog: { floor: 2 / 7, ceiling: Number.POSITIVE_INFINITY, copies: 1 },
 } as const satisfies Record<string, QueueSize>;
 
 type QueueName = keyof typeof queueSizes;
 
-/** A queue that has its floor, and borrows from the pool what the floors of the others leave. */
+/** A queue with a guaranteed floor. It can also borrow pool memory that other queues neither use nor reserve. */
 class CallQueue extends MemoryQueue {
-  /** The calls that were rejected because it was full. */
+  /** Number of calls rejected because the queue was full. */
   rejections = 0;
-  /** The most that it holds, in the bytes of messages. */
+  /** Maximum capacity, in message bytes. */
   readonly ceilingBytes: number;
   readonly #pool: MemoryPool;
   readonly #all: readonly CallQueue[];
@@ -62,7 +65,7 @@ class CallQueue extends MemoryQueue {
     this.ceilingBytes = Math.ceil((ceiling * pool.floors.calls) / copies);
   }
 
-  /** What it uses of the pool. */
+  /** Pool memory used by this queue. */
   get usedBytes(): number {
     return this.#copies * this.heldBytes;
   }
@@ -84,12 +87,12 @@ class CallQueue extends MemoryQueue {
 interface User {
   readonly name: string;
   connections: number;
-  /** Its short calls count as another user's, so that its early bytes always leave room for some. */
+  /** Short calls are accounted as a separate user, so that this user's buffered data cannot crowd them out. */
   readonly calls: Reservation;
   growing?: Share;
 }
 
-/** The memory of the calls in flight at a node (docs/internals/decisions.md, "Calls wait for memory"). */
+/** Manages memory for a node's in-flight calls (docs/internals/decisions.md, "Calls wait for memory"). */
 export class CallMemory {
   readonly pool: MemoryPool;
   readonly queues: Readonly<Record<QueueName, CallQueue>>;
@@ -110,7 +113,7 @@ export class CallMemory {
     this.clients = new ClientMemory(pool, limits);
   }
 
-  /** What each connection may send before it is asked to. Early connections keep more than their part for a while. */
+  /** Bytes each connection may send without a reservation. Earlier connections temporarily keep a larger share. */
   readonly unaskedBytesMax = (): number => this.pool.floors.calls / 16 / this.#connections;
 
   connect(name: string, probe?: Probe): ConnectionMemory {
@@ -127,18 +130,18 @@ export class CallMemory {
     if (user.connections === 0) this.#users.delete(user.name);
   }
 
-  /** Opens an empty reservation in the backlog, which counts as a user of its own. */
+  /** Creates an empty backlog reservation, accounted as a separate user. */
   openBacklog(): Reservation {
     return this.queues.backlog.share({}).take(0);
   }
 }
 
-/** The part of a connection in that memory. */
+/** One connection's share of the call memory. */
 export class ConnectionMemory {
   readonly node: CallMemory;
   readonly user: User;
   readonly probe: Probe | undefined;
-  /** Each is opened when it is needed. Most connections of a fleet need none. */
+  /** Created lazily, since most connections never need a share. */
   readonly #shares: Partial<Record<QueueName, Share>> = {};
 
   constructor(node: CallMemory, user: User, probe: Probe | undefined) {
@@ -147,7 +150,7 @@ export class ConnectionMemory {
     this.user = user;
   }
 
-  /** Whether a call of this connection waits for memory. */
+  /** Whether any call on this connection is waiting for memory. */
   get isWaiting(): boolean {
     return Object.values(this.#shares).some(({ waiting }) => waiting.size > 0);
   }
@@ -161,13 +164,15 @@ export class ConnectionMemory {
     return this.#share(bytes > pacing.smallBytesMax ? 'responses' : 'smallResponses');
   }
 
-  /** Responses of unknown size may wait for long, so all of a user's get no more than one connection does. */
+  /**
+   * Responses of unknown size can be pending for a long time, so all of a user's connections use one share for them.
+   */
   forGrowingResponse(): Share {
     this.user.growing ??= this.node.queues.responses.share(this.user);
     return this.user.growing;
   }
 
-  /** Counts a brief call until `removeCall`. Every user may have one. @throws RESOURCE_EXHAUSTED */
+  /** Accounts for a short call until `removeCall`. Every user is allowed at least one. @throws RESOURCE_EXHAUSTED */
   addCall(bytes: number): void {
     const { calls } = this.user;
     if (calls.bytes === 0) calls.resize(bytes);
@@ -178,7 +183,7 @@ export class ConnectionMemory {
     this.user.calls.resize(this.user.calls.bytes - bytes);
   }
 
-  /** Counts bytes that are here before their turn, in `reservation` or a new one. @throws RESOURCE_EXHAUSTED */
+  /** Adds data that arrived before memory was granted to `reservation`, or to a new one. @throws RESOURCE_EXHAUSTED */
   addBacklog(
     bytes: number,
     reservation: Reservation = this.#share('backlog').take(0),
@@ -186,8 +191,8 @@ export class ConnectionMemory {
     if (!reservation.share.queue.fitsUser(reservation.share, bytes)) {
       this.node.queues.backlog.rejections += 1;
       throw outOfMemory(
-        'the calls under way take all memory that this node has for them',
-        'send less at once',
+        "in-flight calls have reached this node's memory limit",
+        'send fewer concurrent requests',
       );
     }
     reservation.resize(reservation.bytes + bytes);
@@ -195,8 +200,9 @@ export class ConnectionMemory {
   }
 
   /**
-   * Makes room for a response that is sent in this turn of the event loop, or in that in which the promise resolves.
-   * Rejects with RESOURCE_EXHAUSTED. @param heldBytes what the call holds meanwhile
+   * Reserves memory for a response. It must be sent in the current event loop tick, or in the tick in which the
+   * returned promise resolves. Rejects with RESOURCE_EXHAUSTED.
+   * @param heldBytes memory the call holds while waiting
    */
   roomFor(bytes: number, heldBytes = 0): Promise<void> | undefined {
     if (bytes <= sizes.freeBytes) return undefined;
@@ -206,7 +212,10 @@ export class ConnectionMemory {
     return turn?.then(() => releaseSoon(reservation));
   }
 
-  /** Like `Reservation.turn`, and counts the bytes as backlog. Rejects with RESOURCE_EXHAUSTED. */
+  /**
+   * Waits for the reservation to be granted, counting `heldBytes` as backlog meanwhile. Rejects with
+   * RESOURCE_EXHAUSTED.
+   */
   #turnOf(reservation: Reservation, heldBytes: number): Promise<void> | undefined {
     try {
       if (reservation.turn === undefined || heldBytes === 0) return reservation.turn;
@@ -224,21 +233,24 @@ export class ConnectionMemory {
   }
 }
 
-/** By the next turn of the event loop, the response that the room was for is counted itself. */
+/** Releases the reservation on the next event loop tick, by which time the response itself is accounted for. */
 export function releaseSoon(reservation: Reservation): void {
   setImmediate(() => reservation[Symbol.dispose]());
 }
 
 function outOfMemory(message: string, advice: string): MokvError {
-  return overloaded(message, `nothing of this request was done; ${advice}, or raise memory-max`);
+  return overloaded(message, `the request was not executed; ${advice}, or raise memory-max`);
 }
 
 export function stalledRequest(): MokvError {
-  return outOfMemory('the request has stopped arriving, and others need its memory', 'try again');
+  return outOfMemory('the request stalled, and other calls need its memory', 'try again');
 }
 
-/** Throws why a write gets no answer. Any other code would say that nothing was written. */
+/**
+ * Throws OUTCOME_UNKNOWN for an applied write whose response cannot be sent. Any other code would imply nothing was
+ * written.
+ */
 export function unanswered(cause: unknown): never {
   if (!(cause instanceof MokvError)) throw cause;
-  throw new MokvError('OUTCOME_UNKNOWN', `the write is done, but ${cause.message}`, { cause });
+  throw new MokvError('OUTCOME_UNKNOWN', `the write was applied, but ${cause.message}`, { cause });
 }

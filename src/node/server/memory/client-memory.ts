@@ -4,12 +4,12 @@ import { clientOvershoot, type MemoryPool } from '../../memory/pool.ts';
 import { UserSemaphore } from './user-semaphore.ts';
 
 /**
- * Each kind is admitted up to this multiple of the clients' limit. Watches are rejected first, so that no number of
- * them costs a lease or locks an operator out.
+ * Each kind is admitted up to this multiple of the client memory limit. Watches are rejected first, so they can never
+ * starve lease keep-alives or lock an operator out.
  */
 const levels = { watch: 1, keepAlive: (1 + clientOvershoot) / 2, connection: clientOvershoot };
 
-/** A call that lasts as long as its caller likes. Whatever waits for changes, such as a lock, counts as a watch. */
+/** Kinds of long-lived stream. Any call that waits for changes, such as a lock, counts as a watch. */
 export type LastingKind = 'watch' | 'keepAlive';
 
 export interface WatchLimits {
@@ -17,28 +17,28 @@ export interface WatchLimits {
   readonly watchesMax: number;
 }
 
-/** Connections that yield their slot and their memory to other clients. */
+/** Connections that can be evicted to free a slot and memory for other clients. */
 export interface Evictable {
   readonly size: number;
-  /** Those that were evicted, and still hold their memory for a moment. */
+  /** Number of evicted connections that have not released their memory yet. */
   readonly closing: number;
-  /** Closes one of them, of this address if it is given. Returns false if none can be closed. */
+  /** Closes one connection, from `address` if given. Returns false if none can be closed. */
   evictOne(address?: string): boolean;
 }
 
-/** Admits and counts what clients keep open: connections, long-lived streams and watches. */
+/** Admission control and accounting for connections, long-lived streams and watches. */
 export class ClientMemory {
   /** The unauthenticated connections. Undefined until the node serves clients. */
   evictable: Evictable | undefined;
   connections = 0;
   streams = 0;
   watches = 0;
-  /** The streams and watches for which there was no memory. */
+  /** Number of streams and watches rejected for lack of memory. */
   rejections = 0;
   readonly limits: WatchLimits;
   readonly #pool: MemoryPool;
   readonly #watchSlots: UserSemaphore;
-  /** The least that the clients have used since the last watch was admitted, up to their limit at that time. */
+  /** The lowest client memory usage since the last watch was admitted, capped at the limit at that time. */
   #admittedBytes = 0;
 
   constructor(pool: MemoryPool, limits: WatchLimits) {
@@ -53,7 +53,7 @@ export class ClientMemory {
     });
   }
 
-  /** How many more connections fit. The listener rejects others. */
+  /** How many more connections fit in memory. The listener rejects any beyond that. */
   get freeConnections(): number {
     const freeBytes = this.#limitFor('connection') - this.#pool.used.clients;
     return Math.floor(freeBytes / clientCosts.connectionBytes);
@@ -97,7 +97,10 @@ export class ClientMemory {
     return this.streams * clientCosts.streamBytes + this.watches * clientCosts.watchBytes;
   }
 
-  /** A growing store lowers the limit below the watches that are open. The other kinds keep their margin above those. */
+  /**
+   * Store growth can push the limit below what open watches use. Keep-alives and connections keep their margin above
+   * that usage.
+   */
   #limitFor(kind: keyof typeof levels): number {
     const bytes = this.#pool.limitOf('clients');
     return kind === 'watch' ? bytes : levels[kind] * Math.max(bytes, this.#admittedBytes);
@@ -121,8 +124,8 @@ export class ClientMemory {
     this.rejections += 1;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      'connections, watches and keep-alives take all memory that this node has for them',
-      { hint: 'close some, ask another server, shrink the store, or raise memory-max' },
+      "connections, watches and keep-alives have reached this node's memory limit",
+      { hint: 'close some of them, use another server, shrink the store, or raise memory-max' },
     );
   }
 }

@@ -1,44 +1,44 @@
 import { StallDetector, type Transfer } from './stall-detector.ts';
 
 const limits = {
-  /** A user may hold this many times what it leaves free: seven eighths of a queue that it has to itself. */
+  /** A user may hold up to this multiple of the remaining free memory, i.e. 7/8 of an otherwise empty queue. */
   userPerFree: 7,
-  /** Stalled clients may hold this share of a queue together, as long as the others are served. */
+  /** Stalled clients may together hold this share of a queue, provided that other clients make progress. */
   stalledShareMax: 1 / 4,
 } as const;
 
-/** Whether the client of a connection is known to be running. A call that returns false starts to find out. */
+/** Returns whether a connection's client is known to be responsive. If not, starts a liveness check. */
 export type Probe = () => boolean;
 
-/** What all connections of a user hold of a queue. */
+/** One user's usage of a queue, across all connections. */
 interface User {
   heldBytes: number;
-  /** Its shares with reservations that wait, in the order of their turns. */
+  /** The user's shares that have pending reservations, in round-robin order. */
   readonly waiting: Set<Share>;
 }
 
 /**
- * Memory for which calls wait. Users take turns, and so do the connections of each. Nobody gets all that is free, and
- * a stalled transfer is cancelled when a running client waits for its memory.
+ * A fair queue for memory reservations, served round-robin across users and across each user's connections. No user can
+ * take all the free memory, and a stalled transfer is canceled when a responsive client needs its memory.
  */
 export abstract class MemoryQueue {
   heldBytes = 0;
-  /** The number of reservations that wait. */
+  /** Number of pending reservations. */
   waiting = 0;
-  /** The number of transfers that were cancelled as stalled. */
+  /** Number of transfers canceled because they stalled. */
   stalls = 0;
   readonly detector = new StallDetector<Reservation>((stalled) => this.#cancelBlocking(stalled));
   readonly #users = new WeakMap<object, User>();
   readonly #waitingUsers = new Set<User>();
-  /** What the shares hold that have stalled before. */
+  /** Bytes held by shares that have previously stalled. */
   #suspectBytes = 0;
   #isGrantDue = false;
   #hasGrantedSincePoll = false;
 
-  /** What the queue may hold at present. It must be above 0. */
+  /** The queue's current capacity in bytes. Must be positive. */
   abstract get capacity(): number;
 
-  /** Opens the share of a connection. `owner` stands for its user. */
+  /** Creates a share for a connection. `owner` identifies the user. */
   share(owner: object, probe: Probe = () => true): Share {
     const user = this.#users.get(owner) ?? { heldBytes: 0, waiting: new Set() };
     this.#users.set(owner, user);
@@ -51,7 +51,7 @@ export abstract class MemoryQueue {
     return isFirst && this.#fitsConnection(share) && this.fitsUser(share, bytes);
   }
 
-  /** The only reservation of a user may exceed what is free, so that none is too large. */
+  /** A user's only reservation may exceed the free memory, so that no request is too large to ever be granted. */
   fitsUser({ user: { heldBytes } }: Share, bytes: number): boolean {
     const freeBytes = this.capacity - this.heldBytes;
     if (heldBytes === 0) return freeBytes > 0;
@@ -75,7 +75,7 @@ export abstract class MemoryQueue {
     this.#grantSoon();
   }
 
-  /** Its connection and its user have had their turns, and move to the back. */
+  /** Removes a pending reservation and moves its connection and user to the back of the round-robin order. */
   dequeue(reservation: Reservation): void {
     const { share } = reservation;
     const { user } = share;
@@ -108,7 +108,7 @@ export abstract class MemoryQueue {
     if (this.#isGrantDue || this.waiting === 0) return;
     this.#isGrantDue = true;
     setImmediate(() => {
-      // A user that has had its turn is reached again, at the back.
+      // A user that is served is re-added at the end of the set, so this loop visits it again.
       for (const user of this.#waitingUsers) this.#grantNextOf(user);
       this.#isGrantDue = false;
     });
@@ -142,8 +142,9 @@ export abstract class MemoryQueue {
   }
 
   /**
-   * Other users wait for what a share holds only if the queue is full, or the share of stalled clients. Waiters that
-   * don't respond don't count: they are often calls of the same paused process, which gains nothing from the cancellation.
+   * Whether a responsive client is waiting for this share's memory. Other users count only if the queue or the
+   * allowance for stalled clients is full. Unresponsive waiters are ignored: they often belong to the same paused
+   * process, which would gain nothing from a cancellation.
    */
   #isAwaited(share: Share): boolean {
     const isFull = this.heldBytes >= this.capacity || this.#exceedsStalledShare(share);
@@ -154,13 +155,13 @@ export abstract class MemoryQueue {
   }
 }
 
-/** What one connection holds of a queue. */
+/** One connection's usage of a queue. */
 export class Share {
   readonly queue: MemoryQueue;
   readonly user: User;
   readonly probe: Probe;
   readonly waiting = new Set<Reservation>();
-  /** Its last transfer was cancelled as stalled. A client that hangs may have hundreds more waiting. */
+  /** Set if the last transfer was canceled as stalled. A hung client may have hundreds more pending. */
   isSuspect = false;
   heldBytes = 0;
 
@@ -174,7 +175,7 @@ export class Share {
     return this.queue.hasRoom(this, bytes);
   }
 
-  /** Asks for memory. A call that holds a reservation must not wait for another one in the same queue. */
+  /** Requests memory. A call that holds a reservation must not wait for another one in the same queue. */
   reserve(bytes: number): Reservation {
     return new Reservation(this, bytes, this.hasRoom(bytes) ? undefined : Promise.withResolvers());
   }
@@ -185,7 +186,7 @@ export class Share {
   }
 }
 
-/** Memory that a call holds or waits for, until it disposes of this. */
+/** Memory that a call holds or is waiting for. Dispose it to release the memory. */
 export class Reservation implements Disposable {
   readonly share: Share;
   #bytes: number;
@@ -203,17 +204,17 @@ export class Reservation implements Disposable {
     return this.#bytes;
   }
 
-  /** Undefined once it is granted. Resolves then, or when the reservation is disposed of. */
+  /** Resolves when the reservation is granted or disposed. Undefined if already granted. */
   get turn(): Promise<void> | undefined {
     return this.#turn?.promise;
   }
 
-  /** For how long the transfer that it depends on has not moved. */
+  /** Time since the associated transfer last made progress. */
   get idleMs(): number {
     return this.share.queue.detector.idleMs(this);
   }
 
-  /** For the queue. */
+  /** Called by the queue when memory becomes available. */
   grant(): void {
     if (this.#turn === undefined) return;
     this.share.queue.dequeue(this);
@@ -222,14 +223,14 @@ export class Reservation implements Disposable {
     this.#turn = undefined;
   }
 
-  /** Holds this much from now on, without waiting. */
+  /** Changes the reserved size immediately, without waiting. */
   resize(bytes: number): void {
     this.grant();
     this.share.queue.count(this.share, bytes - this.#bytes);
     this.#bytes = bytes;
   }
 
-  /** Names the transfer that the memory is held for. Undefined means that it no longer depends on a client. */
+  /** Sets the transfer to monitor for stalls. Pass undefined once the reservation no longer depends on the client. */
   dependOn(transfer: Transfer | undefined): this {
     const { queue } = this.share;
     if (transfer !== undefined) queue.detector.watch(this, transfer);

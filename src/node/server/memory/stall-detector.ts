@@ -7,30 +7,33 @@ const limits = {
   progressBytes: 4 * 1024,
 } as const;
 
-/** Bytes on their way from or to a client, which decides how long they take. */
+/** Data being sent to or received from a client, at a rate the client controls. */
 export interface Transfer {
   readonly movedBytes: number;
-  /** Cancels the call, and drops the bytes. */
+  /** Cancels the call and discards its data. */
   giveUp(): void;
 }
 
 /** Memory that is held for a transfer. */
 interface Holder {
-  /** Transfers with the same one share a connection, and may wait for each other on it. */
+  /** Transfers with the same share use the same connection and may block each other. */
   readonly share: object;
 }
 
-/** Times are by the detector's clock. */
+/** Times are measured on the detector's clock. */
 interface Watched {
   readonly transfer: Transfer;
-  /** At the last poll, and when it last counted as progress. */
+  /** Bytes transferred as of the last poll, and as of the last time progress was recorded. */
   movedBytes: number;
   progressBytes: number;
   movedAtMs: number;
   connectionProgressAtMs: number;
 }
 
-/** Finds the transfers that make no progress. Its clock counts polls, so a pause of this process blames no client. */
+/**
+ * Detects stalled transfers. Time is measured in polls, so a pause in this process does not make clients appear
+ * stalled.
+ */
 export class StallDetector<Held extends Holder> {
   readonly #onPoll: (stalled: readonly Held[]) => void;
   readonly #watched = new ChurningMap<Held, Watched>();
@@ -62,7 +65,7 @@ export class StallDetector<Held extends Holder> {
     return transfer;
   }
 
-  /** For how long this transfer has not moved a byte, whatever the others on its connection do. */
+  /** Time since this transfer last moved a byte, regardless of other transfers on its connection. */
   idleMs(held: Held): number {
     return this.#nowMs - (this.#watched.get(held)?.movedAtMs ?? this.#nowMs);
   }

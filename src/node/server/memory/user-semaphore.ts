@@ -1,22 +1,22 @@
 import { MokvError } from '../../../shared/errors.ts';
 
 const limits = {
-  /** Calls wait for a slot of their user until none has become free for this long. */
+  /** Queued calls are rejected if none of their user's slots is released for this long. */
   standstillMs: 2000,
 } as const;
 
 interface UserSemaphoreOptions {
-  /** What is counted, in the plural, for the error message. */
+  /** Plural noun for the counted resource, used in error messages. */
   readonly what: string;
   readonly perUserMax: number;
-  /** The limit for all users together. */
+  /** The limit across all users. */
   readonly totalMax?: number;
-  /** The configuration keys of these limits, for the hint. */
+  /** Names of the settings for these limits, used in hints. */
   readonly perUserKey?: string;
   readonly totalKey?: string;
 }
 
-/** The calls of a user that wait for a place. Each function takes one, or rejects its call. */
+/** A user's calls waiting for a slot. Each callback either acquires a slot or rejects its call. */
 interface Line {
   readonly waiting: (() => void)[];
   readonly standstill: NodeJS.Timeout;
@@ -44,21 +44,32 @@ export class UserSemaphore {
     } = this.#options;
     const taken = this.#taken.get(user) ?? 0;
     if (taken >= perUserMax) {
-      throw new MokvError('RESOURCE_EXHAUSTED', `user "${user}" has ${taken} ${what} under way`, {
-        hint: perUserKey && `end some of them, or raise ${perUserKey}`,
-      });
+      throw new MokvError(
+        'RESOURCE_EXHAUSTED',
+        `user "${user}" already has ${taken} active ${what}`,
+        {
+          hint: perUserKey && `close some of them, or raise ${perUserKey}`,
+        },
+      );
     }
     if (this.#total >= totalMax) {
-      throw new MokvError('RESOURCE_EXHAUSTED', `${this.#total} ${what} are under way`, {
-        hint: totalKey ? `ask another server, or raise ${totalKey}` : 'ask another server',
-      });
+      throw new MokvError(
+        'RESOURCE_EXHAUSTED',
+        `this node already has ${this.#total} active ${what}`,
+        {
+          hint: totalKey ? `use another server, or raise ${totalKey}` : 'use another server',
+        },
+      );
     }
     this.#taken.set(user, taken + 1);
     this.#total += 1;
     return { [Symbol.dispose]: () => this.#release(user) };
   }
 
-  /** Like `take`, but at the user's limit it waits for as long as the line moves. A fleet is one user, and calls at once. */
+  /**
+   * Like `take`, but queues at the per-user limit for as long as slots keep being released. Many clients may share one
+   * user and call simultaneously.
+   */
   async takeInTurn(user: string): Promise<Disposable> {
     if ((this.#taken.get(user) ?? 0) < this.#options.perUserMax) return this.take(user);
     const { waiting } = this.#lines.get(user) ?? this.#beginLine(user);

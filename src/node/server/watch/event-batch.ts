@@ -1,11 +1,11 @@
 import type { KeyEvent } from '../../kv/history/events.ts';
 
 const limits = {
-  /** A batch is no larger, unless its only event is. */
+  /** Maximum batch size, exceeded only by a batch with a single event. */
   bytesMax: 64 * 1024,
-  /** What a batch takes in memory beside its events, about. */
+  /** Approximate overhead per batch, excluding its events. */
   batchBytes: 512,
-  /** What an event takes beside its key and values, about. */
+  /** Approximate overhead per event, excluding its key and values. */
   eventBytes: 64,
 } as const;
 
@@ -18,10 +18,10 @@ export function watchedEvent(event: KeyEvent, revision: number): WatchedEvent {
   return { key, item, previous, expired, stamp, revision };
 }
 
-/** Consecutive events of one range. All watches of the range share it, and its encodings. */
+/** Consecutive events for one range. All watches on the range share the batch and its encodings. */
 export class EventBatch {
   readonly events: WatchedEvent[];
-  /** It has the rest of the last revision of the batch before it, and nothing else. */
+  /** Whether this batch only continues the previous batch's last revision. */
   readonly isRest: boolean;
   #bytes: number = limits.batchBytes;
   #isPartial = false;
@@ -38,7 +38,7 @@ export class EventBatch {
     return this.#bytes;
   }
 
-  /** The next batch has more events of the last revision. */
+  /** Whether the last revision continues in the next batch. */
   get isPartial(): boolean {
     return this.#isPartial;
   }
@@ -47,7 +47,7 @@ export class EventBatch {
     return this.#isSealed;
   }
 
-  /** 0 without events, like `lastRevision`. */
+  /** The first event's revision, or 0 if the batch is empty. */
   get revision(): number {
     return this.events[0]?.revision ?? 0;
   }
@@ -56,7 +56,7 @@ export class EventBatch {
     return this.events.at(-1)?.revision ?? 0;
   }
 
-  /** Returns the batch that has taken the event: this one, or the next. */
+  /** Adds the event to this batch, or to a new one if it does not fit. Returns the batch used. */
   add(event: WatchedEvent): EventBatch {
     const bytes = this.#bytes + bytesOf(event);
     const goesOn = event.revision === this.lastRevision;
@@ -71,19 +71,21 @@ export class EventBatch {
     return new EventBatch([event], goesOn);
   }
 
-  /** It takes no further events. To be called between two revisions. */
+  /** Closes the batch to further events. Call only between revisions. */
   seal(): void {
     this.#isSealed = true;
   }
 
-  /** The same batch with fewer events, for one watch alone. */
+  /** Returns a filtered copy for a single watch. */
   only(isWanted: (event: WatchedEvent) => boolean): EventBatch {
     const batch = new EventBatch(this.events.filter(isWanted), this.isRest);
     batch.#isPartial = this.#isPartial && batch.lastRevision === this.lastRevision;
     return batch;
   }
 
-  /** Calls `encode` only for the first watch that asks for an encoding of this name. Symbols compare fastest. */
+  /**
+   * Caches the result of `encode` under `name` for other watches. The name is a symbol because symbols compare fastest.
+   */
   encoded(name: symbol, encode: (batch: EventBatch) => Buffer): Buffer {
     this.#encodings ??= new Map();
     let bytes = this.#encodings.get(name);

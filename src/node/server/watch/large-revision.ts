@@ -7,8 +7,8 @@ interface Recipient {
 }
 
 /**
- * A revision whose events each watch reads at its own pace. If it was too large for the history, only those watches
- * keep its deleted keys in memory, which may be a whole store. They then count as one slow reader.
+ * A large revision, which each watch reads at its own pace. If it did not fit in the history, only those watches keep
+ * its deleted keys (possibly the whole store) in memory, and together they count as one slow reader.
  */
 export class LargeRevision {
   readonly change: RevisionChange;
@@ -21,7 +21,9 @@ export class LargeRevision {
     this.change = change;
   }
 
-  /** Until the result is disposed of, the watch fails with COMPACTED if the node needs the memory. */
+  /**
+   * Pins the revision until the result is disposed. If the node needs the memory first, the watch fails with COMPACTED.
+   */
   keepFor(watch: Recipient): Disposable | undefined {
     const node = this.#node;
     const { revision, events } = this.change;

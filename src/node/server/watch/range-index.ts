@@ -5,20 +5,20 @@ export interface Indexed {
   readonly range: KeyRange;
 }
 
-/** A node of a treap, which is ordered by `start` and arrival, and balanced by random priorities. */
+/** A treap node, ordered by `start` and then insertion order, and balanced by random priorities. */
 interface Branch<Member> {
   readonly member: Member;
   readonly arrival: number;
   readonly priority: number;
   left: Tree<Member>;
   right: Tree<Member>;
-  /** The highest `end` in this branch; undefined when a range in it has no end. */
+  /** The highest `end` in this subtree, or undefined if any range in it is unbounded. */
   highest: ByteString | undefined;
 }
 
 type Tree<Member> = Branch<Member> | undefined;
 
-/** Finds the ranges that contain a key, in O(log n) for each. */
+/** Finds the ranges that contain a key, in O(log n) per match. */
 export class RangeIndex<Member extends Indexed> {
   readonly #arrivals = new Map<Member, number>();
   #root: Tree<Member>;

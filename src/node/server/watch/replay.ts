@@ -5,24 +5,24 @@ import { compacted } from '../refusals.ts';
 import { EventBatch, watchedEvent } from './event-batch.ts';
 
 const limits = {
-  /** A batch ends, even without events, when so many were looked at: a fraction of a millisecond. */
+  /** Yield a batch, even if empty, after scanning this many events (a fraction of a millisecond). */
   stepsMax: 1024,
 } as const;
 
-/** Changes whose batches are made for one watch, at the pace of its reader. */
+/** Lazily produces event batches for a single watch, as fast as its client reads them. */
 export class Replay {
-  /** What it keeps in memory that the history may not have. */
+  /** Bytes pinned by this replay that may not be in the history. */
   readonly bytes: number;
   readonly #batches: Iterator<EventBatch, EventBatch>;
   #revision: number;
   #next: IteratorResult<EventBatch, EventBatch> | undefined;
 
-  /** The revisions from `first` to `last`. Its `next` throws COMPACTED when the history has dropped one. */
+  /** Replays revisions `first` through `last`. `next` throws COMPACTED if one of them has been compacted. */
   static ofHistory(node: LocalNode, range: KeyRange, first: number, last: number): Replay {
     return new Replay(remembered(node, first, last), range, first, 0);
   }
 
-  /** A revision may have millions of events, and be too large for the history. */
+  /** Replays a single revision, which may have millions of events and be too large for the history. */
   static ofRevision(change: RevisionChange, range: KeyRange): Replay {
     return new Replay([change], range, change.revision, change.events.bytes);
   }
@@ -38,7 +38,7 @@ export class Replay {
     this.#batches = this.#cut(changes, range);
   }
 
-  /** The revision that it has reached. */
+  /** The revision the replay has reached. */
   get revision(): number {
     return this.#next?.value.revision || this.#revision;
   }
@@ -49,7 +49,7 @@ export class Replay {
     return this.#next.value.bytes;
   }
 
-  /** The next batch, which may be empty. `done` comes with the last one. */
+  /** Returns the next batch, which may be empty. `done` is set on the last batch. */
   next(): IteratorResult<EventBatch, EventBatch> {
     const next = this.#next ?? this.#batches.next();
     this.#next = undefined;
@@ -86,7 +86,7 @@ function* remembered(node: LocalNode, first: number, last: number): Generator<Re
   }
 }
 
-/** A function of its own, so that a suspended replay does not keep the history of a replaced store in memory. */
+/** A separate function, so that a suspended replay does not pin the history of a replaced store. */
 function changeAt(node: LocalNode, revision: number): RevisionChange {
   const { history } = node;
   if (revision <= history.compactedRevision) throw compacted(node, revision);

@@ -12,23 +12,26 @@ import { RangeIndex } from './range-index.ts';
 import { Watch, type WatchEncoder, type WatchHost } from './watch.ts';
 
 const limits = {
-  /** How often the hub looks at the node, and lets each watch look at itself. */
+  /** How often the hub checks the node's status and polls each watch. */
   lookMs: 500,
-  /** What may wait for the reader of one watch. The rest comes from the history. */
+  /** Maximum bytes queued per watch. Later events are replayed from the history. */
   queuedBytesMax: 4 * 1024 * 1024,
-  /** A revision with more is large: its events are not made while the store applies it. */
+  /** Above either limit, a revision's events are produced lazily instead of while the store applies it. */
   eventsAtOnceMax: 2048,
   bytesAtOnceMax: 4 * 1024 * 1024,
-  /** A twentieth of what the history holds. */
+  /** 5% of the default history's revision limit. */
   farBehindRevisions: 5000,
-  /** The share of the history that a quiet watch may use up. The rest is for its move to another node. */
+  /**
+   * Fraction of the history by which an idle watch may lag before it needs a progress update. The rest allows for
+   * failover.
+   */
   quietShareMax: 0.25,
 } as const;
 
 /**
- * The watch engine of a node, for all APIs. Watches of the same range form a group. While the store applies a change,
- * the hub adds its events to the batches of the groups that they concern. The watches send them later, in turns and
- * with pauses for other work. Without watches the hub does not follow the store.
+ * The node's watch engine, shared by all APIs. Watches on the same range form a group. As the store applies a change,
+ * the hub appends its events to the batches of the matching groups. Watches send them later, round-robin, yielding to
+ * other work. The hub subscribes to the store only while there are watches.
  */
 export class WatchHub {
   readonly #node: LocalNode;
@@ -36,14 +39,14 @@ export class WatchHub {
   readonly #watches = new Set<Watch>();
   readonly #groups = new Map<string, Group>();
   readonly #index = new RangeIndex<Group>();
-  /** Replays have a line of their own, so that they hold no new change up. */
+  /** Replays have a separate queue so that they do not delay live events. */
   readonly #live: Line;
   readonly #replays: Line;
-  /** The last revision that the groups were told of. */
+  /** The last revision delivered to the groups. */
   #revision = 0;
   #following: Disposable | undefined;
 
-  /** @param allQueuedBytesMax what may wait for the readers of all watches */
+  /** @param allQueuedBytesMax maximum bytes queued across all watches */
   constructor(node: LocalNode, allQueuedBytesMax: number) {
     this.#node = node;
     this.#live = new Line(node.pacer, () => 'call');
@@ -61,7 +64,10 @@ export class WatchHub {
     };
   }
 
-  /** Gives the encoder every change of the range from this revision on, beginning after this call has returned. */
+  /**
+   * Streams every change in the range to the encoder, starting at `firstRevision`. Delivery begins after this call
+   * returns.
+   */
   open(range: KeyRange, firstRevision: number, encoder: WatchEncoder): Watch {
     this.#following ??= this.#follow();
     const watch = new Watch(this.#host, range, firstRevision, encoder);
@@ -69,14 +75,17 @@ export class WatchHub {
     return watch;
   }
 
-  /** Whether a client may be told that it has everything up to the node's revision. It takes that for the present. */
+  /**
+   * Whether progress notifications may be sent. Clients treat the reported revision as current, so the node must be up
+   * to date.
+   */
   get mayTellProgress(): boolean {
     return this.#node.currency.isCurrent && !this.#node.isOutvoted;
   }
 
   /**
-   * Whether a client that knows only this revision needs a newer one. The changes of other keys push it out of the
-   * history, and then the watch could not go on at another node.
+   * Whether a client at `knownRevision` needs a progress notification. Otherwise writes to other keys would push that
+   * revision out of the history, and the watch could not resume on another node.
    */
   needsProgress(knownRevision: number): boolean {
     const { revision, history } = this.#node;
@@ -84,12 +93,15 @@ export class WatchHub {
     return history.compactedRevision > 0 && revision - knownRevision > quietMax;
   }
 
-  /** Why a watch would be better off at another node; undefined while this one is in touch. */
+  /** Returns an error if this node is stale and watches should move to another node. */
   behind(): MokvError | undefined {
     return this.#node.currency.isOutOfTouch ? behindNode(this.#node) : undefined;
   }
 
-  /** Waits for a read barrier, which may take long at a node that is behind. Rejects with `behind` in that case. */
+  /**
+   * Waits for a read barrier, but rejects with the error from `behind` if the node is stale, since the wait could be
+   * long.
+   */
   async whileInTouch(barrier: () => Promise<void>): Promise<void> {
     let passed: Promise<true> | undefined;
     do {
@@ -99,14 +111,14 @@ export class WatchHub {
     } while (!(await within(limits.lookMs, passed)));
   }
 
-  /** Why no watch can stay at this node; undefined while they can. */
+  /** Returns the error that terminates all watches if this node has diverged or been removed. */
   endOfWatches(): MokvError | undefined {
     const node = this.#node;
     if (node.isOutvoted) return outvotedNode(node.id);
     return node.status().raft.isRemoved ? removedNode(node.id) : undefined;
   }
 
-  /** A watch that has reached this revision is bulk work, unless the history could run away from it. */
+  /** A replay runs at bulk priority, unless it is so far behind that it risks being compacted. */
   priorityAt(revision: number): Priority {
     return this.#node.revision - revision >= limits.farBehindRevisions ? 'call' : 'bulk';
   }
@@ -180,7 +192,7 @@ export class WatchHub {
   async #look(): Promise<void> {
     const end = this.endOfWatches();
     const behind = this.behind();
-    // A quiet range must not keep its last values in memory.
+    // Close open batches so that an idle range does not pin its last values in memory.
     for (const group of this.#groups.values()) group.endBatch();
     const slices = this.#node.pacer.slices('call');
     for (const watch of this.#watches) {
@@ -191,11 +203,11 @@ export class WatchHub {
   }
 }
 
-/** The watches of one range that take its changes as they come. */
+/** The live watches on one range. */
 class Group {
   readonly range: KeyRange;
   readonly members = new Set<Watch>();
-  /** The last one that the members were offered. */
+  /** The batch most recently offered to the members. */
   #batch: EventBatch | undefined;
 
   constructor(range: KeyRange) {
@@ -209,7 +221,7 @@ class Group {
     for (const watch of this.members) watch.offer(batch);
   }
 
-  /** A watch of a single key does not keep the whole revision in memory. */
+  /** A single matching event is queued normally, so a single-key watch does not pin the whole revision. */
   addLarge(large: LargeRevision): void {
     const { change } = large;
     const { start, end } = this.range;
@@ -223,14 +235,14 @@ class Group {
     }
   }
 
-  /** The next event begins a batch. */
+  /** Seals the current batch, so the next event starts a new one. */
   endBatch(): void {
     this.#batch?.seal();
     this.#batch = undefined;
   }
 }
 
-/** Watches that take turns. */
+/** A round-robin queue of watches that have events to send. */
 class Line {
   #due: Watch[] = [];
   readonly #pacer: Pacer;

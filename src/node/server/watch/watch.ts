@@ -7,38 +7,46 @@ import type { LargeRevision } from './large-revision.ts';
 import { Replay } from './replay.ts';
 
 const limits = {
-  /** What a watch sends in one turn, in events and in KiB. */
+  /** Limit on what a watch sends each time it is scheduled, counted as events plus KiB. */
   turnStepsMax: 1024,
 } as const;
 
-/** Takes the events of a watch to a client, in the messages of one API. What `send` or `look` throws ends the watch. */
+/**
+ * Delivers a watch's events to a client in one API's message format. An error from `send` or `look` terminates the
+ * watch.
+ */
 export interface WatchEncoder {
-  /** Undefined if it can take a batch of this size. Otherwise the watch waits for the promise, and ends if that rejects. */
+  /**
+   * Returns undefined if a batch of this size can be sent now. Otherwise the watch awaits the promise, and fails if it
+   * rejects.
+   */
   room(bytes: number): Promise<unknown> | undefined;
   /** Whether the client has not read anything for a long time. */
   isStalled(): boolean;
-  /** Gets the events in order, without a gap. A batch may be empty. */
+  /** Called with events in order and without gaps. A batch may be empty. */
   send(batch: EventBatch): void;
-  /** Is called twice a second. With `behind`, the watch may lack changes that other nodes have. */
+  /** Called twice a second. If `behind` is set, the watch may be missing changes that other nodes have. */
   look(behind: MokvError | undefined): void;
-  /** The watch cannot go on at this node, and is closed. COMPACTED means that the history lacks what is due. */
+  /**
+   * Called when the watch cannot continue on this node. COMPACTED means the next events are no longer in the history.
+   */
   end(reason: unknown): void;
 }
 
-/** What a watch needs of the hub. */
+/** The hub's interface to a watch. */
 export interface WatchHost {
   readonly node: LocalNode;
   behind(): MokvError | undefined;
-  /** How much may wait for the reader of one watch. */
+  /** Maximum bytes queued per watch. */
   queuedBytesMax(): number;
-  /** The watch is offered all changes of its range after the present revision, until the result is disposed of. */
+  /** Subscribes the watch to changes in its range after the current revision, until the result is disposed. */
   join(watch: Watch): Disposable;
-  /** The watch gets a turn. */
+  /** Schedules the watch to send its queued events. */
   schedule(watch: Watch): void;
   forget(watch: Watch): void;
 }
 
-/** The queue of a watch is a list, because it is mostly empty: with many watches, their arrays are not in the CPU's cache. */
+/** A linked list, because the queue is usually empty and per-watch arrays cause CPU cache misses with many watches. */
 interface Queued {
   readonly changes: EventBatch | Replay;
   readonly kept: Disposable | undefined;
@@ -46,26 +54,26 @@ interface Queued {
 }
 
 /**
- * What one watch has still to send. Its queue holds the batches of its group, and replays for what they do not have:
- * the past, a large revision, and what a snapshot brought. When the queue is full, the watch leaves the group. It joins
- * again when its reader has emptied the queue, with a replay of the time between.
+ * One watch's send queue. It holds the group's shared batches, plus replays for everything else: past revisions, large
+ * revisions and changes installed by a snapshot. When the queue is full, the watch leaves its group. It rejoins once
+ * the client has drained the queue, and replays what it missed.
  */
 export class Watch implements Disposable {
   readonly range: KeyRange;
-  /** The first revision whose changes it sends. It may be still to come. */
+  /** The first revision to send. May be in the future. */
   readonly firstRevision: number;
-  /** If the node was out of touch when the watch began, its client is told so even if that has passed. */
+  /** Set if the node was stale when the watch started. The client is notified even if the node has since recovered. */
   readonly behindAtStart: MokvError | undefined;
   readonly #host: WatchHost;
   readonly #encoder: WatchEncoder;
   #first: Queued | undefined;
   #last: Queued | undefined;
-  /** Without the last one in the queue, which may still grow. */
+  /** Excludes the last queued batch, which may still grow. */
   #queuedBytes = 0;
   #placeInGroup: Disposable | undefined;
-  /** While it is out of its group: the first revision that is not in the queue. */
+  /** The first revision not queued. Meaningful only while the watch is out of its group. */
   #missedRevision: number;
-  /** It has a turn to come, or waits for room. */
+  /** Whether the watch is scheduled to send, or is waiting for the encoder to have capacity. */
   #isScheduled = false;
   #isClosed = false;
 
@@ -79,35 +87,35 @@ export class Watch implements Disposable {
     this.#join();
   }
 
-  /** Whether it may have something to send. */
+  /** Whether the queue is non-empty. */
   get isDue(): boolean {
     return this.#first !== undefined;
   }
 
-  /** Whether it has sent every change up to the node's revision, and would go on right after that. */
+  /** Whether the watch has sent every change up to the node's revision and will continue with the next one. */
   get isAtPresent(): boolean {
     return !(this.isDue || this.#isClosed) && this.firstRevision <= this.#host.node.revision + 1;
   }
 
-  /** The revision that its replay has reached; undefined if a batch of its group is next, or nothing. */
+  /** The revision the current replay has reached. Undefined unless a replay is at the head of the queue. */
   get replayRevision(): number | undefined {
     const next = this.#first?.changes;
     return next instanceof Replay ? next.revision : undefined;
   }
 
-  /** The group has begun a batch. */
+  /** Called when the group starts a new batch. */
   offer(batch: EventBatch): void {
     if (batch.isRest || this.#staysFor(batch.revision)) this.#push(batch);
   }
 
-  /** A revision that is too large to be shared has events in the range. */
+  /** Called when a revision that is too large for shared batches has events in the range. */
   offerLarge(large: LargeRevision): void {
     const { change } = large;
     if (this.#staysFor(change.revision))
       this.#push(Replay.ofRevision(change, this.range), large.keepFor(this));
   }
 
-  /** The group was not told of the changes from this revision to the present one. */
+  /** Queues a replay from `revision` to the current revision, for changes not delivered through the group. */
   missed(revision: number): void {
     const { node } = this.#host;
     const first = Math.max(revision, this.firstRevision);
@@ -115,14 +123,14 @@ export class Watch implements Disposable {
     this.#push(Replay.ofHistory(node, this.range, first, node.revision));
   }
 
-  /** Sends what is next, if the reader has room. Returns a measure of the work. */
+  /** Sends queued batches while the encoder has capacity. Returns the amount of work done, in pacer steps. */
   takeTurn(): number {
     let steps = 1;
     try {
       for (let next = this.#first?.changes; next !== undefined; next = this.#nextInTurn(steps)) {
-        const room = this.#encoder.room(next instanceof Replay ? next.nextBytes : next.bytes);
-        if (room !== undefined) {
-          room.then(
+        const capacity = this.#encoder.room(next instanceof Replay ? next.nextBytes : next.bytes);
+        if (capacity !== undefined) {
+          capacity.then(
             () => this.#scheduleAgain(),
             (error: unknown) => this.end(error),
           );
@@ -139,7 +147,10 @@ export class Watch implements Disposable {
     return steps;
   }
 
-  /** A reader that never reads may keep only what the history keeps anyway. A replay is the same on every node. */
+  /**
+   * Terminates a stalled watch whose pending events have been compacted, so that it pins nothing beyond the history.
+   * Staleness is not reported during a replay, which is identical on every node.
+   */
   look(behind: MokvError | undefined): void {
     const { node } = this.#host;
     const next = this.#first?.changes;
@@ -204,7 +215,7 @@ export class Watch implements Disposable {
     if (this.#isScheduled) this.#host.schedule(this);
   }
 
-  /** A batch that is still open is left to grow until the next turn, so that all of its group get few and large ones. */
+  /** An unsealed batch is left to grow until the next round, so the whole group gets fewer, larger batches. */
   #nextInTurn(steps: number): EventBatch | undefined {
     const next = this.#first?.changes;
     if (!(next instanceof EventBatch)) return undefined;
