@@ -14,118 +14,123 @@ import type { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
 import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
 
-/** The clock by which keys expire. */
+/** The clock used for key expiry. */
 export interface StoreClock {
-  /** Unix milliseconds. It stays ahead of the wall clock once a leader has logged a time that was. */
+  /** Unix milliseconds. Stays ahead of the wall clock if a leader has logged a future timestamp. */
   readonly timeMs: number;
 }
 
-/** What the services need of the node; start/local-node.ts has the real one. */
+/** The services' interface to the node, implemented in start/local-node.ts. */
 export interface LocalNode extends StoreClock {
   readonly id: string;
   readonly pacer: Pacer;
-  /** Undefined while its cluster has no id, or this node does not know it yet. */
+  /** Undefined until the cluster has an ID and this node has learned it. */
   readonly clusterId: string | undefined;
-  /** May be this node. Undefined while none is known. */
+  /** The current leader, possibly this node. Undefined if unknown. */
   readonly leader: Leader | undefined;
   readonly term: number;
-  /** The timeout in force. The time for an election, or for an answer of the leader, grows with it. */
+  /** The effective election timeout. Waits for elections and for leader responses scale with it. */
   readonly electionTimeoutMs: number;
-  /** The same as in `status()`, which costs more. */
+  /** How up to date this node is. Cheaper than reading it from `status()`. */
   readonly currency: OwnCurrency;
-  /** It follows, and is behind, outvoted, or has a much slower disk than the others. The leader answers its reads. */
+  /**
+   * True on a follower that is behind, has diverged, or has a much slower disk than its peers. Its reads go to the
+   * leader.
+   */
   readonly isHeldUp: boolean;
-  /** Its contents differ from those of the majority, so nothing may be answered from them. */
+  /** True if this node's data has diverged from the majority and must not be served. */
   readonly isOutvoted: boolean;
   /**
-   * False while it loads a snapshot that did not fit next to its store. Reading keys, leases, sessions, retention or
-   * events then throws UNAVAILABLE. Revisions, sizes, clocks and subjects keep their last values.
+   * False while the store has been dropped to free memory for loading a snapshot. Reading keys, leases, sessions,
+   * retention or events then throws UNAVAILABLE. Revisions, sizes, clocks and subjects keep their last values.
    */
   readonly hasStore: boolean;
-  /** Where clients reach a server of the Raft configuration. */
+  /** Returns a Raft server's client address. */
   clientAddressOf(server: { readonly id: string; readonly address: string }): string;
   /**
-   * Resolves when the command is durable on a quorum and applied here.
-   * Rejects with NOT_LEADER, NO_LEADER or RESOURCE_EXHAUSTED when it was certainly not proposed, with
-   * UNIMPLEMENTED when a member of the cluster is no mokv node and would not understand the command, and
-   * with OUTCOME_UNKNOWN when it may still commit.
+   * Resolves when the command is durable on a quorum and applied locally.
+   * Rejects with NOT_LEADER, NO_LEADER or RESOURCE_EXHAUSTED if it was definitely not proposed, UNIMPLEMENTED if a
+   * non-mokv member would not understand it, and OUTCOME_UNKNOWN if it may still commit.
    */
   propose(command: Command): Promise<CommandOutcome>;
   /**
-   * Like `propose`, without a promise. `done` runs in the turn of the replica: it must not throw or take long. Only
-   * commands with the same `sequence` are sure to be applied in the order of these calls.
+   * Callback version of `propose`. `done` runs inside the replica's loop, so it must be fast and must not throw.
+   * Submission order is guaranteed only among commands with the same `sequence`.
    */
   submit(
     command: Command,
     done: (error: Error | undefined, outcome: CommandOutcome | undefined) => void,
     sequence?: object,
   ): void;
-  /** Resolves when this node has applied everything acknowledged before the call; else NO_LEADER. */
+  /** Resolves once this node has applied all writes acknowledged before the call. Rejects with NO_LEADER. */
   readBarrier(): Promise<void>;
-  /** The leader's clock when it confirmed the last barrier. Unlike `timeMs`, it is no estimate that could be ahead. */
+  /**
+   * The leader's clock when it confirmed the last barrier. Unlike `timeMs`, this is not an estimate and cannot run
+   * ahead.
+   */
   readonly barrierTimeMs: number;
   /** How far `timeMs` is ahead of this node's wall clock. */
   readonly aheadMs: number;
   readonly revision: number;
-  /** When the last applied batch was proposed, by the store clock, Unix milliseconds; 0: none was. */
+  /** Store clock time at which the last applied batch was proposed, in Unix milliseconds; 0 if there is none. */
   readonly lastBatchMs: number;
-  /** The clock that leases run by, at that batch. */
+  /** The lease clock as of the last applied batch. */
   readonly leaseClockMs: number;
-  /** The time since the last batch that this node proposed; 0 unless it leads. */
+  /** Time since this node last proposed a batch; 0 unless it is the leader. */
   readonly elapsedMs: number;
-  /** The rules that the store follows. */
+  /** The cluster version, which determines the store's enabled features. */
   readonly clusterVersion: number;
   /** Bytes of the keys and values in the store. */
   readonly storeBytes: number;
   readonly quota: StoreQuota;
   readonly memory: MemoryPool;
-  /** Whoever keeps a view across a pause registers it here. */
+  /** Any view held across an await must be registered here. */
   readonly views: PinnedViews;
   readonly spools: { open(): Spool | undefined };
   get(key: ByteString): Item | undefined;
-  /** Whether the store has a key from `start` to before `end` whose time to live is over at `timeMs`. */
+  /** Whether any key in [`start`, `end`) has expired by `timeMs` but is not deleted yet. */
   hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean;
-  /** The store as it stands, unaffected by later writes. O(1). */
+  /** Returns a view of the current store, unaffected by later writes. O(1). */
   view(): StoreView;
   /**
-   * The store as it was at a revision, made with pauses for other calls; undefined when that is before
-   * `history.compactedRevision` or still to come.
+   * Builds a view at a past revision, yielding to other calls. Undefined if the revision is in the future or before
+   * `history.compactedRevision`.
    */
   viewAt(revision: number): Promise<StoreView | undefined>;
-  /** Ask anew each time: a restored snapshot has another one. */
+  /** Do not cache: restoring a snapshot replaces this object. */
   readonly history: History;
-  /** Like the history. A view has one that does not change. */
+  /** Do not cache: restoring a snapshot replaces this object. Use a view for a stable copy. */
   readonly retention: Pick<Retention, 'rules' | 'kept' | 'ruleOf' | 'partsOf' | 'sinceOf'>;
-  /** Another object after each change. After a snapshot or a restore with users, each subject is another one, too. */
+  /** Replaced on every change. Loading a snapshot, or restoring with users, also replaces every subject object. */
   readonly subjects: Subjects;
-  /** Until the returned function is called. The listener must not throw and not take long. */
+  /** Subscribes to store changes and returns an unsubscribe function. The listener must be fast and must not throw. */
   followChanges(listener: ChangeListener): () => void;
-  /** Asks the store as it stands. */
+  /** Runs a read-only query against the current local store. */
   query(query: Query): CommandOutcome;
-  /** The name is an id or an alias. */
+  /** Looks up a lease by ID or alias. */
   lease(name: number | string): Lease | undefined;
   leases(): Iterable<Lease>;
-  /** What was answered to a request, if it is remembered. */
+  /** Returns a request's recorded outcome, if it is still retained. */
   outcomeOf(request: Pick<RequestKey, 'client' | 'sequence'>): CommandOutcome | undefined;
-  /** As they stand, unaffected by later writes. */
+  /** Returns the current client sessions, unaffected by later writes. */
   sessions(): Iterable<ClientSession>;
   status(): NodeStatus;
 }
 
 /** A first-in, first-out queue of chunks on disk. */
 export interface Spool {
-  /** The chunks that are written and not yet read. */
+  /** Number of chunks written but not yet read. */
   readonly length: number;
-  /** Rejects if the disk has no room. The earlier chunks can still be read then. */
+  /** Rejects if the disk is full. Earlier chunks remain readable. */
   write(chunk: Uint8Array): Promise<void>;
   read(): Promise<Buffer>;
   close(): void;
 }
 
 export interface ChangeListener {
-  /** Right after they were applied, in order, without a gap; all in `history` already. */
+  /** Called right after changes are applied and added to `history`, in order and without gaps. */
   changed(changes: readonly RevisionChange[]): void;
-  /** A snapshot took the place of the store. Its history may have what changed in between. */
+  /** Called when a snapshot has replaced the store. The new history may contain the skipped changes. */
   restored(): void;
 }
 

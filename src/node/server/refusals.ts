@@ -5,35 +5,35 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { isOneKey, type KeyRange, rangeOfPrefix } from '../kv/key-range.ts';
 import type { LocalNode } from './local-node.ts';
 
-/** @throws UNAVAILABLE if nothing may be answered from the store of this node. */
+/** @throws UNAVAILABLE if this node's data has diverged from the majority. */
 export function checkContents(node: Pick<LocalNode, 'id' | 'isOutvoted'>): void {
   if (node.isOutvoted) throw outvotedNode(node.id);
 }
 
-/** The data of a removed node is out of date. */
+/** The error for reads on a removed node, whose data is out of date. */
 export function removedNode(id: string): MokvError {
   return new MokvError('UNAVAILABLE', `${id} was removed from the cluster`, {
-    hint: 'ask another server',
+    hint: 'try another server',
   });
 }
 
-/** The history of the node does not reach back to this revision. */
+/** The error for a revision that is older than this node's history. */
 export function compacted(node: LocalNode, revision: number): MokvError {
   const { compactedRevision } = node.history;
   const current = node.status().revision;
   return new MokvError(
     'COMPACTED',
-    `revision ${revision} is no longer known: this node remembers what came after ${compactedRevision}`,
+    `revision ${revision} has been compacted: this node's history starts after revision ${compactedRevision}`,
     {
-      hint: 'read the current state and resume from its revision; unless the store was restored, another node may still have it',
+      hint: 'read the current state and resume from its revision; another node may still have the history, unless the store was restored',
       metadata: { compacted_revision: String(compactedRevision), revision: String(current) },
     },
   );
 }
 
-/** Neither the history nor the kept versions tell what a range had at a moment, which is a revision or a date. */
+/** The error when neither the history nor the retained versions cover a range at `moment` (a revision or date). */
 export function notKept(node: LocalNode, range: KeyRange, moment: string): MokvError {
-  const message = `it is not known what ${keysText(range)} had at ${moment}`;
+  const message = `no history for ${keysText(range)} at ${moment}`;
   const { metadata } = compacted(node, 0);
   return new MokvError('COMPACTED', message, { hint: hintOfNotKept(node, range), metadata });
 }
@@ -47,22 +47,22 @@ function keysText(range: KeyRange): string {
 
 function hintOfNotKept({ retention, history }: LocalNode, range: KeyRange): string {
   const since = retention.sinceOf(range);
-  const known = "'mokv history' shows what is known";
+  const known = "'mokv history' shows the available versions";
   if (history.compactedRevision === 0) return known;
   if (since === undefined || isOneKey(range)) {
-    return `${known}, and 'mokv retention set PREFIX --versions N' keeps more from now on`;
+    return `${known}, and 'mokv retention set PREFIX --versions N' retains more from now on`;
   }
-  return `they are known together from revision ${since.sinceRevision} on; single keys may reach back further`;
+  return `complete history for this range starts at revision ${since.sinceRevision}; individual keys may go back further`;
 }
 
-/** Why a node that is out of touch ends a watch. Clients of every release try another server after either code. */
+/** The error with which a stale node ends a watch. All client versions fail over on either code. */
 export function behindNode({ id, leader }: LocalNode): MokvError {
-  const what = leader === undefined ? 'knows no leader' : 'lags behind the leader';
+  const what = leader === undefined ? 'has no leader' : 'lags behind the leader';
   return new MokvError(
     leader ? 'UNAVAILABLE' : 'NO_LEADER',
-    `${id} ${what}, and may lack changes`,
+    `${id} ${what}; its data may be stale`,
     {
-      hint: "ask another server; 'mokv status' shows which are current",
+      hint: "try another server; 'mokv status' shows which nodes are up to date",
       metadata: { reason: 'behind' },
     },
   );

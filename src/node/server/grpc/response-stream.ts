@@ -28,7 +28,7 @@ interface StreamingCall<Response> {
   readonly transport: Transfer & Pick<TransportCall, 'memory' | 'responseCopies' | 'cutOff'>;
   sendHead(): void;
   write(response: Response, read: () => void): void;
-  once(event: 'cancelled' | 'breakOff', listener: () => void): unknown;
+  once(event: 'cancelled' | 'terminate', listener: () => void): unknown;
 }
 
 /** Writes a streaming call's responses with backpressure. */
@@ -79,7 +79,7 @@ export class ResponseStream<Response> {
    * flight.
    */
   beforeBreakOff(listener: () => void): void {
-    this.#call.once('breakOff', listener);
+    this.#call.once('terminate', listener);
   }
 
   /**

@@ -25,7 +25,7 @@ import type { MessageParts } from './message-frames.ts';
 import { ResponseStream } from './response-stream.ts';
 import type { MessageCodec, StreamingCall } from './streaming-call.ts';
 
-/** A method with everything that is needed to serve it. */
+/** An RPC method, ready to be registered with a server. */
 export interface Rpc extends Omit<Declaration<never, never>, 'method'> {
   readonly path: string;
   register(server: Pick<CallServer, 'register'>, gate: Gate): void;
@@ -36,7 +36,7 @@ export function servicesOf(rpcs: readonly Pick<Rpc, 'path'>[]): string[] {
   return [...new Set(rpcs.map(({ path }) => path.slice(1, path.lastIndexOf('/'))))].sort();
 }
 
-/** A method with the rights that it needs, and what the audit log records of its calls. */
+/** A method with its required permissions and audit rule. */
 interface Declaration<Request, Response> {
   readonly method: ServedMethod<Request, Response>;
   readonly requires: Requirement<Request>;
@@ -49,7 +49,7 @@ export type ServedMethod<Request, Response> = Pick<
 > &
   Pick<MessageCodec<Request, Response>, 'dialect' | 'isHeavy' | 'isFramed'>;
 
-/** The parts of a call that a method may use. */
+/** The subset of `CallContext` available to handlers. */
 export type ServedCall = Omit<
   CallContext,
   'admit' | 'admitUser' | 'succeeded' | 'forwarded' | 'failed'
@@ -57,21 +57,25 @@ export type ServedCall = Omit<
 
 interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
   /**
-   * `true`: only the leader can do it. `ifNeeded`: every node can that reaches a leader. On another node, a call of a
-   * client that does not look for the leader itself is passed on as it arrived, and the leader decides on the rights.
-   * A function tells the requests that only the leader can do from those that it does if needed.
+   * When to run on the leader. `true`: always. `ifNeeded`: only if the local attempt fails with a leader error. A
+   * function chooses per request: true means always, false means if needed.
+   *
+   * Unless the client routes to the leader itself, followers forward the raw request and the leader authorizes it.
    */
   readonly onLeader?: true | 'ifNeeded' | ((request: Request) => boolean);
-  /** For a method that only the leader can do: executing it twice does no harm, even without a request id. */
+  /** Marks a leader-only method as safe to retry, even without a request ID. */
   readonly isIdempotent?: true;
-  /** Tells the reads that wait until this node has applied the log. A node that is held up leaves them to the leader. */
+  /**
+   * Whether the request is a read that waits for this node to apply the log. A slow node sends such reads to the
+   * leader.
+   */
   readonly awaitsLog?: (request: Request) => boolean;
-  /** Makes the response of this node from that of the leader. */
+  /** Rewrites the leader's response before this node relays it to the client. */
   readonly relay?: (response: Buffer) => MessageParts;
   handle(request: Request, call: ServedCall): Promise<Response | MessageParts> | Response;
 }
 
-/** A method with one request and one response. */
+/** Defines a unary method. */
 export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc {
   return declared(rpc, (gate, audit) => {
     const served = servedUnary(gate, rpc, audit);
@@ -87,13 +91,16 @@ export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc 
 interface ServerStreamRpc<Request, Response> extends Declaration<Request, Response> {
   /** The stream continues until its caller disconnects, so the server ends it when the node stops. */
   readonly isEndless?: true;
-  /** As for a unary method. A stream is not passed on, so only a caller that finds the leader itself is sent there. */
+  /**
+   * See `UnaryRpc.awaitsLog`. Streams are not forwarded, so only clients that route to the leader themselves are
+   * redirected.
+   */
   readonly awaitsLog?: (request: Request) => boolean;
   /** Resolves when everything has been written. */
   handle(request: Request, stream: ResponseStream<Response>, call: ServedCall): Promise<void>;
 }
 
-/** A method that answers one request with a stream. */
+/** Defines a server-streaming method. */
 export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Response>): Rpc {
   return declared(rpc, (gate, audit) => ({
     type: 'serverStream',
@@ -113,8 +120,8 @@ export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Re
 }
 
 /**
- * Waits for the next leader if the read barrier of a stream fails, as a unary read does when it is forwarded. The
- * barrier comes before the first response.
+ * Retries under the next leader if a stream's read barrier fails, as forwarded unary reads do. This is safe because the
+ * barrier precedes the first response.
  */
 async function acrossElection(
   { node }: Gate,
@@ -138,11 +145,11 @@ async function acrossElection(
 
 interface ClientStreamRpc<Request, Response> extends Declaration<Request, Response> {
   readonly requires: UserRequirement;
-  /** The caller can send requests no faster than they are taken from `requests`. */
+  /** `requests` applies backpressure: the client can send only as fast as it is consumed. */
   handle(requests: AsyncIterable<Request>, call: ServedCall): Promise<Response>;
 }
 
-/** A method that takes a stream of requests and answers once. */
+/** Defines a client-streaming method. */
 export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Response>): Rpc {
   return declared(rpc, (gate, audit) => ({
     type: 'clientStream',
@@ -158,9 +165,9 @@ export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Re
 
 interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response> {
   readonly requires: UserRequirement;
-  /** The call counts as a lasting one of this kind, and the server ends it with an error when the node stops. */
+  /** Marks the call as a long-lived stream of this kind, which the server terminates with an error on shutdown. */
   readonly endlessAs?: LastingKind;
-  /** Like `handle` of a client stream. Resolves when everything has been written. */
+  /** Like `ClientStreamRpc.handle`. Resolves when all responses have been written. */
   handle(
     requests: AsyncIterable<Request>,
     stream: ResponseStream<Response>,
@@ -168,7 +175,7 @@ interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response
   ): Promise<void>;
 }
 
-/** A method that streams both ways. */
+/** Defines a bidirectional streaming method. */
 export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Response>): Rpc {
   return declared(rpc, (gate, audit) => ({
     type: 'bidi',
@@ -177,14 +184,14 @@ export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Respon
       serveStream({ gate, rpc, audit, call }, async (context) => {
         context.admitUser(rpc.requires);
         if (rpc.endlessAs) context.countAsLasting(rpc.endlessAs);
-        call.sendHead(); // the caller may wait for it before it sends anything
+        call.sendHead(); // some clients wait for headers before sending
         await rpc.handle(call.requests(), new ResponseStream(call), context);
         call.end();
       }),
   }));
 }
 
-/** Ends a call with an error after its caller was authenticated. The call is recorded like any other. */
+/** Returns a function that rejects calls. Rejected calls are still authenticated first and logged as usual. */
 export function refuseBy(gate: Gate): Refuse {
   return (call, method, refusal) => {
     const context = new CallContext(gate, method, call);
@@ -225,7 +232,7 @@ function codecOf<Request, Response>(
 
 type ServedUnary<Request, Response> = ReturnType<typeof servedUnary<Request, Response>>;
 
-/** What each call needs, in an object of the same shape for all methods: V8 reads that faster. */
+/** Copies the method's fields into an object of fixed shape, which keeps V8's property access monomorphic. */
 function servedUnary<Request, Response>(
   gate: Gate,
   rpc: UnaryRpc<Request, Response>,
@@ -296,7 +303,7 @@ function retrySafetyOf<Request, Response>(
   { isIdempotent, onLeader, codec }: ServedUnary<Request, Response>,
   message: Buffer | MokvError,
 ): RetrySafety {
-  // Whatever a follower could also answer is a read.
+  // Any request that does not require the leader is a read, and so is safe to retry.
   if (isIdempotent || !holdsOf(onLeader, codec, message)) return 'always';
   return holdsOf(hasRequestId, codec, message) ? 'by id' : 'never';
 }
@@ -305,7 +312,7 @@ function hasRequestId(request: unknown): boolean {
   return Boolean((request as { readonly requestId?: unknown }).requestId);
 }
 
-/** Whether the rule is true, or is a test that the request passes. */
+/** Evaluates a rule that is either a constant or a predicate on the decoded request. */
 function holdsOf<Request, Response>(
   rule: UnaryRpc<Request, Response>['onLeader'],
   codec: ServedUnary<Request, Response>['codec'],
@@ -321,7 +328,7 @@ interface StreamExchange<Request, Response> {
   readonly rpc: Declaration<Request, Response>;
   readonly audit: CallAudit<Request> | undefined;
   readonly call: StreamingCall<Request, Response>;
-  /** The request of a method that takes only one. */
+  /** The request, for methods that take exactly one. */
   readonly received?: Request | MokvError;
 }
 

@@ -7,17 +7,22 @@ import { errorOf } from './request-reader.ts';
 import type { Dialect, TransportCall } from './transport-call.ts';
 
 const limits = {
-  /** When so much of the waiting responses is encoded, the others wait until that is sent. */
+  /**
+   * Queued responses are encoded in batches of about this size. The next batch waits until the previous one is sent.
+   */
   sendBytesMin: 256 * 1024,
 } as const;
 
 export interface MessageCodec<Request, Response> {
   serialize(response: Response): Buffer;
   deserialize(bytes: Buffer): Request | MokvError;
-  /** For a stream of responses: `serialize` gives an `answerFrameOf`, which many calls can share without a copy. */
+  /**
+   * Set if `serialize` returns already framed responses (`answerFrameOf`), which many streams can share without
+   * copying.
+   */
   readonly isFramed?: true | undefined;
   readonly dialect?: Dialect | undefined;
-  /** Whether the request may have so many parts that it waits for a `heavyStep`. */
+  /** Whether the request may be expensive to decode, and so must wait for a `heavyStep`. */
   readonly isHeavy?: ((bytes: Buffer) => boolean) | undefined;
 }
 
@@ -31,7 +36,7 @@ export class StreamingCall<Request, Response> extends EventEmitter {
   readonly transport: TransportCall;
   readonly #codec: MessageCodec<Request, Response>;
   readonly #pacer: Pacer;
-  /** Responses that wait until earlier ones are sent; undefined while none is under way. */
+  /** Responses queued behind the send in progress; undefined when idle. */
   #waiting: Written<Response>[] | undefined;
   #isEnded = false;
 
@@ -51,21 +56,21 @@ export class StreamingCall<Request, Response> extends EventEmitter {
     this.transport.sendHead();
   }
 
-  /** @param sent is called when the response was handed to the socket, or cannot be sent any more. */
+  /** @param sent called once the response is written to the socket or discarded */
   write(response: Response, sent: () => void): void {
     if (this.#waiting !== undefined) this.#waiting.push({ response, sent });
     else this.#send([{ response, sent }]);
   }
 
-  /** Ends the call with success, after the responses that were written. */
+  /** Ends the call with OK once the queued responses are sent. */
   end(): void {
     this.#isEnded = true;
     if (this.#waiting === undefined) this.transport.sendStatus(undefined);
   }
 
-  /** Ends a call that has no end of its own. A listener of 'breakOff' can write a last response. */
+  /** Terminates an open-ended call. Listeners for the 'terminate' event can write one last response. */
   breakOff(reason: string): void {
-    this.emit('breakOff');
+    this.emit('terminate');
     this.transport.breakOff(reason);
   }
 
@@ -85,9 +90,7 @@ export class StreamingCall<Request, Response> extends EventEmitter {
     return { done: false, value: request };
   }
 
-  /**
-   * Messages that were written in the meantime are sent together, because a separate write costs as much as a message.
-   */
+  /** Batches queued messages into one write, because a write costs as much as encoding a message. */
   #send(written: Written<Response>[]): void {
     const frames = this.#framesOf(written);
     const count = frames.length || written.length;
@@ -109,7 +112,7 @@ export class StreamingCall<Request, Response> extends EventEmitter {
     else this.transport.sendFrames(count === 1 ? first : Buffer.concat(frames), goOn);
   }
 
-  /** Encodes the first responses, or none if the call is over. */
+  /** Encodes the next batch of responses. Returns no frames if the call has ended. */
   #framesOf(written: readonly Written<Response>[]): Buffer[] {
     const { isFramed, dialect } = this.#codec;
     const frames: Buffer[] = [];
@@ -123,14 +126,14 @@ export class StreamingCall<Request, Response> extends EventEmitter {
       }
       return frames;
     } catch (error) {
-      // A handler that waits for nothing but its caller must learn that the call is over.
+      // Cancel the call, so that a handler waiting only on the client wakes up.
       this.transport.cutOff(statusOf(errorOf(error)));
       return [];
     }
   }
 }
 
-/** In place of `for await`, which keeps each request in memory until the next one has arrived. */
+/** Use instead of `for await`, which retains each request until the next one arrives. */
 export async function forEachRequest<Request>(
   requests: AsyncIterable<Request>,
   take: (request: Request) => Promise<void>,

@@ -21,9 +21,9 @@ import {
   unauthenticatedLimits,
 } from './unauthenticated-connection.ts';
 
-/** The credentials of a TLS connection (connection-access.ts). */
+/** Credential checks for a TLS connection, implemented in connection-access.ts. */
 export interface AccessChecks {
-  /** Who makes a call with this header. A valid token authenticates the connection. */
+  /** Authenticates a call by its token header. A valid token also marks the connection as authenticated. */
   authOf(token: string | undefined): AuthContext;
   /** A successful login, which resolves with a token, authenticates the connection. A failed one counts against it. */
   trackLogin(login: Promise<string | undefined>): void;
@@ -31,46 +31,49 @@ export interface AccessChecks {
   poll(nowMs: number): void;
 }
 
-/** The properties of a connection that its calls share. */
+/** Connection state shared by all of its calls. */
 export interface Connection {
   readonly peer: string;
-  /** Without a certificate it counts for all unauthenticated clients together, and then for the user of its first token. */
+  /**
+   * Without a certificate, memory is charged to a shared unauthenticated user until the first valid token, and then to
+   * that token's user.
+   */
   memory: ConnectionMemory;
-  /** What the handshake has shown. */
+  /** The credentials from the TLS handshake. */
   readonly auth: AuthContext;
   /** Undefined on a node without TLS. */
   access: AccessChecks | undefined;
-  /** Set while it has no valid credential. */
+  /** Set while the connection has no valid credential. */
   unauthenticated: UnauthenticatedConnection | undefined;
-  /** The calls that have presented a token, until their stream is closed. Undefined before the first one. */
+  /** Open calls that presented a token. Allocated on first use. */
   tokenCalls: Set<TransportCall> | undefined;
   /** Undefined for HTTP/1.1, which has one call at a time. */
   lastingCalls: LastingCalls | undefined;
-  /** Brief calls that are still served although their caller has left or their deadline has passed. */
+  /** Number of short requests whose handlers are still running after cancellation or timeout. */
   abandonedCalls: number;
-  /** Ends each call that has no end of its own, for the given reason. */
+  /** Maps each open-ended call to a function that terminates it. */
   readonly endless: Map<TransportCall, (reason: string) => void>;
 }
 
-/** How the methods of another program's API answer, where its clients expect something else than those of mokv. */
+/** Response limits and error mapping for a compatibility API such as etcd's. */
 export interface Dialect {
   readonly responseBytesMax: number;
   translate(failure: CallStatus): CallStatus;
 }
 
-/** The longest that a timer of Node waits. One that is set for longer fires at once. */
+/** Node's maximum timer delay. Longer timers fire immediately. */
 const timerMsMax = 2 ** 31 - 1;
 
 /**
- * One call on its stream: its headers, its requests and its responses. After the call has ended or its
- * caller has disconnected, sending has no effect and is no error.
+ * The transport side of one call: headers, requests and responses. Sending is a no-op after the call has ended or the
+ * client has disconnected.
  */
 export class TransportCall implements Transfer {
-  /** The cluster that the caller names in `clusterHeader`. */
+  /** The cluster ID that the client sent in `clusterHeader`. */
   readonly clusterId: string | undefined;
-  /** It names its cluster, and wants the call forwarded all the same. */
+  /** Whether a mokv client, which normally routes to the leader itself, requested forwarding. */
   readonly asksToForward: boolean;
-  /** The caller wants no answer from a node that knows no leader. */
+  /** Whether the client wants the call to fail if this node has no leader. */
   readonly requiresLeader: boolean;
   readonly isMonitoring: boolean;
   dialect: Dialect | undefined;
@@ -84,7 +87,7 @@ export class TransportCall implements Transfer {
   #isCancelled = false;
   #isLasting = false;
   #isAnswered = false;
-  /** What it is counted with as a brief call; 0 if it is none. */
+  /** Memory charged for this call as a short request; 0 if it is not counted as one. */
   #briefBytes = 0;
   #cancelled: (() => void) | undefined;
   #served: Promise<void> | undefined;
@@ -136,7 +139,7 @@ export class TransportCall implements Transfer {
     return this.#stream.sentBytes;
   }
 
-  /** How many times its size a response takes until it is read. */
+  /** Memory used by an unread response, as a multiple of its encoded size. */
   get responseCopies(): number {
     return this.#stream.responseCopies ?? 1;
   }
@@ -149,7 +152,7 @@ export class TransportCall implements Transfer {
     return this.#auth;
   }
 
-  /** Adds the id of the cluster to the headers of the response. It must be called before anything is sent. */
+  /** Adds the cluster ID to the response headers. Must be called before anything is sent. */
   sendClusterId(id: string): void {
     this.#stream.sendClusterId?.(id);
   }
@@ -161,18 +164,18 @@ export class TransportCall implements Transfer {
     this.#deadline = setTimeout(() => this.#expire(), timeoutMs);
   }
 
-  /** Notes that the call is served until this promise resolves, even if nobody waits for it any more. */
+  /** Registers the handler's promise. The handler may keep running after the client has disconnected. */
   servedUntil(served: Promise<void>): void {
     this.#served = served;
     if (this.#request.mayHoldMemory) void served.then(() => this.releaseRequest());
   }
 
-  /** The request that is being served counts until the result is disposed of, and not only until the next is asked for. */
+  /** Holds the current request's memory until the result is disposed, instead of releasing it on the next read. */
   keepRequest(): Disposable | undefined {
     return this.#request.takeReservation();
   }
 
-  /** For a call that lasts as long as its caller likes: nobody can wait for the memory of its request. */
+  /** Releases the request's memory early, so that a long-lived call does not block others waiting for it. */
   releaseRequest(): void {
     this.keepRequest()?.[Symbol.dispose]();
   }
@@ -200,7 +203,10 @@ export class TransportCall implements Transfer {
     this.#connection.access?.trackLogin(login);
   }
 
-  /** Counts the call as a lasting one from now on. @throws RESOURCE_EXHAUSTED */
+  /**
+   * Reclassifies the call as long-lived.
+   * @throws RESOURCE_EXHAUSTED
+   */
   countAsLasting(kind: LastingKind): void {
     this.releaseRequest();
     if (this.#briefBytes === 0) return;
@@ -215,8 +221,8 @@ export class TransportCall implements Transfer {
   }
 
   /**
-   * The next message of the caller, which can send no faster than they are read here, or why it cannot be read.
-   * Undefined after the last one, and when the caller has disconnected or the call has ended.
+   * Reads the next message, with backpressure. Resolves with an error if it cannot be read, or with undefined once the
+   * request stream or the call has ended.
    */
   nextMessage(): Promise<Buffer | MokvError | undefined> {
     const message = this.#request.nextMessage();
@@ -224,17 +230,17 @@ export class TransportCall implements Transfer {
     return message;
   }
 
-  /** Calls `done` with the only message of the caller, or with the error that the call is to end with. */
+  /** Calls `done` with the single request message, or with the error that should fail the call. */
   onlyMessage(done: (message: Buffer | MokvError) => void): void {
     this.#request.onlyMessage(done);
   }
 
-  /** Sends the headers of the response before there is a message, because some clients wait for them. */
+  /** Sends the response headers early, because some clients wait for them. */
   sendHead(): void {
     this.#stream.sendHead?.();
   }
 
-  /** @param sent is called when the frames were handed to the socket, or cannot be sent any more. Then more may follow. */
+  /** @param sent called once the frames are written to the socket or discarded; more can then be sent */
   sendFrames(frames: Buffer, sent: () => void): void {
     this.#stream.sendFrames(frames, sent);
   }
@@ -262,29 +268,31 @@ export class TransportCall implements Transfer {
     this.sendStatus(undefined);
   }
 
-  /** Takes no further requests, as if the caller had sent its last one. */
+  /** Stops reading requests, as if the client had half-closed the stream. */
   endRequests(): void {
     this.#request.stop();
   }
 
-  /** Ends the call although there may be more to send. The caller can continue with another call. */
+  /** Terminates the call with UNAVAILABLE, so that the client can resume on a new one. */
   breakOff(reason: string): void {
     this.cutOff(statusOf(new MokvError('UNAVAILABLE', reason)));
   }
 
-  /** Cancels the call as a lost connection would. Unlike an error of mokv, that leaves the outcome of a write open. */
+  /**
+   * Cancels the call as a lost connection would. Unlike a mokv error, this signals that a write's outcome is unknown.
+   */
   abort(reason: string): void {
     const stream = this.#stream;
     if (stream.isOver || !(stream instanceof GrpcStream)) stream.giveUp();
     else this.cutOff({ code: statusCodes.UNAVAILABLE, details: reason });
   }
 
-  /** Drops the responses that the caller has not read, also after the call has ended. */
+  /** Drops unread responses, even if the call has already ended. */
   giveUp(): void {
     this.#stream.giveUp();
   }
 
-  /** Ends the call with this status; undefined stands for success. Only the first status is sent. */
+  /** Ends the call with this status, or with OK if undefined. Only the first status is sent. */
   sendStatus(answer: CallStatus | undefined): void {
     if (this.#stream.isOver) return;
     clearTimeout(this.#deadline);
@@ -293,7 +301,7 @@ export class TransportCall implements Transfer {
     this.#request.stop();
   }
 
-  /** Ends the call. Its handler sees the same as when the caller disconnects. */
+  /** Ends the call with an error. The handler sees it as canceled by the client. */
   cutOff(reason: CallStatus): void {
     if (this.#stream.isOver) return;
     this.#isCancelled = true;

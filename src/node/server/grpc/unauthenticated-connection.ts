@@ -5,31 +5,36 @@ import type {
 } from './unauthenticated-connections.ts';
 
 export const unauthenticatedLimits = {
-  /** A request without a valid credential on any connection, also decompressed. A login fits. */
+  /**
+   * Maximum size, after decompression, of a request without valid credentials on any connection. Enough for a login.
+   */
   requestBytesMax: 8 * 1024,
   failedLoginsMax: 16,
-  /** The time to authenticate after a rejected call, and to finish a request. It excludes the wait in the login queue. */
+  /** Time allowed to authenticate after a rejected call, or to finish a request. Excludes time in the login queue. */
   deadlineMs: 10_000,
-  /** The time to read the last responses after the node has begun to close the connection. */
+  /** Time allowed to read the last responses once the node starts closing the connection. */
   closingMs: 2000,
-  /** Input is read in steps of this size. Tiny requests or chunks cost a thousand times as much as other bytes. */
+  /** Input is read in steps of this size, because tiny requests or chunks cost up to 1,000 times more CPU per byte. */
   stepBytes: 1024,
-  /** The work of a connection is measured in bytes of input, and each call adds this much. */
+  /** A connection's work is measured in input bytes, plus this much per call. */
   callWork: 2048,
-  /** After this much work, its input is read at a low priority. */
+  /** After this much work, the connection's input is read at low priority. */
   throttledWork: 32 * 1024,
-  /** Enough for thousands of calls with an expired token, or for 256 that fill their flow control window. */
+  /**
+   * The connection is closed beyond this much work: thousands of calls with an expired token, or 256 that fill their
+   * flow-control window.
+   */
   workMax: 32 * 1024 * 1024,
-  /** Each poll subtracts this much, which is more than keep-alive pings add. */
+  /** Work forgiven per poll, enough to offset keep-alive pings. */
   workPerPoll: 64,
   /** Input after the last response is discarded, because some clients read only when they have sent everything. */
   discardedBytesMax: 5 * 1024 * 1024,
-  /** Nothing is read while more than this waits to be written. The responses to all streams of a connection fit. */
+  /** Reading pauses while more than this is waiting to be written. Large enough for a response on every stream. */
   unsentBytesMax: 256 * 1024,
-  /** The memory of a call in flight without its input, about. */
+  /** Approximate memory per in-flight call, excluding its input. */
   grpcCallBytes: 8 * 1024,
   httpCallBytes: 32 * 1024,
-  /** The most that a call, or a frame or header block that is still arriving, can keep of the input. */
+  /** Upper bound on the input retained by one call, or by a partially received frame or header block. */
   inputBytesPerCall: 32 * 1024,
 } as const;
 
@@ -38,19 +43,19 @@ const limits = unauthenticatedLimits;
 /** The HTTP/1.1 or HTTP/2 server of a connection. */
 export interface ProtocolSocket {
   readonly openRequests: number;
-  /** Whether no request is open or has partly arrived. */
+  /** True if there are no open or partially received requests. */
   readonly isIdle: boolean;
-  /** The bytes of request bodies that wait for their reader. HTTP/2 limits those by flow control instead. */
+  /** Buffered request body bytes. HTTP/1.1 only: HTTP/2 bounds them with flow control. */
   readonly unreadBytes?: number;
   /** Asks the client to disconnect. Requests that it has already sent are served. */
   close(): void;
-  /** Accepts no further request, and closes the connection when the open ones are answered. */
+  /** Stops accepting requests, and closes the connection once the open ones complete. */
   dismiss(): void;
 }
 
 /**
- * Limits the time, memory and CPU of one connection until it authenticates. While this listens for `readable`, the
- * socket gives its server only what is read here.
+ * Limits a connection's time, memory and CPU until it authenticates. Listening for `readable` pauses the socket, so the
+ * HTTP server receives only the data that this class reads.
  */
 export class UnauthenticatedConnection implements TrackedConnection {
   readonly address: string;
@@ -61,7 +66,7 @@ export class UnauthenticatedConnection implements TrackedConnection {
   readonly #calls: { readonly abandonedCalls: number };
   #callBytes: number = limits.grpcCallBytes;
   #work = 0;
-  /** Since the connection was last idle. */
+  /** Bytes read since the connection was last idle. */
   #inputBytes = 0;
   #discardedBytes = 0;
   #pendingLogins = 0;
@@ -84,7 +89,7 @@ export class UnauthenticatedConnection implements TrackedConnection {
     this.#protocol = protocol;
     this.#calls = calls;
     socket.on('readable', this.#scheduleRead).on('close', this.#untrack);
-    // HTTP/1.1 closes with this. It would reset a client that is still sending, which then loses its response.
+    // HTTP/1.1 closes with destroySoon, which would reset a client that is still sending and lose its response.
     socket.destroySoon = socket.end;
   }
 
@@ -102,7 +107,10 @@ export class UnauthenticatedConnection implements TrackedConnection {
     this.#addWork(limits.callWork);
   }
 
-  /** Starts the deadline. The client may have to log in first, so the number of such calls is not limited. */
+  /**
+   * Starts the authentication deadline. Rejected calls are not capped, because a client may send many before it logs
+   * in.
+   */
   noteRejectedCall(): void {
     this.#hasRejectedCall = true;
   }
@@ -131,7 +139,7 @@ export class UnauthenticatedConnection implements TrackedConnection {
     } else if (this.#pendingLogins > 0 || (isIdle && !this.#hasRejectedCall)) {
       this.#deadlineMs = nowMs + limits.deadlineMs;
     } else if (nowMs > this.#deadlineMs) this.#close();
-    if (this.#socket.readableLength > 0) this.#scheduleRead(); // it may have been backed up
+    if (this.#socket.readableLength > 0) this.#scheduleRead(); // resume after backpressure
     this.#updateMemory();
   }
 
@@ -189,7 +197,7 @@ export class UnauthenticatedConnection implements TrackedConnection {
     else if (socket.readableLength > 0) this.#scheduleRead();
   };
 
-  /** The servers pause the socket for backpressure, which has no effect on the reads here. */
+  /** Checks backpressure explicitly, because the HTTP servers' socket.pause() does not affect manual reads. */
   get #isBackedUp(): boolean {
     const { unreadBytes = 0 } = this.#protocol;
     const { requestBytesMax, unsentBytesMax } = limits;

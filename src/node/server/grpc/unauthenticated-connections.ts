@@ -4,13 +4,16 @@ import type { Evictable } from '../memory/client-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 
 const limits = {
-  /** The calls in flight and the buffers of all these connections. That is room for about 7,000 concurrent logins. */
+  /**
+   * Total memory for in-flight calls and buffers on unauthenticated connections. Enough for about 7,000 concurrent
+   * logins.
+   */
   busyBytesMax: 64 * 1024 * 1024,
-  /** They get less if the pool is short of memory, so that the backlog keeps room for the calls of users. */
+  /** Also cap that memory at this fraction of the backlog pool, to leave capacity for authenticated calls. */
   backlogShareMax: 1 / 4,
   /** A new connection is not evicted for this long, so that it can present its credential. */
   evictionAgeMsMin: 1000,
-  /** The reads of throttled connections that may wait in the scheduler, where they delay authenticated calls. */
+  /** Maximum reads from throttled connections queued in the scheduler, where they delay authenticated calls. */
   throttledReadsMax: 4,
 } as const;
 
@@ -19,15 +22,15 @@ export const { busyBytesMax } = limits;
 export interface TrackedConnection {
   readonly address: string;
   readonly sinceMs: number;
-  /** The memory of its calls in flight and its buffers, about. */
+  /** Approximate memory used by the connection's in-flight calls and buffers. */
   readonly busyBytes: number;
-  /** Closes the connection, and removes it from this list. */
+  /** Closes the connection and stops tracking it. */
   evict(): void;
 }
 
 /**
- * The connections that have presented neither a certificate nor a valid token. An idle one stays open until the node
- * needs its slot or its memory. The oldest connection of the address with the most is evicted first.
+ * Tracks connections that have presented neither a certificate nor a valid token. Idle ones stay open until their slot
+ * or memory is needed. Eviction picks the oldest connection from the address with the most connections.
  */
 export class UnauthenticatedConnections implements Evictable {
   closing = 0;
@@ -48,7 +51,7 @@ export class UnauthenticatedConnections implements Evictable {
     return this.#evictable.size;
   }
 
-  /** Only for a connection that has a regular slot: evicting another one would make no room. */
+  /** Only for connections in a regular slot. Evicting one in a spare slot would not free capacity. */
   addEvictable(connection: TrackedConnection): void {
     this.#evictable.add(connection);
   }
@@ -73,7 +76,10 @@ export class UnauthenticatedConnections implements Evictable {
     return true;
   }
 
-  /** Beyond the limit, the longest busy connections are evicted. Otherwise unfinished requests could block all logins. */
+  /**
+   * Over the memory limit, evicts the connections that have been busy longest, so that unfinished requests cannot block
+   * all logins.
+   */
   updateMemory(connection: TrackedConnection): void {
     this.#count(connection, connection.busyBytes);
     const backlogBytes = limits.backlogShareMax * this.#memory.share.queue.capacity;
@@ -81,7 +87,7 @@ export class UnauthenticatedConnections implements Evictable {
       const oldest = this.#busy.oldest();
       if (oldest === undefined) return;
       const { busyBytes } = oldest;
-      // Its calls may have finished since it was counted.
+      // Recount before evicting, in case the connection's calls have finished.
       if (busyBytes < (this.#busyBytesOf.get(oldest) ?? 0)) this.#count(oldest, busyBytes);
       else oldest.evict();
     }
@@ -134,7 +140,7 @@ class ByAddress {
     this.size -= 1;
   }
 
-  /** The oldest connection of this address, or of the address with the most. */
+  /** The oldest connection from this address or, by default, from the address with the most connections. */
   oldest(address?: string): TrackedConnection | undefined {
     const [oldest] = (address === undefined ? this.#largest() : this.#groups.get(address)) ?? [];
     return oldest;

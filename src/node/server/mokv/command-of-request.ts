@@ -21,8 +21,8 @@ import { checkValueSize } from '../store/store-limits.ts';
 import { type Consistency, isLinearizable } from '../store/store-reads.ts';
 import type { KeyCommand } from '../store/store-service.ts';
 
-// Makes the operations of the store of mokv's messages. The store service checks rights and sizes. What only these
-// messages can get wrong is refused here, with INVALID_ARGUMENT.
+// Converts mokv API messages to store operations. Errors specific to these messages throw INVALID_ARGUMENT here; the
+// store service checks permissions and sizes.
 
 const { Relation } = mokv.v1.Compare;
 const noBytes = new Uint8Array(0);
@@ -46,7 +46,7 @@ export function setWriteOf(request: api.ISetRequest): SetWrite {
 
 export function incrementWriteOf({ key, by }: mokv.v1.IIncrementRequest): SetWrite {
   const increment = counterOf(by || '1');
-  if (increment === undefined) throw invalid(`${quoted(by ?? '')} is no whole number of 64 bits`);
+  if (increment === undefined) throw invalid(`${quoted(by ?? '')} is not a 64-bit integer`);
   return { type: 'set', key: keyOf(key), value: noBytes, increment, keepTtl: true };
 }
 
@@ -74,7 +74,7 @@ export function deleteRangeWriteOf({ range }: mokv.v1.IDeleteRangeRequest): Dele
   return { type: 'deleteRange', ...namedRange(range) };
 }
 
-/** The write of an operation of any kind; undefined when it has none, or a transaction. */
+/** Converts an operation to a write. Returns undefined for gets, transactions and empty operations. */
 function writeOf(operation: mokv.v1.IOperation): Write | undefined {
   if (operation.set) return setWriteOf(operation.set);
   if (operation.delete) return deleteWriteOf(operation.delete);
@@ -83,10 +83,10 @@ function writeOf(operation: mokv.v1.IOperation): Write | undefined {
   return operation.deleteRange ? deleteRangeWriteOf(operation.deleteRange) : undefined;
 }
 
-/** What every request for a write can have. */
+/** Fields common to all write requests. */
 export type WriteRequest = Pick<api.ISetRequest, 'requestId' | 'note' | 'changeset'>;
 
-/** The change with the request id, the note and the changeset of its request. */
+/** Attaches the request ID, note and changeset to a command. */
 export function commandOf(user: string, request: WriteRequest, change: KeyCommand): KeyCommand {
   return commandFor(user, request.requestId, annotated(change, request));
 }
@@ -103,20 +103,20 @@ function writeRequestOf(
   return set ?? deletion ?? touch ?? increment ?? deleteRange ?? txn ?? {};
 }
 
-/** An operation of a batch or a pipeline, with the request that it answers. */
+/** Converts a batch or pipeline operation, including its request ID and annotations. */
 export function batchedOperationOf(
   user: string,
   operation: mokv.v1.IOperation,
 ): KeyCommand | Extract<TransactionOperation, { type: 'get' }> {
   const { get, deleteRange, txn } = operation;
   if (get) return { type: 'get', key: keyOf(get.key) };
-  if (deleteRange?.dryRun) throw invalid('dry_run goes with DeleteRange alone');
+  if (deleteRange?.dryRun) throw invalid('dry_run is only supported by the DeleteRange method');
   const change = writeOf(operation) ?? (txn && transactionOf(txn));
   if (!change) throw invalid('an operation of no known kind');
   return commandOf(user, writeRequestOf(operation), change);
 }
 
-/** The fields by which a request says which state it reads. */
+/** The request fields that select a read's consistency and revision. */
 type ReadRequest = Pick<api.IGetRequest, 'consistency' | 'maxLagMs' | 'revision' | 'kept'>;
 
 export function consistencyOf({ consistency, maxLagMs, revision, kept }: ReadRequest): Consistency {
@@ -131,8 +131,8 @@ export function isPlainRead(request: ReadRequest): boolean {
 export function transactionOf(request: mokv.v1.ITxnRequest): Transaction {
   const { compares, success, failure } = request;
   checkCount('comparisons', compares);
-  checkCount('operations for success', success);
-  checkCount('operations for failure', failure);
+  checkCount('success operations', success);
+  checkCount('failure operations', failure);
   const transaction: Transaction = {
     type: 'txn',
     compares: (compares ?? []).map(compareOf),
@@ -164,23 +164,25 @@ function checkCostly(operations: readonly TransactionOperation[]): void {
   );
   if (length <= sharedLimits.shortTxnListMax) return;
   throw invalid(
-    `${length} operations of a transaction get, touch, delete a range or return the previous item, at most ${sharedLimits.shortTxnListMax} are allowed`,
+    `${length} operations in a transaction get, touch, delete a range or return the previous item; at most ${sharedLimits.shortTxnListMax} are allowed`,
   );
 }
 
 function compareOf(compare: mokv.v1.ICompare): Compare {
   const relation = compare.relation ?? Relation.EQUAL;
-  // The wire may carry numbers that this version has no name for.
-  if (Relation[relation] === undefined) throw invalid('an unknown relation');
+  // A newer client may send enum values unknown to this version.
+  if (Relation[relation] === undefined) throw invalid('unknown comparison relation');
   const compared = { key: keyOf(compare.key), relation, ...targetOf(compare) };
   if (compareHolds(compared, undefined) === undefined) {
-    throw invalid('a comparison without a target');
+    throw invalid('a comparison requires a target');
   }
   if (compare.value) checkValueSize(compare.value);
   return compared;
 }
 
-/** What is compared. A client that breaks the oneof may send several; a number then counts before a value. */
+/**
+ * Extracts the comparison target. If a client sets several oneof fields, numeric targets take precedence over `value`.
+ */
 function targetOf(compare: mokv.v1.ICompare): Omit<Compare, 'key' | 'relation'> {
   const { modRevision, createRevision, version, value } = compare;
   if (typeof modRevision === 'number') return { modRevision };
@@ -192,17 +194,17 @@ function operationOf(operation: mokv.v1.IOperation): TransactionOperation {
   const { get, deleteRange } = operation;
   const { condition, requestId, note, changeset } = writeRequestOf(operation);
   if (changeset) throw invalid('set the changeset on the transaction, not on its operations');
-  if (note) throw invalid('a transaction has one note, and its operations have none');
+  if (note) throw invalid('set the note on the transaction, not on its operations');
   if ((condition && !operation.set?.condition?.empty) || requestId) {
-    throw invalid('an operation of a transaction has neither condition nor request id of its own');
+    throw invalid('operations in a transaction cannot have their own condition or request ID');
   }
-  if (deleteRange?.dryRun) throw invalid('a transaction has no dry run');
+  if (deleteRange?.dryRun) throw invalid('dry_run is not supported in a transaction');
   const write = writeOf(operation);
   if (write !== undefined) return write;
   if (get) {
     const { key, revision, consistency } = get;
     if (revision || consistency) {
-      throw invalid('a get of a transaction reads what is, as it is');
+      throw invalid('a get in a transaction cannot specify a revision or consistency');
     }
     return { type: 'get', key: keyOf(key) };
   }
@@ -219,7 +221,7 @@ function checkTransactionSize({ compares, success, failure }: Transaction): void
   if (bytes > sharedLimits.txnBytesMax) {
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `a transaction of ${bytes} bytes, at most ${sharedLimits.txnBytesMax} are allowed`,
+      `the transaction is ${bytes} bytes, at most ${sharedLimits.txnBytesMax} are allowed`,
     );
   }
 }

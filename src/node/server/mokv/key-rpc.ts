@@ -11,13 +11,13 @@ import { type Caller, type KeyUse, namedRange, readOf, usesOf } from '../store/k
 import type { KeyCommand, StoreService } from '../store/store-service.ts';
 import { commandOf, type WriteRequest } from './command-of-request.ts';
 
-/** The rules of the gate for a method whose rights and records are left to the store service. */
+/** Interceptor rules for a method that delegates authorization and auditing to the store service. */
 interface KeyRules<Request> {
   readonly requires: Requirement<Request>;
   readonly audit: AuditRule<Request>;
 }
 
-/** A method that is one write. It consists of the two translations. */
+/** Defines a single-write method from its request and response converters. */
 export function writeRpc<Request extends WriteRequest, Response>(
   store: StoreService,
   method: ServedMethod<Request, Response>,
@@ -37,7 +37,7 @@ export function writeRpc<Request extends WriteRequest, Response>(
   });
 }
 
-/** Returns the response when there is room to encode it. Until then it shares its large values with the store. */
+/** Returns the response once there is memory to encode it. Until then, its large values are shared with the store. */
 function answerOfWrite<Response>(
   { memory }: Caller,
   response: Response,
@@ -73,7 +73,7 @@ export function rangeRules(
   };
 }
 
-/** A request that cannot be translated uses no key. */
+/** Returns the keys that a request accesses, or none if it is invalid. */
 export function usesIfValid(translate: () => TransactionOperation): KeyUse[] {
   try {
     return usesOf(translate());

@@ -33,7 +33,7 @@ import {
 import { retentionRpcs } from './retention-rpcs.ts';
 import { watchRpc } from './watch-rpc.ts';
 
-/** The service mokv.v1.KV: what mokv adds to api.KV. */
+/** Implements mokv.v1.KV, mokv's extensions to api.KV. */
 export function keysRpcs(context: BatchContext): Rpc[] {
   const { store } = context;
   const { node } = store;
@@ -85,7 +85,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       onLeader: 'ifNeeded',
       requires: { type: 'anyGrant' },
       handle: async ({ requestId }, call) => {
-        if (!requestId) throw invalid('no request id to ask for');
+        if (!requestId) throw invalid('a request ID is required');
         const outcome = await store.outcomeOf(call, requestId);
         if (outcome === undefined) return { known: false };
         const lease = outcome.type === 'lease' ? outcome : null;

@@ -15,7 +15,7 @@ import { operationRules, writeRpc } from './key-rpc.ts';
 import { listKeys } from './range-keys.ts';
 import { deleteResponseOf, getResponseOf, setResponseOf } from './response-of-outcome.ts';
 
-/** The service api.KV, which is the API of mökv. mokv has added fields to its messages. */
+/** Implements api.KV, the mökv-compatible API, with additional message fields. */
 export function kvRpcs(store: StoreService): Rpc[] {
   const { node } = store;
   const allKeys = namedRange({});

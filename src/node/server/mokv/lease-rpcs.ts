@@ -10,13 +10,13 @@ import type { StoreService } from '../store/store-service.ts';
 
 const limits = {
   ttlMsMin: 1000,
-  /** A year of 365 days. */
+  /** One year. */
   ttlMsMax: 365 * 24 * 3600 * 1000,
-  /** Leases, or keys of a lease, in one answer. */
+  /** Maximum leases, or keys per lease, in one response. */
   listMax: 10_000,
 } as const;
 
-/** The RPCs of mokv.v1.KV for leases. */
+/** The mokv.v1.KV lease methods. */
 export function leaseRpcs(store: StoreService): Rpc[] {
   const { leases } = store;
   return [
@@ -68,7 +68,7 @@ function checkTtl(ttlMs: number): void {
   if (ttlMs >= limits.ttlMsMin && ttlMs <= limits.ttlMsMax) return;
   throw new MokvError(
     'INVALID_ARGUMENT',
-    `a lease of ${ttlMs} ms; ${limits.ttlMsMin} (a second) to ${limits.ttlMsMax} (a year) are allowed`,
+    `invalid lease TTL of ${ttlMs} ms: expected ${limits.ttlMsMin} (1 second) to ${limits.ttlMsMax} (1 year)`,
   );
 }
 

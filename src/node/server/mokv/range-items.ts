@@ -7,7 +7,7 @@ import { answerFrameOf } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';
 import { entryMessage, keyMessage } from './response-of-outcome.ts';
 
-/** The tag of mokv.v1.RangeResponse.items, and those of an api.Item. */
+/** Protobuf tags for mokv.v1.RangeResponse.items and the api.Item fields. */
 const tags = {
   items: 0x0a,
   createRevision: 0x18,
@@ -16,9 +16,9 @@ const tags = {
 } as const;
 
 /**
- * Encodes the items of the answer to a Range. Generated code needs an object and a buffer for each, so it gets only
- * those that expire, are cut, have their author, or whose key is not UTF-8. That saves over half of the CPU of a
- * Range of 1,000 keys.
+ * Encodes the items in a Range response. The generated encoder allocates an object and a buffer per item, so it is used
+ * only for items with an expiry, a truncated value, author metadata or a non-UTF-8 key. This saves over half the CPU
+ * time of a 1,000-key Range.
  */
 export class RangeItems {
   readonly #keysOnly: boolean;
@@ -42,7 +42,7 @@ export class RangeItems {
       );
   }
 
-  /** Adds an item with only the first bytes of its value. */
+  /** Adds an item with its value truncated to `bytes`. */
   addCut(cursor: ItemCursor, bytes: number): void {
     const [key, item] = cursor.entryAt();
     const value = partOf(item.value, 0, bytes);
@@ -51,7 +51,7 @@ export class RangeItems {
     this.#addMessage(message);
   }
 
-  /** Returns a framed message of the items that were added since the last call, and of these other fields. */
+  /** Returns a framed message with the items added since the last call, followed by the encoded fields in `rest`. */
   take(rest: Buffer): Buffer {
     this.#writer.reserve(rest.length);
     this.#writer.copy(rest, 0, rest.length);
@@ -74,7 +74,7 @@ export class RangeItems {
     const bytes = end - start + numbers;
     writer.reserve(lengthDelimitedBytes(bytes));
     writer.number(tags.items, bytes);
-    // The key and the value have the same tags in a packed item.
+    // Copy the key and value fields verbatim: a packed item uses the same tags.
     writer.copy(item.bytes, start, end);
     writer.number(tags.createRevision, createRevision);
     writer.number(tags.modRevision, modRevision);

@@ -10,9 +10,9 @@ import { itemMessage } from './response-of-outcome.ts';
 const limits = {
   /** A message is sent when it has reached this size. */
   chunkBytesMin: 64 * 1024,
-  /** What a key takes in a message beside its bytes, about. */
+  /** Approximate encoding overhead per item. */
   itemBytes: 32,
-  /** A search sends a message this often, even an empty one: its caller may give up on a silent server. */
+  /** A search sends a message at least this often, even if empty, so that the client does not time out. */
   searchSilenceMs: 250,
 } as const;
 
@@ -21,7 +21,7 @@ export type ListStream<Response> = Pick<
   'cancelled' | 'write' | 'drained' | 'room'
 >;
 
-/** Answers a List request, with a message for each key. */
+/** Streams a List response, one message per key. */
 export async function listKeys(
   listing: Listing,
   clock: StoreClock,
@@ -44,7 +44,7 @@ export async function listKeys(
   );
 }
 
-/** Answers a Range request, in messages that are encoded and framed. */
+/** Streams a Range response as pre-encoded frames. */
 export async function rangeKeys(
   listing: Listing,
   request: mokv.v1.IRangeRequest,

@@ -11,11 +11,11 @@ import { expectOutcome, keyNotFound, refusalOf } from '../store/outcomes.ts';
 import type { Found } from '../store/store-reads.ts';
 
 const limits = {
-  /** No message has room for the answer to a transaction that has read more, so its values are not copied. */
+  /** A transaction that read more than this cannot fit in any response, so fail before copying its values. */
   txnReadBytesMax: 5 * 1024 * 1024,
 } as const;
 
-/** A request that names one key. */
+/** A single-key request. */
 interface OfKey {
   readonly key?: string | null;
 }
@@ -31,7 +31,7 @@ export function getResponseOf(
   return response;
 }
 
-/** Like the other responses to writes, it throws an outcome that is a refusal. */
+/** Like the other write response builders, throws if the outcome is a rejection. */
 export function setResponseOf(
   { key }: OfKey,
   outcome: CommandOutcome,
@@ -71,7 +71,7 @@ export function deleteRangeResponseOf(outcome: CommandOutcome): mokv.v1.IDeleteR
   return { revision, deleted };
 }
 
-/** @throws as expectOutcome, and OUTCOME_UNKNOWN when the answer is far too large to send */
+/** @throws like `expectOutcome`, or OUTCOME_UNKNOWN if the results exceed `txnReadBytesMax` */
 export function txnResponseOf(
   { success, failure }: mokv.v1.ITxnRequest,
   outcome: CommandOutcome,
@@ -88,7 +88,7 @@ export function txnResponseOf(
       const operation = operations[position];
       invariant(
         operation !== undefined && result.type !== 'range',
-        'each operation has a result of its kind',
+        'a transaction result does not match its operation',
       );
       if (result.type !== 'get' && result.type !== 'notFound')
         return resultOfOutcome(operation, result, clock);
@@ -100,7 +100,10 @@ export function txnResponseOf(
   };
 }
 
-/** The result of a write that was part of a batch, a pipeline or a transaction. @throws as expectOutcome */
+/**
+ * Builds the result of a write in a batch, pipeline or transaction.
+ * @throws like `expectOutcome`
+ */
 export function resultOfOutcome(
   { set, delete: deletion, touch, increment, txn }: mokv.v1.IOperation,
   outcome: CommandOutcome,
@@ -115,8 +118,8 @@ export function resultOfOutcome(
 }
 
 /**
- * The result of a remembered request. It has no key, which is not remembered, and no value: the right to read it
- * cannot be checked without the key.
+ * Builds the result of a past request from its recorded outcome. The key is not recorded, so values are omitted too:
+ * read permission cannot be checked without it.
  */
 export function outcomeResultOf(
   outcome: CommandOutcome,
@@ -147,7 +150,7 @@ export function outcomeResultOf(
     case 'leaseExists':
     case 'noRevision': {
       const refusal = refusalOf(outcome);
-      invariant(refusal !== undefined, `${outcome.type} is an error`);
+      invariant(refusal !== undefined, `outcome ${outcome.type} must map to an error`);
       return { failure: failureOf(refusal) };
     }
     case 'done':
@@ -160,7 +163,7 @@ export function outcomeResultOf(
   }
 }
 
-/** The same error as a call of its own would have. */
+/** Converts an error to a per-operation failure, with the same fields that a standalone call would return. */
 export function failureOf(error: MokvError): mokv.v1.IFailure {
   const { code, message, hint = '', metadata } = error;
   return { code, message, hint, metadata: { ...metadata } };
@@ -169,12 +172,12 @@ export function failureOf(error: MokvError): mokv.v1.IFailure {
 export function txnTooLarge(bytes: number, revision: number): MokvError {
   return new MokvError(
     'OUTCOME_UNKNOWN',
-    `the transaction was done, but its answer of ${bytes} bytes is too large to send`,
+    `the transaction was applied, but its response of ${bytes} bytes is too large to send`,
     { hint: 'read fewer keys in one transaction', metadata: { revision: String(revision) } },
   );
 }
 
-/** A key that is due exists until the leader has logged its expiry. */
+/** Clamps the remaining time to 0, because an expired key exists until the leader commits its deletion. */
 function expiryFields(expiresAtMs: number, clock: StoreClock) {
   return { expiresAtMs, remainingMs: Math.max(expiresAtMs - clock.timeMs, 0) };
 }
@@ -194,7 +197,7 @@ export function itemMessage(key: string, item: Item, clock: StoreClock): api.IIt
   return message;
 }
 
-/** An item whose key comes from the store, where it may be any bytes. */
+/** Like `itemMessage`, for a stored key, which may not be valid UTF-8. */
 export function entryMessage(key: ByteString, item: Item, clock: StoreClock): api.IItem {
   return Object.assign(itemMessage('', item, clock), keyFields(key));
 }
@@ -210,10 +213,10 @@ export function keyMessage(key: ByteString, item: Item, clock: StoreClock): api.
   return message;
 }
 
-/** What a result takes beside keys and values, about. */
+/** Approximate encoding overhead per result, excluding keys and values. */
 const overheadBytes = 64;
 
-/** The size of a result in a message, about. */
+/** Estimates a result's encoded size. */
 export function resultBytesOf(result: mokv.v1.IOperationResult): number {
   const { get, set, delete: deletion, txn } = result;
   if (get) return itemBytesOf(get);
@@ -225,9 +228,9 @@ export function resultBytesOf(result: mokv.v1.IOperationResult): number {
   return overheadBytes;
 }
 
-/** The size of an item in a message, about. */
+/** Estimates an item's encoded size. */
 export function itemBytesOf({ key, value, author }: api.IItem): number {
-  // A character takes up to 3 bytes.
+  // Each UTF-16 code unit is at most 3 bytes in UTF-8.
   const authorBytes = 3 * ((author?.user?.length ?? 0) + (author?.note?.length ?? 0));
   return overheadBytes + authorBytes + (key?.length ?? 0) + (value?.length ?? 0);
 }

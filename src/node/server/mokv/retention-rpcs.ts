@@ -24,11 +24,11 @@ import { deletionMessage } from './watch-messages.ts';
 const limits = {
   /** A message is sent when it has reached this size. */
   chunkBytesMin: 64 * 1024,
-  /** What a version and its deletion take in a message beside keys and the value, about. */
+  /** Approximate encoding overhead for a version and its deletion event, excluding keys and value. */
   versionBytes: 256,
 } as const;
 
-/** The RPCs of mokv.v1.KV for the past of keys. */
+/** The mokv.v1.KV methods for key history and retention. */
 export function retentionRpcs(store: StoreService): Rpc[] {
   const { node, retention } = store;
   const requires = { type: 'cluster', actions: ['admin'] } as const;

@@ -11,12 +11,12 @@ import { entryMessage, keyFields, keyMessage } from './response-of-outcome.ts';
 const { Kind } = mokv.v1.WatchResponse;
 const { Type } = mokv.v1.WatchEvent;
 
-/** Encodes the responses of a watch with the fields that it has asked for. */
+/** Encodes a watch's responses with only the requested fields. */
 export class WatchMessages {
   readonly #keysOnly: boolean;
   readonly #previous: boolean;
   readonly #clock: StoreClock;
-  /** Watches whose encodings have the same name share their messages. */
+  /** Encoding cache key. Watches with the same options share encoded messages. */
   readonly #name: symbol;
 
   constructor({ keysOnly, previous }: mokv.v1.WatchRequest, clock: StoreClock) {

@@ -24,11 +24,11 @@ const limits = {
   progressMsMax: 10 * 60_000,
   /** A message of initial keys is sent when it has reached this size. */
   chunkBytesMin: 64 * 1024,
-  /** How often a watch that cannot begin yet looks at the node. */
+  /** Poll interval while a new watch waits for the node to be up to date. */
   lookMs: 100,
 } as const;
 
-/** The RPC Watch of mokv.v1.KV. Its messages arrive encoded and framed, because many watchers share them. */
+/** The mokv.v1.KV Watch method. Responses are pre-encoded and framed so that watchers can share them. */
 export function watchRpc(store: StoreService): Rpc {
   return serverStream<mokv.v1.WatchRequest, Buffer>({
     method: { ...keysService.watch, responseSerialize: (frame: Buffer) => frame, isFramed: true },
@@ -48,7 +48,7 @@ export function watchRpc(store: StoreService): Rpc {
 
 type WatchContext = Pick<StoreService, 'node' | 'reads' | 'watchHub'>;
 
-/** One call: the initial keys if it asks for them, and then the changes that its user may read. */
+/** Serves one Watch call: the initial keys if requested, then the changes that the user may read. */
 export class WatchCall implements WatchEncoder {
   readonly #context: WatchContext;
   readonly #right: ReadRight;
@@ -58,14 +58,14 @@ export class WatchCall implements WatchEncoder {
   readonly #messages: WatchMessages;
   readonly #ended = Promise.withResolvers<void>();
   #watch: Watch | undefined;
-  /** While the initial keys are being sent. */
+  /** Set while the initial keys are being sent. */
   #initial: Promise<void> | undefined;
-  /** Waits until it is known whether the user may read more of its last revision. */
+  /** A batch held back until we know whether its last revision has more events visible to the user. */
   #held: EventBatch | undefined;
   #progress: NodeJS.Timeout | undefined;
-  /** In whole milliseconds, which V8 stores in place. */
+  /** Kept as an integer so that V8 stores it without a heap allocation. */
   #writtenAtMs = 0;
-  /** The revision after which the client would go on at another node. */
+  /** The revision after which the client would resume on another node. */
   #knownRevision = 0;
 
   constructor(
@@ -79,13 +79,13 @@ export class WatchCall implements WatchEncoder {
     this.#request = request;
     this.#stream = stream;
     if (request.initial && request.fromRevision > 0)
-      throw invalid('initial does not go with from_revision');
-    if (isEmpty(right.range)) throw invalid('no key can be in this range');
+      throw invalid('initial cannot be combined with from_revision');
+    if (isEmpty(right.range)) throw invalid('the key range is empty');
     this.#progressMs = progressIntervalOf(request);
     this.#messages = new WatchMessages(request, context.node);
   }
 
-  /** Resolves when the caller ends the watch, and rejects when the watch cannot go on. */
+  /** Resolves when the client cancels the watch, and rejects if the watch fails. */
   async run(): Promise<void> {
     const { node, watchHub } = this.#context;
     await this.#untilInTouch();
@@ -136,7 +136,7 @@ export class WatchCall implements WatchEncoder {
   look(behind: MokvError | undefined): void {
     const { node, watchHub } = this.#context;
     this.#right.check();
-    // The view of the initial keys holds everything that has changed since.
+    // Drop a client that stalls on the initial keys, because their view pins every value overwritten since.
     const first = this.#watch?.firstRevision ?? 0;
     if (this.#initial && first <= node.history.compactedRevision && this.isStalled()) {
       throw compacted(node, first);
@@ -153,7 +153,7 @@ export class WatchCall implements WatchEncoder {
     this.#ended.reject(reason);
   }
 
-  /** Waits out an election or the start of the node. A node that is out of touch serves only the past that it has. */
+  /** Waits for an election or node startup to finish. A stale node can only replay revisions that it already has. */
   async #untilInTouch(): Promise<void> {
     const { node, reads, watchHub } = this.#context;
     const { fromRevision, initial } = this.#request;
@@ -207,7 +207,7 @@ export class WatchCall implements WatchEncoder {
     return this.#watch?.isAtPresent === true && this.#initial === undefined && this.#stream.isReady;
   }
 
-  /** The timer finds out what was written meanwhile, which costs less than to restart it for each message. */
+  /** Checks the last write time when the timer fires, which is cheaper than resetting the timer on every message. */
   #timeProgress(ms: number): void {
     this.#progress = setTimeout(() => {
       const leftMs = Math.floor(this.#writtenAtMs + this.#progressMs - performance.now());
@@ -239,6 +239,6 @@ function progressIntervalOf({ progressIntervalMs }: mokv.v1.WatchRequest): numbe
   }
   throw new MokvError(
     'INVALID_ARGUMENT',
-    `progress every ${progressIntervalMs} ms; ${limits.progressMsMin} to ${limits.progressMsMax} are allowed`,
+    `invalid progress interval of ${progressIntervalMs} ms: expected ${limits.progressMsMin} to ${limits.progressMsMax}`,
   );
 }

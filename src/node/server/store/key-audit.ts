@@ -2,18 +2,18 @@ import { textOf } from '../../../shared/keys/byte-string.ts';
 import { type AuditObject, type AuditRecorder, type KeyScope, outcomeOf } from '../audit.ts';
 import { type Caller, type KeyUse, nameOfRange } from './key-uses.ts';
 
-/** How a use of keys has ended: with an error, or well and mostly at a revision. */
+/** The result of a key access: an error, or success, usually with a revision. */
 export interface Ending {
   readonly error?: unknown;
   readonly revision?: number | undefined;
 }
 
-/** While this is false, nobody need collect anything for `recordUses`. */
+/** Whether key auditing is enabled. If not, callers can skip collecting data for `recordUses`. */
 export function auditsKeys({ writes, reads }: AuditRecorder): boolean {
   return writes !== undefined || reads !== undefined;
 }
 
-/** Records those uses that the configuration selects. */
+/** Records the key accesses that fall within the configured audit scopes. */
 export function recordUses(
   audit: AuditRecorder,
   { method, identity }: Caller,
@@ -45,7 +45,7 @@ function kindOf(
   return reads && isIn(audit.reads) ? 'read' : undefined;
 }
 
-/** A get or a touch can fail like this inside a transaction that succeeds. */
+/** Detects a get or touch of a missing key, which can happen inside a successful transaction. */
 function missesKey({ result }: KeyUse): boolean {
   return result?.type === 'notFound' || (result?.type === 'get' && result.item === undefined);
 }

@@ -9,15 +9,15 @@ import type { KeyAction } from '../access/policy-file.ts';
 import { type KeyUse, type NamedRange, nameOfRange } from './key-uses.ts';
 
 /**
- * What a read of a range does about keys that its user may not read. mokv's lists leave them out. etcd's API refuses
- * the range, because its clients take an answer for complete: a lock whose holder was left out would be taken twice.
+ * How a range read handles keys that the user may not read. mokv's API omits them. The etcd API rejects the whole
+ * range, because its clients assume complete results: omitting a lock's holder would let the lock be acquired twice.
  */
 export type ForbiddenKeys = 'leaveOut' | 'refuse';
 
 /** @throws PERMISSION_DENIED */
 export function checkUses(policy: Policy, user: string, uses: readonly KeyUse[]): void {
   for (const { keys, writes, reads } of uses) {
-    invariant(keys !== undefined, 'an operation names its keys');
+    invariant(keys !== undefined, 'an operation must specify its keys');
     if (writes) checkRight(policy, user, 'produce', keys);
     if (reads) checkRight(policy, user, 'consume', keys);
   }
@@ -35,13 +35,13 @@ function checkRight(
   } else if (!mayAll(policy, user, action, keys)) throw rangeDenied(policy, user, action, keys);
 }
 
-/** A range in which no key can be is open to all who have a right to any key. */
+/** Whether the user may access the whole range. An empty range requires only some permission on any key. */
 function mayAll(policy: Policy, user: string, action: KeyAction, range: KeyRange): boolean {
   if (!isEmpty(range)) return policy.mayRange(user, action, range);
   return policy.maySomeKey(user, 'consume') || policy.maySomeKey(user, 'produce');
 }
 
-/** The right to read a range for as long as a list or a watch lasts. It follows each change of the policy at once. */
+/** Read permission on a range for the duration of a list or watch. Policy changes take effect immediately. */
 export class ReadRight {
   readonly range: NamedRange;
   readonly #authorization: Pick<Authorization, 'policy'>;
@@ -63,7 +63,7 @@ export class ReadRight {
     this.#forbidden = forbidden;
   }
 
-  /** @throws PERMISSION_DENIED if the read may not go on */
+  /** @throws PERMISSION_DENIED if the read is not allowed under the current policy */
   check(): void {
     const { policy } = this.#authorization;
     if (policy === this.#checked) return;
@@ -77,7 +77,7 @@ export class ReadRight {
     this.#allowsAll = allowsAll;
   }
 
-  /** After a change of the policy it is false until the next `check`. */
+  /** Whether the whole range is readable. False after a policy change until the next `check`. */
   get allowsAll(): boolean {
     return this.#allowsAll && this.#authorization.policy === this.#checked;
   }

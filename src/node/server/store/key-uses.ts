@@ -19,34 +19,34 @@ import {
 import type { AuditedCaller } from '../audit.ts';
 import type { ConnectionMemory } from '../memory/call-memory.ts';
 
-/** Who uses the store, and through which method of an API. */
+/** The user and API method behind a store operation. */
 export interface Caller {
   readonly user: string;
-  /** The address of its connection. */
+  /** The client's address. */
   readonly peer: string;
   readonly method: string;
   readonly identity: AuditedCaller;
   readonly memory: Pick<ConnectionMemory, 'roomFor'>;
 }
 
-/** A range that may have the name which its caller gave it. Denials and the audit log repeat that. */
+/** A range, optionally with the form in which the caller specified it, for denial errors and the audit log. */
 export interface NamedRange extends KeyRange {
   readonly name?: RangeName;
 }
 
-/** What an operation does to a key or a range. It decides on the rights and on the record in the audit log. */
+/** An operation's access to a key or range. Determines the required permissions and the audit record. */
 export interface KeyUse {
   readonly operation: string;
-  /** Undefined for a call that was refused before it named any. */
+  /** Undefined if the call was rejected before its keys were known. */
   readonly keys?: ByteString | NamedRange;
   readonly writes: boolean;
-  /** Whether it reveals something of a value. */
+  /** Whether the operation reveals anything about a value. */
   readonly reads: boolean;
-  /** What the store has answered, once it has. */
+  /** The operation's result, once known. */
   readonly result?: CommandOutcome | TransactionResult | undefined;
 }
 
-/** All that the operation may use, or with its result what it did use. */
+/** Returns every key access that the operation could make or, given its result, those that it did make. */
 export function usesOf(operation: TransactionOperation, result?: KeyUse['result']): KeyUse[] {
   switch (operation.type) {
     case 'get':
@@ -67,7 +67,7 @@ export function readOf(operation: string, keys: ByteString | NamedRange): KeyUse
   return { operation, keys, writes: false, reads: true };
 }
 
-/** Each key and range of a transaction that was not executed counts, in both of its lists. */
+/** Without an outcome, includes the keys and ranges of both branches. */
 function usesOfTransaction(
   { compares, success, failure }: Transaction,
   done: TransactionOutcome | undefined,
@@ -90,7 +90,7 @@ export function namedRange(given: RangeName | null | undefined): NamedRange {
   return { ...rangeOfName(name), name };
 }
 
-/** In the name of a range that came as bytes, an end that is no text gives way to one that leaves no key out. */
+/** Returns a range's text form. Bounds that are not valid UTF-8 are widened, so that no key is excluded. */
 export function nameOfRange({ start, end, name }: NamedRange): RangeName {
   if (name !== undefined) return name;
   const [first = ''] = textOf(start).split('\ufffd');

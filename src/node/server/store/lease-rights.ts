@@ -14,9 +14,9 @@ const limits = {
 } as const;
 
 /**
- * Checks who may use a lease. A lease that ends deletes its keys, so to revoke it or to keep it alive takes the right
- * to write each of them at that moment. Users who may `admin` the cluster may do both. For a lease without
- * an owner, the rights to its keys are enough.
+ * Authorizes lease operations. A lease controls the lifetime of its keys, so revoking or renewing it requires write
+ * permission on all of them. Cluster admins may always do both. For a lease without an owner, the key permissions are
+ * sufficient.
  */
 export class LeaseRights {
   readonly #node: Pick<LocalNode, 'lease' | 'pacer'>;
@@ -30,7 +30,7 @@ export class LeaseRights {
     this.#authorization = authorization;
   }
 
-  /** Whether the user may revoke the lease, if `checkKeys` allows that. */
+  /** Whether the user passes the ownership check for revoking the lease. `checkKeys` must pass too. */
   isOwn(user: string, { owner }: Lease): boolean {
     if (owner === noOwner || textOf(owner) === user) return true;
     return this.#authorization.policy.mayCluster(user, 'admin');
@@ -44,7 +44,7 @@ export class LeaseRights {
     return this.#authorization.policy.mayKey(user, 'consume', textOf(key));
   }
 
-  /** Checks the right to write every key of the lease, with pauses for other calls. Rejects with PERMISSION_DENIED. */
+  /** Checks write permission on every key of the lease, yielding to other calls. Rejects with PERMISSION_DENIED. */
   async checkKeys(user: string, { id, keys }: Lease): Promise<void> {
     const { policy } = this.#authorization;
     if (policy.mayCluster(user, 'admin') || mayWriteSpan(policy, user, keys)) return;
@@ -56,8 +56,8 @@ export class LeaseRights {
   }
 
   /**
-   * Why the user may not attach the keys of this command to their leases; undefined when that is allowed. To users
-   * who may not write the keys of somebody else's lease, it does not exist.
+   * Returns an error if the user may not attach the command's keys to their leases. Another user's lease is reported as
+   * not found unless the caller may write its keys.
    */
   refusalOf(user: string, command: Command): MokvError | undefined {
     if (command.type === 'set') return this.#refusalOfSet(user, command);
@@ -73,7 +73,7 @@ export class LeaseRights {
     const name = leaseAlias ?? leaseId;
     if (name === undefined) return undefined;
     const lease = this.#node.lease(name);
-    // The state machine refuses a lease that does not exist.
+    // A missing lease is left for the state machine to reject.
     if (lease === undefined || textOf(lease.owner) === user) return undefined;
     const { policy } = this.#authorization;
     const isAllowed =
@@ -83,7 +83,7 @@ export class LeaseRights {
   }
 }
 
-/** Whether one rule allows every possible key from the first to the last. */
+/** Whether a single rule allows the whole range from the lease's first key to its last. */
 function mayWriteSpan(policy: Policy, user: string, { span }: Lease['keys']): boolean {
   return span === undefined || policy.mayRange(user, 'produce', span);
 }
@@ -96,7 +96,7 @@ function mayWriteFew(policy: Policy, user: string, keys: Lease['keys']): boolean
 function keysDenied(user: string, leaseId: number): MokvError {
   return new MokvError(
     'PERMISSION_DENIED',
-    `user "${user}" may not produce every key of lease ${leaseId}`,
-    { hint: 'who may admin the cluster can end it; else it ends by itself' },
+    `user "${user}" does not have write permission on every key attached to lease ${leaseId}`,
+    { hint: 'ask a cluster admin to revoke the lease, or wait for it to expire' },
   );
 }

@@ -16,13 +16,13 @@ import type { Age } from './store-reads.ts';
 
 const limits = {
   patternBytesMax: 1024,
-  /** V8 looks for a string of up to about this length in linear time. */
+  /** V8's substring search is linear only for search strings up to about this length. */
   containedBytesMax: 256,
-  /** Matching takes up to the length of the key times that of the pattern. So much counts as a step of a slice. */
+  /** Matching costs up to key length × pattern length comparisons. This many count as one step of a time slice. */
   comparisonsPerStep: 4096,
 } as const;
 
-/** One state of a range, and the right of a user to read it. */
+/** A consistent view of a range, and the user's permission to read it. */
 export interface Listing {
   readonly view: StoreView;
   readonly age: Age;
@@ -30,7 +30,7 @@ export interface Listing {
   readonly pacer: Pacer;
 }
 
-/** Which keys a list has, and how it groups them. RangeRequest in proto/mokv/v1/kv.proto explains the fields. */
+/** Filtering and grouping options. See RangeRequest in proto/mokv/v1/kv.proto. */
 export interface ListOptions {
   readonly reverse?: boolean | null;
   readonly limit?: number | null;
@@ -42,26 +42,26 @@ export interface ListOptions {
   readonly ignoreCase?: boolean | null;
 }
 
-/** Takes a list to its caller, in the messages of one API. */
+/** Encodes and sends list results for one API. */
 export interface ListEncoder {
-  /** Is called before an item with a large value. The list waits for the promise, if there is one. */
+  /** Called before an item with a large value. Return a promise to apply backpressure. */
   room(bytes: number): Promise<void> | undefined;
-  /** The cursor moves on after the call. */
+  /** The cursor is valid only during this call. */
   item(item: ItemCursor): void;
   group?(prefix: ByteString, keys: number): void;
-  /** Is called after each key that was looked at. The list waits for the promise, if there is one. */
+  /** Called after each scanned key. Return a promise to apply backpressure. */
   flush(isSliceOver: boolean): Promise<void> | undefined;
   isCancelled(): boolean;
 }
 
 interface ListSummary {
-  /** The keys in all items and groups. */
+  /** Total number of keys in all items and groups. */
   readonly count: number;
-  /** Whether the limit has left some out. */
+  /** Whether the limit truncated the result. */
   readonly more: boolean;
 }
 
-/** Goes through a range as bulk work. Resolves with undefined if the caller has left. Rejects with INVALID_ARGUMENT. */
+/** Scans a range at bulk priority. Resolves with undefined if the client cancels. Rejects with INVALID_ARGUMENT. */
 export async function walk(
   listing: Listing,
   options: ListOptions,
@@ -101,10 +101,10 @@ type ItemTest = (item: ItemCursor) => boolean;
 const anyItem: ItemTest = () => true;
 
 interface Search {
-  /** The entries of the range that begin as the pattern does, in the order of the list. */
+  /** The entries that start with the pattern's literal prefix, in list order. */
   readonly entries: ItemRange;
   readonly isWanted: ItemTest;
-  /** How many keys the first one with this prefix stands for. The others need no look if all are wanted. */
+  /** How many keys to count and skip at this prefix: all of them if nothing is filtered, otherwise 1. */
   readonly countOf: (prefix: ByteString | undefined) => number;
 }
 
@@ -119,7 +119,7 @@ function searchOf({ view, right }: Listing, options: ListOptions): Search {
   const wantsAll = right.allowsAll && matches === anyItem && contains === anyItem;
   return {
     entries: options.reverse ? entries.reversed() : entries,
-    // The right comes first: the time that a pattern takes would tell something about the name of a forbidden key.
+    // Check permission first, so that match timing cannot leak anything about forbidden key names.
     isWanted: (item) =>
       (right.allowsAll || right.allows(item.key())) && matches(item) && contains(item),
     countOf: (prefix) =>
@@ -137,7 +137,7 @@ function keyTestOf({ match, ignoreCase }: ListOptions): [literal: string, matche
 
 function valueTestOf({ valueContains, ignoreCase }: ListOptions): ItemTest {
   if (!valueContains) return anyItem;
-  checkLength('the text to find', valueContains, limits.containedBytesMax);
+  checkLength('the search text', valueContains, limits.containedBytesMax);
   const contains = compileContains(valueContains, { ignoreCase: ignoreCase ?? false });
   return (item) => contains(textOf(stringOf(item.value())));
 }
@@ -148,7 +148,7 @@ function checkLength(what: string, text: string, bytesMax: number): void {
   throw invalid(`${what} has ${bytes} bytes, at most ${bytesMax} are allowed`);
 }
 
-/** Joins the keys that are equal up to a delimiter, and counts items and groups against the limit. */
+/** Groups keys that share a prefix up to a delimiter, and counts items and groups against the limit. */
 class Groups {
   readonly #first: ItemCursor;
   readonly #options: ListOptions;
@@ -194,7 +194,7 @@ class Groups {
     return true;
   }
 
-  /** The prefix of the keys that are only counted together with this one; undefined for a key on its own. */
+  /** The prefix under which this key is counted rather than listed; undefined if it is listed individually. */
   countedPrefixOf(item: ItemCursor): ByteString | undefined {
     const isOneCount = this.#options.countOnly && !this.#options.limit;
     return isOneCount ? ('' as ByteString) : this.#groupOf(item);

@@ -7,7 +7,7 @@ import type { Item } from '../../kv/tree/packed-item.ts';
 
 export type Outcome<Type extends CommandOutcome['type']> = Extract<CommandOutcome, { type: Type }>;
 
-/** Returns the outcome with the type of the command, and throws any refusal. */
+/** Returns the outcome if it has the expected type. Throws the matching error if the command was rejected. */
 export function expectOutcome<Type extends CommandOutcome['type']>(
   outcome: CommandOutcome,
   type: Type,
@@ -15,30 +15,30 @@ export function expectOutcome<Type extends CommandOutcome['type']>(
 ): Outcome<Type> {
   const refusal = refusalOf(outcome, key);
   if (refusal !== undefined) throw refusal;
-  invariant(outcome.type === type, `a ${type} was answered with ${outcome.type}`);
+  invariant(outcome.type === type, `expected a ${type} outcome, got ${outcome.type}`);
   return outcome as Outcome<Type>;
 }
 
-/** With the revision that was read, a caller can wait for the key without missing it. */
+/** Includes the read revision, so that the caller can watch for the key from there without missing its creation. */
 export function keyNotFound(key: string, revision?: number): MokvError {
   const metadata = revision === undefined ? undefined : { revision: `${revision}` };
   return withoutStack('NOT_FOUND', `key ${quoted(key)} not found`, { metadata });
 }
 
 export function leaseNotFound(): MokvError {
-  return new MokvError('NOT_FOUND', 'the lease does not exist, or has ended', {
+  return new MokvError('NOT_FOUND', 'lease not found or expired', {
     metadata: { reason: 'no-lease' },
   });
 }
 
-/** The error for an outcome that says that nothing was done. `key` is named when it does not exist. */
+/** Returns the error for a rejected command, or undefined on success. `key` is used in NOT_FOUND messages. */
 export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | undefined {
   switch (outcome.type) {
     case 'rejected':
       return new MokvError('INVALID_ARGUMENT', outcome.reason);
     case 'conditionFailed':
       return withoutStack('CONDITION_FAILED', whyConditionFailed(outcome.current), {
-        hint: 'nothing was written; read the key, decide again',
+        hint: 'nothing was written; read the key again before retrying',
         metadata: {
           revision: String(outcome.revision),
           current_revision: String(outcome.current?.modRevision ?? 0),
@@ -50,9 +50,13 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
     case 'noCounter':
       return noCounter(outcome);
     case 'requestReused':
-      return new MokvError('ALREADY_EXISTS', 'the request id was used for another write', {
-        hint: 'nothing was written; give each write an id of its own',
-      });
+      return new MokvError(
+        'ALREADY_EXISTS',
+        'the request ID was already used for a different write',
+        {
+          hint: 'nothing was written; use a unique ID for each write',
+        },
+      );
     case 'requestBeforeRestore':
       // Clients of all releases treat this code as final, and do not mistake it for a failed condition.
       return new MokvError(
@@ -64,20 +68,24 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
         },
       );
     case 'requestForgotten':
-      return new MokvError('OUTCOME_UNKNOWN', 'what became of this request is no longer known', {
-        hint: 'read the key to find out',
-      });
+      return new MokvError(
+        'OUTCOME_UNKNOWN',
+        'the outcome of this request is no longer available',
+        {
+          hint: 'read the key to check whether the write was applied',
+        },
+      );
     case 'leaseExists':
-      return new MokvError('CONDITION_FAILED', 'the lease exists already');
+      return new MokvError('CONDITION_FAILED', 'the lease already exists');
     case 'noRevision':
-      return new MokvError('COMPACTED', 'the store does not have this revision');
+      return new MokvError('COMPACTED', 'the requested revision is not available');
     default:
       return undefined;
   }
 }
 
 function noCounter({ key, overflows }: Outcome<'noCounter'>): MokvError {
-  const flaw = overflows ? 'would leave the range of 64 bits' : 'is no whole number of 64 bits';
+  const flaw = overflows ? 'would overflow a 64-bit integer' : 'is not a 64-bit integer';
   return withoutStack('CONDITION_FAILED', `the value of ${quoted(textOf(key))} ${flaw}`, {
     hint: 'nothing was written; set the key to a number, without spaces or a line break',
     metadata: { reason: overflows ? 'overflow' : 'no-counter' },
@@ -86,6 +94,6 @@ function noCounter({ key, overflows }: Outcome<'noCounter'>): MokvError {
 
 function whyConditionFailed(current: Item | undefined): string {
   return current === undefined
-    ? 'the condition does not hold: the key does not exist'
-    : `the condition does not hold: the key was last changed at revision ${current.modRevision}`;
+    ? 'condition failed: the key does not exist'
+    : `condition failed: the key was last changed at revision ${current.modRevision}`;
 }

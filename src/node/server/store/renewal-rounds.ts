@@ -2,15 +2,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 const limits = {
   roundMs: 50,
-  /** A connection waits once in such a period, because it may renew many leases one after the other. */
+  /** Each connection is delayed at most once per period, because it may renew many leases sequentially. */
   periodMs: 1000,
-  /** With fewer in a period, a round would save little. */
+  /** Batching is only worthwhile with at least this many renewing connections per period. */
   connectionsMin: 50,
-  /** A lease that ends sooner does not wait. */
+  /** Leases with less time left than this are renewed immediately. */
   remainingMsMin: 3000,
 } as const;
 
-/** Gathers the renewals of a fleet, which come one by one, so that they share a read barrier and an entry of the log. */
+/** Briefly delays lease renewals from many clients, so that they share a read barrier and a log entry. */
 export class RenewalRounds {
   /** The addresses of the connections that have renewed in this period. */
   readonly #peers = new Set<string>();
@@ -18,7 +18,7 @@ export class RenewalRounds {
   #hasFleet = false;
   #round: Promise<void> | undefined;
 
-  /** Undefined if the renewal goes on at once. `nowMs` is monotonic. */
+  /** Returns a promise for the next batch, or undefined to renew immediately. `nowMs` is monotonic. */
   join(peer: string, remainingMs: number, nowMs: number): Promise<void> | undefined {
     const periods = Math.floor((nowMs - this.#sinceMs) / limits.periodMs);
     if (periods > 0) {

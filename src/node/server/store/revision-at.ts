@@ -13,8 +13,9 @@ import { invalid, notKept } from '../refusals.ts';
 import type { Listing } from './listing.ts';
 
 /**
- * Finds a revision at which the range of a listing was as at a time. It needs the leader's clocks. `callerMs` is the
- * caller's clock, or 0. Rejects with COMPACTED, or with INVALID_ARGUMENT if the time is ambiguous or in the future.
+ * Resolves a point in time to a revision for the listing's range. Must run on the leader, whose clocks it uses.
+ * `callerMs` is the client's current time, or 0. Rejects with COMPACTED, or with INVALID_ARGUMENT if the time is
+ * ambiguous or in the future.
  */
 export async function revisionAt(
   node: LocalNode,
@@ -24,9 +25,13 @@ export async function revisionAt(
 ): Promise<number> {
   if (node.leader?.id !== node.id) throw notLeader(node.leader);
   if (node.clusterVersion < clusterVersions.authors) {
-    throw new MokvError('UNIMPLEMENTED', 'the changes of this cluster have no times yet', {
-      hint: "name a revision, or run this version of mokv on all members; 'mokv status' shows theirs",
-    });
+    throw new MokvError(
+      'UNIMPLEMENTED',
+      'this cluster does not record timestamps for changes yet',
+      {
+        hint: "specify a revision, or upgrade all members to this mokv version; check their versions with 'mokv status'",
+      },
+    );
   }
   // Older cluster versions stamp changes with the store clock, which measures durations correctly even when it is ahead.
   const usesStoreClock = 'agoMs' in time && node.clusterVersion < clusterVersions.wallClock;
@@ -42,7 +47,9 @@ export async function revisionAt(
   const times = otherMs === undefined ? [timeMs] : [timeMs, otherMs];
   const interpretations = times.flatMap((ms) => interpretTime(timeline, ms));
   if (interpretations.length === 0) {
-    throw invalid(`that time is still to come: the cluster has ${dateOf(timeline.wallMs)}`);
+    throw invalid(
+      `the requested time is in the future: the cluster time is ${dateOf(timeline.wallMs)}`,
+    );
   }
   const found = await pacer.run(
     node.views.guard((track) => {
@@ -59,7 +66,7 @@ export async function revisionAt(
   throw ambiguousTime(cause, found.revisions);
 }
 
-/** The other timestamp that a time can mean if the leader's clock is `skewMs` ahead of the caller's. */
+/** Returns the alternative interpretation of `time` when the leader's clock is `skewMs` ahead of the client's. */
 function timeByCaller(
   { wallMs, epochs }: Timeline,
   time: PastTime,
@@ -67,7 +74,7 @@ function timeByCaller(
 ): number | undefined {
   if (Math.abs(skewMs) <= clientSkewMsMax) return undefined;
   if ('timeMs' in time) return time.timeMs + skewMs;
-  // A duration is the same on both clocks, unless it reaches back over a jump that explains most of their difference.
+  // A relative time is unaffected by skew, unless it spans a clock jump that accounts for most of the skew.
   const timeMs = wallMs - time.agoMs;
   const hasJumped = epochs.some(({ startMs, jumpMs }) => startMs > timeMs && jumpMs / skewMs > 0.5);
   return hasJumped ? timeMs - skewMs : undefined;

@@ -8,11 +8,11 @@ import { invalid } from '../refusals.ts';
 
 const limits = {
   clientNameBytesMax: 64,
-  /** Sessions in one answer. */
+  /** Maximum sessions in one response. */
   listMax: 1000,
 } as const;
 
-/** How a client names a request, so that it is applied once however often it is sent. */
+/** A client-assigned ID that makes a request idempotent. */
 export interface RequestId {
   readonly client?: string | null;
   readonly sequence?: number | null;
@@ -20,8 +20,8 @@ export interface RequestId {
 }
 
 /**
- * Makes a new change the command of a user, with the request that it answers if the user has named one. A copy would
- * cost a pipelined set some percent of its CPU.
+ * Sets a command's user and request ID. Mutates `change`, because copying would add a few percent to the CPU cost of a
+ * pipelined set.
  */
 export function commandFor<Change extends Command>(
   user: string,
@@ -34,13 +34,13 @@ export function commandFor<Change extends Command>(
   return change;
 }
 
-/** The key under which the state machine remembers a request. */
+/** Returns the key under which the state machine records a request's outcome. */
 export function requestKeyOf(user: string, { client, sequence, firstOpen }: RequestId): RequestKey {
   const name = prefixOf(user) + byteStringOfText(client ?? '');
   return { client: name as ByteString, sequence: sequence ?? 0, firstOpen: firstOpen ?? 0 };
 }
 
-/** Why the state machine could not remember this request; undefined if it can. */
+/** Validates a request ID. Returns an error, or undefined if it is valid. */
 export function faultOfRequest({ client, sequence, firstOpen }: RequestKey): MokvError | undefined {
   const bytes = client.length - client.indexOf('\0') - 1;
   if (bytes === 0 || bytes > limits.clientNameBytesMax) {
@@ -48,13 +48,13 @@ export function faultOfRequest({ client, sequence, firstOpen }: RequestKey): Mok
       `the request ID or Idempotency-Key has ${bytes} bytes before its optional /NUMBER; 1 to ${limits.clientNameBytesMax} are allowed`,
     );
   }
-  if (sequence === 0) return invalid('the sequence of a request id starts at 1');
+  if (sequence === 0) return invalid('the sequence number in a request ID must be at least 1');
   return firstOpen > sequence
-    ? invalid('first_open of a request id is above its sequence')
+    ? invalid('first_open in a request ID must not exceed its sequence number')
     : undefined;
 }
 
-/** No name of a user holds a NUL, so the ids of two users always differ. */
+/** User names cannot contain NUL, so request IDs from different users never collide. */
 function prefixOf(user: string): string {
   return `${byteStringOfText(user)}\0`;
 }
@@ -68,12 +68,12 @@ interface SessionSummary {
   readonly user: string;
   readonly client: string;
   readonly lastSequence: number;
-  /** How many the store remembers. */
+  /** Number of outcomes retained for this session. */
   readonly answers: number;
   readonly idleMs: number;
 }
 
-/** The sessions that were used last, of one user or of all. A limit of 0 stands for the highest. */
+/** Returns the most recently used sessions, for one user or for all. A limit of 0 means the maximum. */
 export async function latestSessions(
   node: LocalNode,
   user: string | undefined,

@@ -15,7 +15,7 @@ import type { StoreReads } from './store-reads.ts';
 import type { StoreWrites } from './store-writes.ts';
 
 const limits = {
-  /** How many keys of a lease are recorded at once, and the pause before the next ones. */
+  /** A revoked lease's keys are audited in batches of this size, with a pause between batches. */
   auditedKeysMax: 5000,
   auditPauseMs: 100,
 } as const;
@@ -28,10 +28,10 @@ interface Parts {
   readonly audit: AuditRecorder;
 }
 
-/** A caller who is refused learns no keys, so its record has none. */
+/** The audit entry for a lease revocation. A rejected revocation is recorded without keys. */
 export const revocation: KeyUse = { operation: 'revokeLease', writes: true, reads: false };
 
-/** The leases of the store service. To a caller who may not see a lease, it does not exist. */
+/** Lease operations for the store service. Leases that the caller may not see are reported as not found. */
 export class StoreLeases {
   readonly #parts: Parts;
   readonly #rounds = new RenewalRounds();
@@ -40,7 +40,7 @@ export class StoreLeases {
     this.#parts = parts;
   }
 
-  /** Without a name the lease gets the next free id. Each API has its own limits for the time. */
+  /** Grants a lease, with the next free ID unless one is given. Each API enforces its own TTL limits. */
   grant(
     { user }: Caller,
     terms: LeaseName & { readonly ttlMs: number },
@@ -70,7 +70,7 @@ export class StoreLeases {
       recordUses(audit, caller, [revocation], { error });
       throw error;
     });
-    // A repeated request finds no lease, but the state machine remembers its answer.
+    // A retried revoke no longer finds the lease, but the state machine still has its recorded outcome.
     if (lease === undefined && !requestId) throw leaseNotFound();
     const command = commandFor(caller.user, requestId, { type: 'revokeLease', leaseId } as const);
     const keys = audit.writes ? [...(node.lease(leaseId)?.keys ?? [])] : [];
@@ -84,7 +84,7 @@ export class StoreLeases {
     }
   }
 
-  /** Finds a lease by its id or alias. */
+  /** Finds a lease by ID or alias. */
   async find({ user }: Caller, name: number | string): Promise<Lease | undefined> {
     const { node, reads, rights } = this.#parts;
     await reads.barrier();
@@ -110,16 +110,16 @@ export class StoreLeases {
 
   remainingMs({ expiresAtMs }: Lease): number {
     const { node } = this.#parts;
-    // Before this version leases run by the clock of the store.
+    // In older cluster versions, leases use the store clock.
     const hasOwnClock = node.clusterVersion >= clusterVersions.etcd;
     const sinceBatchMs = hasOwnClock ? node.elapsedMs : node.timeMs - node.lastBatchMs;
     return Math.max(expiresAtMs - node.leaseClockMs - sinceBatchMs, 0);
   }
 
-  /** A lease that the user may revoke; undefined when there is none. */
+  /** Looks up a lease and checks that the user may revoke it. Undefined if it does not exist. */
   async #own(user: string, leaseId: number): Promise<Lease | undefined> {
     const { node, reads, rights } = this.#parts;
-    // Keys that were attached a moment ago count, too, even under another leader.
+    // The barrier ensures that recently attached keys are checked too, even after a leader change.
     await reads.barrier();
     const lease = node.lease(leaseId);
     if (lease === undefined) return undefined;
@@ -128,7 +128,7 @@ export class StoreLeases {
     return lease;
   }
 
-  /** Records the keys in parts, so that the audit log can keep pace. The call does not wait for that. */
+  /** Audits the keys in batches in the background, so that the audit log can keep up. */
   async #recordEnd(caller: Caller, keys: readonly ByteString[], ending: Ending): Promise<void> {
     for (let at = 0; at < keys.length; at += limits.auditedKeysMax) {
       if (at > 0) await delay(limits.auditPauseMs);
@@ -140,7 +140,7 @@ export class StoreLeases {
   }
 }
 
-/** Returns the first parts that pass the test, and takes a step for each that it looks at. */
+/** Returns the first `limit` elements that satisfy `test`, yielding to the pacer after each one examined. */
 function* first<Part>(
   parts: Iterable<Part>,
   test: (part: Part) => boolean,

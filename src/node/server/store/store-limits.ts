@@ -9,26 +9,32 @@ import type { WatchLimits } from '../memory/client-memory.ts';
 import { invalid } from '../refusals.ts';
 
 const limits = {
-  /** Ten years of 365 days. */
+  /** Ten years. */
   ttlMsMax: 10 * 365 * 24 * 3600 * 1000,
-  /** The unanswered writes of all users may be so many, and so many more than those of one. */
+  /**
+   * The global limit on in-flight writes is at least `writesMin`, and at least `writesOfOthersMin` above the per-user
+   * limit.
+   */
   writesMin: 8192,
   writesOfOthersMin: 4096,
 } as const;
 
-/** The limits that the configuration sets. */
+/** Configurable limits. */
 export interface ServiceLimits extends WatchLimits {
   readonly writesPerUserMax: number;
-  /** The number of lists and ranges that one user may have under way. */
+  /** Maximum concurrent lists and ranges per user. */
   readonly listsPerUserMax: number;
 }
 
-/** How many writes of all users may be unanswered. */
+/** Returns the limit on in-flight writes across all users. */
 export function writesMaxOf(writesPerUserMax: number): number {
   return Math.max(limits.writesMin, writesPerUserMax + limits.writesOfOthersMin);
 }
 
-/** Checks what no API may ask for. @throws INVALID_ARGUMENT, and RESOURCE_EXHAUSTED for a value that is too large */
+/**
+ * Validation common to all APIs.
+ * @throws INVALID_ARGUMENT, or RESOURCE_EXHAUSTED if a value is too large
+ */
 export function checkOperation(operation: TransactionOperation & Signature): void {
   if (operation.note) checkNote(operation.note);
   if (operation.changeset) checkChangeset(operation.changeset);
@@ -37,14 +43,14 @@ export function checkOperation(operation: TransactionOperation & Signature): voi
     for (const each of operation.success.concat(operation.failure)) checkOperation(each);
   }
   if (operation.type === 'set' && operation.keepTtl && (operation.ttlMs || operation.leaseId)) {
-    throw invalid('keep_ttl goes with neither ttl_ms nor lease_id');
+    throw invalid('keep_ttl cannot be combined with ttl_ms or lease_id');
   }
   if ('key' in operation) checkKeySize(operation.key);
   if ('value' in operation) checkValueSize(operation.value);
   if ('condition' in operation) checkCondition(operation.condition);
   if ('ttlMs' in operation && operation.ttlMs > limits.ttlMsMax) {
     throw invalid(
-      `a ttl of ${operation.ttlMs} ms, at most ${limits.ttlMsMax} (ten years) are allowed`,
+      `a TTL of ${operation.ttlMs} ms exceeds the maximum of ${limits.ttlMsMax} (ten years)`,
     );
   }
 }
@@ -73,7 +79,6 @@ function checkNote({ length }: ByteString): void {
 }
 
 function checkCondition(condition: Condition): void {
-  if (conditionHolds(condition, undefined) === undefined)
-    throw invalid('a condition of no known kind');
+  if (conditionHolds(condition, undefined) === undefined) throw invalid('unknown condition type');
   if (condition.value) checkValueSize(condition.value);
 }

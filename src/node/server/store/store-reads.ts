@@ -18,20 +18,20 @@ import { keyNotFound } from './outcomes.ts';
 import { Waits, waitMs } from './waits.ts';
 
 const limits = {
-  /** Reads that wait for a barrier; more are refused. */
+  /** Maximum reads waiting for a barrier. Further reads are rejected. */
   waitingMax: 65_536,
   overduePoll: { initialMs: 4, maxMs: 250 },
 } as const;
 
-/** Which state of the store a read wants. Without any field it is the present one, linearizably. */
+/** Read consistency options. The default is a linearizable read of the current revision. */
 export interface Consistency {
-  /** What this node has will do. */
+  /** Read this node's local state without contacting the leader. */
   readonly isStale?: boolean;
-  /** How old that may be; 0: any age. */
+  /** Maximum staleness for a stale read; 0 means unlimited. */
   readonly maxLagMs?: number;
-  /** 0: the present one. */
+  /** The revision to read; 0 means the current one. */
   readonly revision?: number;
-  /** The kept versions will do if the history does not reach back to the revision. */
+  /** Fall back to retained versions if the revision has been compacted. */
   readonly isKept?: boolean;
 }
 
@@ -41,12 +41,12 @@ export interface Found extends Age {
   readonly revision: number;
 }
 
-/** What a read of one key sees, whether the key exists or not. */
+/** The result of reading a key that may not exist. */
 export interface Seen extends Pick<Found, 'revision'> {
   readonly item: Item | undefined;
 }
 
-/** The age in an answer, which only stale reads have. */
+/** How old the returned data may be. Set only for stale reads. */
 export interface Age {
   readonly ageMs?: number;
 }
@@ -66,14 +66,14 @@ type KeysView = Pick<StoreView, 'get' | 'revision'>;
 type KeyTest = (key: ByteString) => boolean;
 type Pause = (ms: number) => Promise<void>;
 
-/** Reads the store of this node when it satisfies the consistency of the request. */
+/** Serves reads from the local store at the requested consistency level. */
 export class StoreReads {
   readonly #node: LocalNode;
   readonly #hasCaughtUp: () => boolean;
   readonly #pause: Pause;
   readonly #startedAt = performance.now();
   readonly #waits = new Waits<(error: MokvError) => void>((reject) => reject(late()));
-  /** The barrier that the node was not asked for yet. */
+  /** The next barrier, which has not been requested yet and can still be joined. */
   #next: SharedBarrier | undefined;
   #waiting = 0;
 
@@ -100,10 +100,12 @@ export class StoreReads {
   /** Like `lookUp`. @throws NOT_FOUND */
   getPresent(key: ByteString, reader: Reader): Found | Promise<Found> {
     const seen = this.lookUp(key, reader);
-    return seen instanceof Promise ? seen.then((late) => existing(key, late)) : existing(key, seen);
+    return seen instanceof Promise
+      ? seen.then((result) => existing(key, result))
+      : existing(key, seen);
   }
 
-  /** Reads a key after a barrier, mostly at once. An overdue key waits to be deleted. */
+  /** Reads a key after a barrier, usually synchronously. If the key has expired, waits for its deletion. */
   lookUp(key: ByteString, reader: Reader): Seen | Promise<Seen> {
     const node = this.#node;
     const item = node.get(key);
@@ -121,19 +123,19 @@ export class StoreReads {
   }
 
   /**
-   * A large value waits for a heavy step in which to be copied, and for the memory. Its key is read again after that,
-   * so that those who wait keep no overwritten values alive.
+   * Waits for memory and, for a large value, for a `heavyStep` in which to copy it. Callers read the key again
+   * afterwards, so that waiting reads do not pin overwritten values.
    */
   #turnFor(bytes: number, { peer, memory }: Reader): Promise<void> | undefined {
     if (bytes <= pacing.smallBytesMax) return memory.roomFor(bytes);
     return this.#node.pacer.heavyStep(peer).then(() => memory.roomFor(bytes));
   }
 
-  /** Answers a transaction that only reads, without the log. */
+  /** Executes a read-only transaction without writing to the log. */
   async query(query: Query, consistency: Consistency, reader: Reader): Promise<CommandOutcome> {
     await this.#readable(consistency, usedRanges(query, this.#node));
     const ranges = operationsOf(query).filter((part) => part.type === 'range');
-    // The query would go back to an old revision without a pause.
+    // Build the historical view first, because the query would do it without yielding.
     const old = ranges.find(({ revision }) => revision > 0);
     if (old !== undefined) await this.#node.viewAt(old.revision);
     const key = onlyKeyOf(query);
@@ -143,25 +145,22 @@ export class StoreReads {
     return this.#node.query(query);
   }
 
-  /**
-   * Resolves when these keys of the present store satisfy the consistency of the request. Rejects with NO_LEADER or
-   * UNAVAILABLE.
-   */
+  /** Resolves when the ranges can be read at the requested consistency. Rejects with NO_LEADER or UNAVAILABLE. */
   async #readable(consistency: Consistency, ranges: readonly KeyRange[]): Promise<Age> {
     if (consistency.isStale) return this.#staleAge(consistency);
     await this.barrierFor(ranges);
     return {};
   }
 
-  /** The barrier for a read of keys. It also waits until those whose time to live was over at the call are deleted. */
+  /** A read barrier that also waits for already expired keys in the ranges to be deleted. */
   async barrierFor(ranges: readonly KeyRange[]): Promise<void> {
     await this.barrier();
     if (this.#hasOverdue(ranges, this.#node.barrierTimeMs)) await this.#awaitExpiry(ranges);
   }
 
   /**
-   * Only the log deletes keys (docs/internals/decisions.md, "A read waits for overdue keys"). Each further barrier
-   * notices a lost leader, or a new one whose clock is slow.
+   * Polls until expired keys have been deleted through the log (see docs/internals/decisions.md). Repeating the barrier
+   * detects a lost leader, or a new leader whose clock is behind.
    */
   async #awaitExpiry(ranges: readonly KeyRange[]): Promise<void> {
     let timeMs = this.#node.barrierTimeMs;
@@ -184,7 +183,7 @@ export class StoreReads {
   barrier(): Promise<void> {
     if (this.#node.isOutvoted) return Promise.reject(outvotedNode(this.#node.id));
     if (this.#waiting >= limits.waitingMax) {
-      const message = `${limits.waitingMax} reads already wait on this node`;
+      const message = `${limits.waitingMax} reads are already waiting on this node`;
       return Promise.reject(overloaded(message, 'retry later'));
     }
     this.#next ??= this.#sharedBarrier();
@@ -193,14 +192,14 @@ export class StoreReads {
     return this.#next.passed.promise;
   }
 
-  /** To be called when the node has answered every read. */
+  /** Call after all reads have completed. */
   close(): void {
     this.#waits.close();
   }
 
   /**
-   * The store at the revision of the request, or the present one. Rejects like `#readable`, and with COMPACTED, which
-   * names no key that the caller is not `allowed` to read.
+   * Returns a view at the requested or current revision. Rejects like `#readable`, or with COMPACTED; that error
+   * mentions only keys that the caller is `allowed` to read.
    */
   async view(
     consistency: Consistency,
@@ -212,8 +211,8 @@ export class StoreReads {
       return { view: this.#node.view(), age };
     }
     checkContents(this.#node);
-    // The past is the same on every node, so a known revision needs no read index. This saves one for each page of a
-    // list.
+    // Past revisions are identical on every node, so skip the read index if this node has the revision. This saves a
+    // round trip per list page.
     const { isStale = false } = consistency;
     const known = isStale ? undefined : await this.#node.viewAt(consistency.revision);
     if (known !== undefined) return { view: known, age: {} };
@@ -235,7 +234,10 @@ export class StoreReads {
     return view;
   }
 
-  /** Reads that arrive together share a barrier. The node is asked after the last of them, so none sees too little. */
+  /**
+   * Reads that arrive together share a barrier. It is requested only after the last one arrives, which keeps all of
+   * them linearizable.
+   */
   #sharedBarrier(): SharedBarrier {
     const barrier: SharedBarrier = { passed: Promise.withResolvers(), reads: 0 };
     const { resolve, reject } = barrier.passed;
@@ -251,9 +253,9 @@ export class StoreReads {
   }
 
   /**
-   * The time since the last contact with a leader, or since the node had all that was committed, if that is longer.
-   * After a start it only counts when the node has caught up, because it may lack older writes until then. Without a
-   * leader, the data of a started node is at most as old as its last batch.
+   * Returns the data's staleness: the time since the last leader contact or the replication lag, whichever is greater.
+   * After a restart this is valid only once the node has caught up. Until then, a node without a leader reports the age
+   * of its last batch.
    */
   #ageMs(): number {
     checkContents(this.#node);
@@ -264,13 +266,13 @@ export class StoreReads {
     }
     const lastBatchMs = this.#node.view().timeline.wallMs;
     if (leader === undefined && lastBatchMs > 0) {
-      // The clocks of two nodes can differ, but the data is at least as old as the start.
+      // Guard against clock skew: the data is at least as old as this node's uptime.
       return Math.max(Date.now() - lastBatchMs, performance.now() - this.#startedAt);
     }
     throw new MokvError(
       'UNAVAILABLE',
       'the node has not caught up with a leader since it started',
-      { hint: 'until it has, it cannot say how old its data is; read from another server' },
+      { hint: 'the age of its data is unknown until then; read from another server' },
     );
   }
 
@@ -281,7 +283,7 @@ export class StoreReads {
     if (revision <= current) throw compacted(this.#node, revision);
     throw new MokvError(
       isStale ? 'UNAVAILABLE' : 'INVALID_ARGUMENT',
-      `revision ${revision} is still to come: the store is at ${current}`,
+      `revision ${revision} is in the future: the current revision is ${current}`,
       { metadata: { revision: String(current) } },
     );
   }
@@ -291,7 +293,7 @@ export class StoreReads {
     if (maxLagMs > 0 && ageMs > maxLagMs) {
       throw new MokvError(
         'UNAVAILABLE',
-        `the node may be ${ageMs} ms behind, at most ${maxLagMs} are wanted`,
+        `the node may be ${ageMs} ms behind, more than the requested maximum of ${maxLagMs} ms`,
         { hint: 'read from another server', metadata: { age_ms: String(ageMs) } },
       );
     }
@@ -303,7 +305,7 @@ export function isLinearizable({ revision, isStale }: Consistency): boolean {
   return !revision && !isStale;
 }
 
-/** The key of a query that is no more than a get. Like a get, it is answered when there is room for the value. */
+/** Returns the key if the query is equivalent to a single get, in which case it waits for memory as a get does. */
 export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
   const [only] = success;
   if (only?.type !== 'range' || success.length + failure.length > 1) return undefined;
@@ -321,8 +323,8 @@ function existing(key: ByteString, { item, revision }: Seen): Found {
 }
 
 function notExpired(): MokvError {
-  return new MokvError('DEADLINE_EXCEEDED', 'keys whose time to live is over are not deleted yet', {
-    hint: 'retry; a stale read does not wait for that',
+  return new MokvError('DEADLINE_EXCEEDED', 'timed out waiting for expired keys to be deleted', {
+    hint: 'retry, or use a stale read, which does not wait for expiry',
   });
 }
 

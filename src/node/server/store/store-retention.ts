@@ -17,7 +17,7 @@ interface Parts {
   readonly writes: Pick<StoreWrites, 'propose'>;
 }
 
-/** The calls about the past of keys. To change what is kept is administration, which the gate allows and records. */
+/** Retention operations. Changes are admin actions, authorized and audited by the interceptor. */
 export class StoreRetention {
   readonly #parts: Parts;
 
@@ -25,7 +25,7 @@ export class StoreRetention {
     this.#parts = parts;
   }
 
-  /** The rules for keys that the caller may read, or all to one who may `observe` the cluster. */
+  /** Returns the rules that cover keys the caller may read. Observers and admins see all rules. */
   async rules({ user }: Caller): Promise<(Rule & { readonly bytes: number })[]> {
     const { node, authorization, reads } = this.#parts;
     await reads.barrier();
@@ -40,7 +40,9 @@ export class StoreRetention {
     const { prefix, versions } = setting;
     if (prefix !== '') checkKeySize(prefix);
     if (versions > sizes.versionsMax) {
-      throw invalid(`${versions} versions of each key, at most ${sizes.versionsMax} can be kept`);
+      throw invalid(
+        `cannot retain ${versions} versions per key: the maximum is ${sizes.versionsMax}`,
+      );
     }
     const outcome = await this.#parts.writes.propose(user, { type: 'setRetention', ...setting });
     return expectOutcome(outcome, 'forgotten');

@@ -52,32 +52,32 @@ export type KeyCommand = Command & (Write | Transaction);
 interface ListRequest {
   readonly range: NamedRange;
   readonly consistency?: Consistency;
-  /** Without it, the caller registers the view itself. */
+  /** If omitted, the caller must register the view with `node.views` itself. */
   readonly reader?: Reader;
 }
 
-/** Reads keys after a barrier that they share, mostly at once. Fails like `StoreService.get`. */
+/** Reads keys behind a shared barrier, usually synchronously. Fails like `StoreService.get`. */
 export type KeyReader = (key: ByteString) => Found | Promise<Found>;
 
-/** Counts as one of its user's watches until it is disposed of. */
+/** Counts toward the user's watch limit until disposed. */
 export interface WatchPermit extends Disposable {
   readonly right: ReadRight;
-  /** Records why the watch has ended against the will of its caller. */
+  /** Audits the error that terminated the watch. */
   failed(error: unknown): void;
 }
 
 /**
- * The store as all APIs use it. Each method checks the rights of its caller first, then the limits, does the work,
- * and records in the audit log what became of it. An API only translates its messages and errors.
+ * The store interface shared by all APIs. Each method checks permissions, then limits, runs the operation and audits
+ * the result. The API layers only translate messages and errors.
  */
 export class StoreService {
   readonly node: LocalNode;
   readonly leases: StoreLeases;
   readonly retention: StoreRetention;
   readonly watchHub: WatchHub;
-  /** Whatever goes through much of the store counts as a list. */
+  /** Per-user limit on concurrent lists and other large scans. */
   readonly lists: UserSemaphore;
-  /** Whatever waits for a change of the store counts as a watch. */
+  /** Enforces the watch limits, which apply to any call that waits for store changes. */
   readonly clients: Pick<ClientMemory, 'addWatch'>;
   readonly #reads: StoreReads;
   readonly #writes: StoreWrites;
@@ -117,12 +117,15 @@ export class StoreService {
     return this.#writes.inFlight;
   }
 
-  /** The barriers, for those who need a current node and read no key. */
+  /** Read barriers, for callers that need an up-to-date node but do not read keys. */
   get reads(): Pick<StoreReads, 'barrier' | 'barrierFor'> {
     return this.#reads;
   }
 
-  /** Checks an operation without doing it, and records a refusal. @throws PERMISSION_DENIED, and like `checkOperation` */
+  /**
+   * Authorizes and validates an operation without running it. Rejections are audited.
+   * @throws PERMISSION_DENIED, or like `checkOperation`
+   */
   admit(caller: Caller, operation: TransactionOperation): void {
     const uses = usesOf(operation);
     try {
@@ -134,7 +137,7 @@ export class StoreService {
     }
   }
 
-  /** Waits for what an API needs before an operation, if that is admitted. A failure is recorded as the operation's. */
+  /** Admits an operation, then runs API-specific setup. A setup failure is audited as a failure of the operation. */
   async prepare<Result>(
     caller: Caller,
     operation: TransactionOperation,
@@ -147,18 +150,18 @@ export class StoreService {
     });
   }
 
-  /** Throws like `admit`. Rejects with NOT_FOUND, and when this node cannot answer with that consistency. */
+  /** Throws like `admit`. Rejects with NOT_FOUND, or if this node cannot provide the requested consistency. */
   get(caller: Caller, key: ByteString, consistency: Consistency): Promise<Found> {
     return this.#get(caller, key, () => this.#reads.get(key, consistency, caller));
   }
 
-  /** A linearizable `get` to which a missing key is no failure. */
+  /** A linearizable `get` that does not treat a missing key as an error. */
   lookUp(caller: Caller, key: ByteString): Promise<Seen> {
     const reads = this.#reads;
     return this.#get(caller, key, () => reads.barrier().then(() => reads.lookUp(key, caller)));
   }
 
-  /** Passes one barrier for many linearizable gets. If that fails, each of them does. */
+  /** Returns a reader that shares one barrier across many linearizable gets. If the barrier fails, they all fail. */
   reader(caller: Caller): Promise<KeyReader> {
     return this.#reads.barrier().then(
       (): KeyReader => (key) => this.#get(caller, key, () => this.#reads.getPresent(key, caller)),
@@ -168,7 +171,7 @@ export class StoreService {
     );
   }
 
-  /** Has `send` go through one state of a range, without the keys that the caller may not read. */
+  /** Calls `send` with a consistent view of the range, filtered to the keys that the caller may read. */
   async list<Result>(
     caller: Caller,
     { range, consistency = {}, reader }: ListRequest,
@@ -190,7 +193,7 @@ export class StoreService {
     }
   }
 
-  /** Answers a transaction that only reads. Its ranges are refused unless the caller may read all of them. */
+  /** Executes a read-only transaction. The caller must be allowed to read every key in its ranges. */
   query(caller: Caller, query: Query, consistency: Consistency): Promise<CommandOutcome> {
     return new Promise((applied, failed) => {
       const listener = this.#admitted(caller, query, { applied, failed });
@@ -199,20 +202,23 @@ export class StoreService {
     });
   }
 
-  /** Resolves with the outcome, which may be a refusal (outcomes.ts). Rejects like `admit` and `StoreWrites.propose`. */
+  /**
+   * Resolves with the outcome, which may be a rejection (see outcomes.ts). Rejects like `admit` and
+   * `StoreWrites.propose`.
+   */
   write(caller: Caller, command: KeyCommand, sequence?: object): Promise<CommandOutcome> {
     return new Promise((applied, failed) =>
       this.begin(caller, command, { applied, failed }, sequence),
     );
   }
 
-  /** Like `write`, without a promise. The writes of one `sequence` keep their order. */
+  /** Callback version of `write`. Writes with the same `sequence` are applied in order. */
   begin(caller: Caller, command: KeyCommand, listener: WriteListener, sequence?: object): void {
     const admitted = this.#admitted(caller, command, listener);
     if (admitted) this.#writes.begin(caller.user, command, admitted, sequence);
   }
 
-  /** Says what the write would delete. It takes the rights to that write, and leaves no record. */
+  /** Dry run of a range delete. Requires the same permissions, but is not audited. */
   async tryDeleteRange({ user }: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
     checkUses(this.#authorization.policy, user, usesOf(write));
     using _place = this.lists.take(user);
@@ -224,7 +230,7 @@ export class StoreService {
     };
   }
 
-  /** Lets the caller open a watch at `watchHub`. That may last for days, so it is recorded now. */
+  /** Authorizes a watch on `watchHub`. Watches can run for days, so they are audited when they open. */
   watch(caller: Caller, range: NamedRange, forbidden: ForbiddenKeys): WatchPermit {
     const right = new ReadRight(this.#authorization, caller.user, range, forbidden);
     const record = (error?: unknown): void =>
@@ -241,12 +247,12 @@ export class StoreService {
     }
   }
 
-  /** Forgets the history before this revision. That is administration, which the gate allows and records. */
+  /** Discards history before this revision. This is an admin action, authorized and audited by the interceptor. */
   compact({ user }: Caller, revision: number): Promise<CommandOutcome> {
     return this.#writes.propose(user, { type: 'compact', revision });
   }
 
-  /** What a request of this caller was answered, if the store remembers it. */
+  /** Returns the recorded outcome of one of the caller's requests, if it is still retained. */
   async outcomeOf({ user }: Caller, requestId: RequestId): Promise<CommandOutcome | undefined> {
     const request = requestKeyOf(user, requestId);
     const fault = faultOfRequest(request);
@@ -255,7 +261,7 @@ export class StoreService {
     return this.node.outcomeOf(request);
   }
 
-  /** Lists the sessions of the caller, or those of all users to one who may `observe` the cluster. */
+  /** Lists the caller's sessions, or all users' sessions if the caller has the `observe` permission. */
   async sessions({ user }: Caller, limit: number): Promise<SessionList> {
     using _place = this.lists.take(user);
     await this.#reads.barrier();
@@ -263,7 +269,7 @@ export class StoreService {
     return await latestSessions(this.node, seesAll ? undefined : user, limit);
   }
 
-  /** To be called when the node has answered everybody. */
+  /** Call after all requests have completed. */
   close(): void {
     this.#reads.close();
     this.#writes.close();
@@ -283,7 +289,10 @@ export class StoreService {
     return found;
   }
 
-  /** Returns a listener that also records the outcome. If the command is refused, tells the given one instead. */
+  /**
+   * Admits a command and wraps the listener to audit its outcome. If it is rejected, fails the listener and returns
+   * undefined.
+   */
   #admitted(
     caller: Caller,
     command: KeyCommand,

@@ -15,18 +15,24 @@ import { faultOfRequest } from './sessions.ts';
 import { type ServiceLimits, writesMaxOf } from './store-limits.ts';
 import { type Wait, Waits } from './waits.ts';
 
-/** So many renewals may exceed `writes-per-user-max`, so that writes that wait cost their user no lease. */
+/**
+ * Lease renewals may exceed `writes-per-user-max` by this much, so that a write backlog does not expire the user's
+ * leases.
+ */
 const renewalsBeyondMax = 1024;
-/** Every node keeps the last version of each key that a command deletes, in one step of the state machine. */
+/**
+ * Maximum keys under a retention rule that one command may delete, because their last versions are saved in a single
+ * state machine step.
+ */
 const keptDeletionsMax = 10_000;
 
-/** Receives the fate of a write: exactly one call. */
+/** Receives a write's result. Exactly one method is called, once. */
 export interface WriteListener {
   applied(outcome: CommandOutcome): void;
   failed(error: unknown): void;
 }
 
-/** A write that the node has decided. */
+/** A completed write whose listener has not been notified yet. */
 interface Decision {
   readonly user: string;
   readonly wait: Wait<WriteListener>;
@@ -35,8 +41,8 @@ interface Decision {
 }
 
 /**
- * Proposes writes within limits of size, number and time. There is a limit for each user, too, so that one user
- * cannot keep out the others.
+ * Proposes writes, enforcing size, concurrency and time limits. A per-user limit keeps one user from starving the
+ * others.
  */
 export class StoreWrites {
   readonly #node: LocalNode;
@@ -44,9 +50,9 @@ export class StoreWrites {
   readonly #leases: Pick<LeaseRights, 'refusalOf'>;
   readonly #inFlightOf = new Map<string, number>();
   #inFlight = 0;
-  /** What the writes in flight add to the store, if none of them overwrites. */
+  /** Bytes that in-flight writes would add to the store, assuming no overwrites. */
   #addingBytes = 0;
-  /** Late writes count against the limits until the node answers. */
+  /** Timed-out writes still count toward the limits until the node completes them. */
   readonly #waits = new Waits<WriteListener>((listener) => listener.failed(late()));
   #decisions: Decision[] = [];
 
@@ -60,19 +66,19 @@ export class StoreWrites {
     this.#leases = leases;
   }
 
-  /** The writes that wait for their commit. */
+  /** Number of writes waiting to commit. */
   get inFlight(): number {
     return this.#inFlight;
   }
 
-  /** Rejects like LocalNode.propose, and with RESOURCE_EXHAUSTED and OUTCOME_UNKNOWN at the limits. */
+  /** Rejects like `LocalNode.propose`, with RESOURCE_EXHAUSTED at a limit, or with OUTCOME_UNKNOWN on timeout. */
   propose(user: string, command: Command): Promise<CommandOutcome> {
     return new Promise((applied, failed) => this.begin(user, command, { applied, failed }));
   }
 
   /**
-   * Like `propose`, but without a promise for each write. The listener is called before this returns when the write
-   * is refused. The writes of one `sequence` keep their order.
+   * Callback version of `propose`. A rejected write calls the listener synchronously. Writes with the same `sequence`
+   * are applied in order.
    */
   begin(user: string, command: Command, listener: WriteListener, sequence?: object): void {
     const refusal =
@@ -95,7 +101,7 @@ export class StoreWrites {
     this.#node.submit(signed, decided, sequence);
   }
 
-  /** To be called when the node has answered every write. */
+  /** Call after all writes have completed. */
   close(): void {
     this.#waits.close();
   }
@@ -103,12 +109,12 @@ export class StoreWrites {
   #refusal(user: string, command: Command): MokvError | undefined {
     if (!this.#node.hasStore) return loadingSnapshot({ reason: leaderChange });
     if (this.#inFlight >= writesMaxOf(this.#limits.writesPerUserMax)) {
-      return overloaded(`${this.#inFlight} writes are waiting for their commit`, tryLater);
+      return overloaded(`${this.#inFlight} writes are already waiting to commit`, tryLater);
     }
     const ofUser = this.#inFlightOf.get(user) ?? 0;
     const beyond = command.type === 'keepLease' ? renewalsBeyondMax : 0;
     if (ofUser >= this.#limits.writesPerUserMax + beyond) {
-      const message = `${ofUser} writes of user "${user}" are waiting for their commit`;
+      const message = `${ofUser} writes by user "${user}" are already waiting to commit`;
       return withoutStack('RESOURCE_EXHAUSTED', message, { hint: tryLater });
     }
     const isAdding = addedBytes(this.#node, command) > 0;
@@ -119,7 +125,7 @@ export class StoreWrites {
     );
   }
 
-  /** Runs after the turn of the replica, which has started its next disk write by then. */
+  /** Deferred until after the replica's loop iteration, so that its next disk write has already started. */
   #tellDecisions(): void {
     const decisions = this.#decisions;
     this.#decisions = [];
@@ -128,7 +134,7 @@ export class StoreWrites {
       const listener = this.#waits.end(wait);
       if (outcome === undefined) listener?.failed(error);
       else if (resultBytes(outcome) <= pacing.smallBytesMax) listener?.applied(outcome);
-      // The connection is not known here, so all of the user's share the slices.
+      // The connection is unknown here, so pace by user instead.
       else void this.#node.pacer.heavyStep(user).then(() => listener?.applied(outcome));
     }
   }
@@ -141,7 +147,7 @@ export class StoreWrites {
   }
 }
 
-/** About how much the command can add to the store. When that is full, those that add nothing are still allowed. */
+/** Estimates how many bytes the command can add. Commands that add nothing are allowed even when the store is full. */
 function addedBytes(node: LocalNode, command: Command | TransactionOperation): number {
   switch (command.type) {
     case 'set':
@@ -167,9 +173,9 @@ function refusalToKeep(node: LocalNode, command: Command): MokvError | undefined
     .flatMap((step) => (step.type === 'deleteRange' ? node.retention.partsOf(step) : []))
     .reduce((sum, { start, end }) => sum + node.view().count(start, end), 0);
   if (keys <= keptDeletionsMax) return undefined;
-  const message = `${keys} of these keys keep their versions, and at most ${keptDeletionsMax} such keys are deleted at once`;
+  const message = `cannot delete ${keys} keys with retained versions in one request: the maximum is ${keptDeletionsMax}`;
   return new MokvError('INVALID_ARGUMENT', message, {
-    hint: "nothing was deleted; delete them in parts, as 'mokv delete' does",
+    hint: "nothing was deleted; delete the keys in batches, as 'mokv delete' does",
     metadata: { reason: 'kept-versions' },
   });
 }
@@ -177,5 +183,8 @@ function refusalToKeep(node: LocalNode, command: Command): MokvError | undefined
 const tryLater = 'nothing was written; try again later, or raise writes-per-user-max';
 
 function late(): MokvError {
-  return new MokvError('OUTCOME_UNKNOWN', 'the write was not committed in time and may still be');
+  return new MokvError(
+    'OUTCOME_UNKNOWN',
+    'timed out waiting for the write to commit; it may still be applied',
+  );
 }

@@ -1,8 +1,8 @@
-/** How long a read or a write waits for the cluster when its deadline is later. */
+/** Maximum time that a read or write waits for the cluster, even if its deadline is later. */
 export const waitMs = 30_000;
 
 const limits = {
-  /** How many waits that have ended may stay in the queue before it is cleaned up. */
+  /** Number of finished entries tolerated in the queue before it is compacted. */
   endedMax: 1024,
 } as const;
 
@@ -12,15 +12,17 @@ export interface Wait<Listener> {
   listener: Listener | undefined;
 }
 
-/** Limits how long listeners wait for the cluster. One timer is enough, because all wait for the same time. */
+/**
+ * Times out listeners that are waiting for the cluster. A single timer is enough, because all have the same timeout.
+ */
 export class Waits<Listener> {
   readonly #late: (listener: Listener) => void;
-  /** The oldest is first. Some may have ended already. */
+  /** Oldest first. May include finished entries. */
   #queue: Wait<Listener>[] = [];
   #open = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `late` is called for each listener whose time is over. */
+  /** `late` is called for each listener that times out. */
   constructor(late: (listener: Listener) => void) {
     this.#late = late;
   }
@@ -34,7 +36,7 @@ export class Waits<Listener> {
     return wait;
   }
 
-  /** Returns the listener, unless the wait has ended before. */
+  /** Ends the wait and returns its listener, or undefined if it had already ended. */
   end(wait: Wait<Listener>): Listener | undefined {
     const { listener } = wait;
     wait.listener = undefined;
@@ -42,7 +44,7 @@ export class Waits<Listener> {
     return listener;
   }
 
-  /** To be called when the node has answered everybody: the timer would keep objects of the node in memory. */
+  /** Call on shutdown, after all requests have completed. Otherwise the timer would keep the node in memory. */
   close(): void {
     clearTimeout(this.#timer);
   }

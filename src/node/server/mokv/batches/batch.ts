@@ -8,13 +8,16 @@ import { failureOf, itemBytesOf, resultBytesOf, txnTooLarge } from '../response-
 import { type ExecutorOf, executeAll } from './operation-executor.ts';
 
 const limits = {
-  /** Operations of one message, in a batch and in a pipeline. */
+  /** Maximum operations per Batch or Pipeline message. */
   operationsMax: 1000,
-  /** The size of an answer. Clients of gRPC accept 4 MiB by default. */
+  /** Maximum response size, below the gRPC client default of 4 MiB. */
   answerBytesMax: 3.5 * 1024 * 1024,
 } as const;
 
-/** Executes the operations of a Batch request. Rejects only before the first of them, or because of a bug. */
+/**
+ * Executes a Batch request. Once execution starts, failures are reported per operation, and only a bug causes a
+ * rejection.
+ */
 export async function runBatch(
   executorOf: ExecutorOf,
   pacer: Pacer,
@@ -24,7 +27,7 @@ export async function runBatch(
   return fitting(await executeAll(executorOf, operations), limits.answerBytesMax);
 }
 
-/** Resolves when there is room to encode the response. */
+/** Resolves with the response once there is memory to encode it. */
 export async function batchAnswer(
   { memory }: Caller,
   results: mokv.v1.IOperationResult[],
@@ -35,10 +38,13 @@ export async function batchAnswer(
   return { results };
 }
 
-/** Takes note of the operations of one message, and returns about how many bytes they have. @throws INVALID_ARGUMENT */
+/**
+ * Validates a message's operation count, reports the load to the pacer, and returns the approximate size in bytes.
+ * @throws INVALID_ARGUMENT
+ */
 export function receive(operations: readonly mokv.v1.IOperation[], pacer: Pacer): number {
   const count = operations.length;
-  if (count === 0) throw invalid('a batch without operations');
+  if (count === 0) throw invalid('the batch has no operations');
   if (count > limits.operationsMax)
     throw invalid(`${count} operations in a batch, at most ${limits.operationsMax} are allowed`);
   const bytes = operations.reduce((sum, one) => sum + requestBytesOf(one), 0);
@@ -46,20 +52,20 @@ export function receive(operations: readonly mokv.v1.IOperation[], pacer: Pacer)
   return bytes;
 }
 
-/** Plain gets and sets are most of all operations, and are counted without the encoder. */
+/** Estimates the size of plain gets and sets, the common case, without encoding them. */
 function requestBytesOf(operation: mokv.v1.IOperation): number {
   const plain = operation.set?.condition ? undefined : (operation.set ?? operation.get);
   return plain ? itemBytesOf(plain) : mokv.v1.Operation.encode(operation).len;
 }
 
-/** @throws OUTCOME_UNKNOWN when the transaction was applied but its answer is too large to send. */
+/** @throws OUTCOME_UNKNOWN if the transaction was applied but its response is too large to send. */
 export function fittingTxn(response: mokv.v1.ITxnResponse): mokv.v1.ITxnResponse {
   const bytes = resultBytesOf({ txn: response });
   if (bytes <= limits.answerBytesMax) return response;
   throw txnTooLarge(bytes, response.revision ?? 0);
 }
 
-/** Replaces each result that does not fit into the answer with a failure that says so. */
+/** Replaces each result that would exceed the response size limit with an error. */
 export function fitting(
   results: readonly mokv.v1.IOperationResult[],
   bytesMax: number,
@@ -76,12 +82,16 @@ export function fitting(
 }
 
 function tooLarge({ get }: mokv.v1.IOperationResult): MokvError {
-  const hint = 'ask for less in one batch';
+  const hint = 'use smaller batches';
   return get
-    ? new MokvError('RESOURCE_EXHAUSTED', 'the answer to the batch has no room for the value', {
+    ? new MokvError('RESOURCE_EXHAUSTED', 'the value does not fit in the batch response', {
         hint,
       })
-    : new MokvError('OUTCOME_UNKNOWN', 'it was done, but the batch has no room for the answer', {
-        hint,
-      });
+    : new MokvError(
+        'OUTCOME_UNKNOWN',
+        'the operation was applied, but its result does not fit in the batch response',
+        {
+          hint,
+        },
+      );
 }

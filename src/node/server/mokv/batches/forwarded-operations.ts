@@ -33,11 +33,13 @@ import {
 } from './operation-executor.ts';
 
 const limits = {
-  /** The operations of one round. They are no more than the writes that a user may have under way. */
+  /** Maximum operations per round. Must not exceed the per-user limit on in-flight writes. */
   operationsMax: 1024,
-  /** Their size, if they are sent to the leader. A message is never split: its second half could overtake the first. */
+  /**
+   * Maximum size of a forwarded round. A client message always fits: if it were split, the halves could be reordered.
+   */
   requestBytesMax: frameLimits.messageBytesMax,
-  /** The size of their results, which the leader sends in one message. A leader with little memory allows less. */
+  /** Maximum size of a round's results, which the leader sends in one message. Lower on a leader with little memory. */
   answerBytesMax: 64 * 1024 * 1024,
 } as const;
 
@@ -45,7 +47,7 @@ type Call = Caller & Pick<ServedCall, 'leaderCalls' | 'repeatsItself' | 'deadlin
 type Operation = mokv.v1.IOperation;
 type Result = mokv.v1.IOperationResult;
 
-/** The executor for a call of Batch, Pipeline or Import. */
+/** Returns the executor factory for a Batch, Pipeline or Import call. */
 export function executorFor(context: BatchContext, call: Call): ExecutorOf {
   const { leaderCalls } = call;
   const local: ExecutorOf = (broken) => new OperationExecutor(context, call, broken);
@@ -55,14 +57,14 @@ export function executorFor(context: BatchContext, call: Call): ExecutorOf {
 }
 
 /**
- * What the leader serves to other nodes in place of these three methods: a round of their operations, in the messages
- * of Batch. Under the path of its method, it is logged and audited as what the client has called.
+ * The leader's handlers for forwarded Batch, Pipeline and Import operations. All three use Batch messages, but keep
+ * their own paths so that logs and audit records show the method that the client called.
  */
 export function roundRpcs(context: BatchContext): Rpc[] {
   return [keysService.batch, keysService.pipeline, keysService.import].map(({ path }) =>
     unary({
       method: { ...keysService.batch, path },
-      // The store service checks the rights to each operation.
+      // The store service checks permissions for each operation.
       requires: { type: 'authenticated' },
       handle: async ({ operations }, call) => {
         const results = await executeAll(executorFor(context, call), operations);
@@ -87,18 +89,19 @@ interface Queued {
   readonly operation: Operation;
   readonly position: number;
   readonly answer: Answer;
-  /** Whether it was sent to a leader that was lost before it answered. */
+  /** Whether the operation was sent to a leader that was lost before responding. */
   mayBeApplied?: true;
 }
 
 /**
- * Executes the operations of a client that does not look for the leader itself, in rounds. A round has all that arrived
- * during the one before. Only one is under way, so that nothing overtakes what has to be repeated at the next leader.
+ * Executes operations for clients that do not route to the leader themselves. Operations are sent in rounds, each
+ * containing those that arrived during the previous one. Only one round is in flight, which preserves order when
+ * retrying on a new leader.
  */
 class ForwardingExecutor implements Executor {
   readonly #route: Route;
   readonly #broken: (error: unknown) => void;
-  /** The operations without an answer, beginning with those of the round. */
+  /** Operations awaiting a result, starting with the current round. */
   readonly #queue: Queued[] = [];
 
   constructor(route: Route, broken: (error: unknown) => void) {
@@ -133,7 +136,7 @@ class ForwardingExecutor implements Executor {
     }
   }
 
-  /** Executes the operations, or the first ones. `isFinal` says that it is no use to repeat any of them. */
+  /** Executes as many leading operations as fit in one round. `isFinal` means that retrying would not help. */
   async #round(
     operations: readonly Operation[],
   ): Promise<{ readonly results: readonly Result[]; readonly isFinal?: true }> {
@@ -157,7 +160,7 @@ class ForwardingExecutor implements Executor {
       );
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
-      // No leader took them. This node refuses the writes with the reason, and may be able to answer the gets.
+      // No leader accepted the round. Run it locally: writes fail with the proper error, and gets may still succeed.
       if (isForLeader(error)) return { results: await executeAll(local, sent), isFinal: true };
       return { results: sent.map((operation) => failedWith(error, operation)) };
     }
@@ -173,8 +176,8 @@ function inOneRequest(operations: readonly Operation[]): Operation[] {
 }
 
 /**
- * A get that is executed again would see the later writes of its round, so only rounds of writes are resent. A client
- * that retries by itself gets the unknown outcome immediately, and decides for each operation.
+ * Only write-only rounds are resent, because a repeated get would see later writes from its round. A client that
+ * retries on its own gets the unknown outcome immediately and decides per operation.
  */
 function retrySafetyOf(operations: readonly Operation[], { repeatsItself }: Call): RetrySafety {
   const isSafe = operations.every((one) => (one.get ? repeatsItself : requestIdOf(one)));
@@ -186,15 +189,15 @@ function requestIdOf(operation: Operation): unknown {
   return (set ?? operation.delete ?? deleteRange ?? touch ?? txn ?? increment)?.requestId;
 }
 
-/** A rejection before the log does not show that the first attempt had no effect. */
+/** If a resent write fails before reaching the log, the first attempt may still have been applied. */
 function afterResend(result: Result): Result {
   const { failure } = result;
   if (!failure || isVerdict(failure.code) || failure.code === 'OUTCOME_UNKNOWN') return result;
   const message = `${failure.message}; an earlier attempt may have been applied`;
-  return { failure: { code: 'OUTCOME_UNKNOWN', message, hint: 'retry with the same request id' } };
+  return { failure: { code: 'OUTCOME_UNKNOWN', message, hint: 'retry with the same request ID' } };
 }
 
-/** A get whose answer was lost has done nothing. */
+/** A get has no side effects, so a lost response is reported as retryable rather than as an unknown outcome. */
 function failedWith(error: MokvError, { get }: Operation): Result {
   if (!get || error.code !== 'OUTCOME_UNKNOWN') return { failure: failureOf(error) };
   const message = 'the connection to the leader was lost';
@@ -204,9 +207,9 @@ function failedWith(error: MokvError, { get }: Operation): Result {
 }
 
 /**
- * How many results at the beginning of a round stand. The other operations are repeated: one that was refused because
- * leadership moves, and all after it, since a get among them has missed that write. Nothing is repeated up to the last
- * write that may have reached the log, which would be applied twice, or before an earlier operation.
+ * Returns how many leading results are final. The rest are retried, starting at the first operation rejected by a
+ * leader change, because later gets would have missed that write. Retries start only after the last write that may have
+ * reached the log, to avoid duplicating or reordering it.
  */
 function settledCount(operations: readonly Operation[], results: readonly Result[]): number {
   const lastWrite = results.findLastIndex(

@@ -18,19 +18,19 @@ import { executorFor } from './forwarded-operations.ts';
 import { type BatchContext, executeAll } from './operation-executor.ts';
 
 const limits = {
-  /** The memory of the new keys that a dry run has seen. */
+  /** Memory limit for the new keys tracked by a dry run. */
   newKeysBytesMax: 64 * 1024 * 1024,
 } as const;
 
-/** What such a key takes beside its bytes. */
+/** Memory overhead per tracked key. */
 const overheadBytes = 60;
 
-/** The error of each write of a batch; undefined for one that was applied or skipped. */
+/** One entry per write in a batch: its error, or undefined if it was applied or skipped. */
 type Failures = readonly unknown[];
 
 /**
- * Sets keys in the order of the stream. If leadership moves after a key is set, a resumable call returns its counts so
- * far, and any other call forwards the rest. When it rejects, the keys that are already set stay.
+ * Writes keys in stream order. If the leader changes partway, a resumable import returns its counts so far, and any
+ * other import forwards the remainder. Keys already written are not rolled back on failure.
  */
 export async function importKeys(
   context: BatchContext,
@@ -42,7 +42,7 @@ export async function importKeys(
   const slices = context.store.node.pacer.slices('bulk');
   try {
     await forEachRequest(requests, async (request) => {
-      // A dry run is not limited like writes, but reads as much as a list.
+      // A dry run bypasses the write limits but reads as much as a list, so it takes a list slot.
       if (keys === undefined && request.dryRun) place = context.store.lists.take(call.user);
       keys ??= new KeyImport(context, call, request);
       for (const item of request.items ?? []) {
@@ -70,11 +70,11 @@ class KeyImport {
   readonly #dryRun: boolean;
   readonly #isResumable: boolean;
   readonly #annotations: WriteRequest;
-  /** New keys that a dry run has seen: a second item with the same key would find that it exists. */
+  /** Keys that the dry run would have created, so that later duplicates count as existing. */
   readonly #wouldExist = new Set<string>();
-  /** Their memory. */
+  /** The memory reservation for `#wouldExist`. */
   newKeys: Reservation | undefined;
-  /** Whether it has failed in a way that lets its caller resume after the items that are counted. */
+  /** Whether the import failed in a way that lets the client resume after the items counted so far. */
   isSuspended = false;
   #batch: SetWrite[] = [];
   #batchBytes = 0;
@@ -95,7 +95,10 @@ class KeyImport {
     return this.#dryRun ? 0 : this.#written;
   }
 
-  /** Returns whether the batch is full. @throws PERMISSION_DENIED, or what is wrong with the item */
+  /**
+   * Adds an item and returns whether the batch is full.
+   * @throws PERMISSION_DENIED or a validation error
+   */
   add(item: mokv.v1.IImportedItem): boolean {
     const write = annotated(setWriteOf(item), this.#annotations);
     this.#context.store.admit(this.#call, write);
@@ -104,7 +107,7 @@ class KeyImport {
     return this.#batch.length >= pacing.bulkKeysMax || this.#batchBytes >= pacing.bulkBytesMax;
   }
 
-  /** The values that wait for the next message must not keep all of a large one in memory. */
+  /** Copies pending values out of a large request message, so that they do not keep it in memory. */
   detachBatch(): void {
     this.#batch = this.#batch.map((write) =>
       write.value.buffer.byteLength > pacing.bulkBytesMax
@@ -212,13 +215,13 @@ class KeyImport {
     if (this.newKeys.bytes <= limits.newKeysBytesMax) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `a dry run remembers ${this.#wouldExist.size} new keys at most`,
-      { hint: 'nothing was written; try the file in parts' },
+      `a dry run can track at most ${this.#wouldExist.size} new keys`,
+      { hint: 'nothing was written; split the file into smaller parts' },
     );
   }
 }
 
-/** Whether a write was rejected without effect, for a reason that another node may not have. */
+/** Whether a write was rejected with no effect and might succeed on another node. */
 function isUnapplied(failure: unknown): boolean {
   return isForLeader(failure) || (failure instanceof MokvError && failure.code === 'UNAVAILABLE');
 }

@@ -8,11 +8,11 @@ export interface WriteScope {
   readonly ranges: readonly KeyRange[];
 }
 
-/** The unanswered operations of a key. */
+/** A key's pending operations. */
 interface KeyState {
-  /** Completes when all writes are answered. */
+  /** Completes when all pending writes have finished. */
   writes: Completion | undefined;
-  /** Completes when all reads are answered. */
+  /** Completes when all pending reads have finished. */
   reads: Completion | undefined;
 }
 
@@ -28,17 +28,17 @@ interface RangeState {
 export class KeyOrder {
   readonly #keys = new ChurningMap<ByteString, KeyState>();
   readonly #ranges = new Set<RangeState>();
-  /** What the last waiting write waits for. No later write may overtake it. */
+  /** The promise on which the last blocked write is waiting. Later writes must queue behind it. */
   #waiting: Promise<void> | undefined;
 
-  /** Whether every operation is answered, and none waits. */
+  /** True if no operations are pending or blocked. */
   get isEmpty(): boolean {
     return this.#keys.size === 0 && this.#ranges.size === 0 && this.#waiting === undefined;
   }
 
   /**
-   * Resolves when a read of the key overtakes nothing; undefined when it need not wait. It need not for the reads of
-   * `shared` if it is answered after them.
+   * Resolves when earlier operations on the key have finished; undefined if there are none. Ignores reads in the
+   * `shared` group, which the caller completes in order.
    */
   beforeRead(key: ByteString, shared: Completion | undefined): Promise<void> | undefined {
     const state = this.#keys.get(key);
@@ -48,7 +48,7 @@ export class KeyOrder {
     return allOf([state?.writes, reads, ...ranges.map(({ answered }) => answered)]);
   }
 
-  /** Resolves when a write overtakes no earlier read; undefined when it need not wait. */
+  /** Resolves when earlier reads in the write's scope have finished; undefined if there is nothing to wait for. */
   beforeWrite({ keys, ranges }: WriteScope): Promise<void> | undefined {
     const reads = keys.map((key) => this.#keys.get(key)?.reads);
     for (const [key, state] of ranges.length > 0 ? this.#keys : []) {
@@ -59,23 +59,18 @@ export class KeyOrder {
     return before;
   }
 
-  /** Resolves when the earlier writes of these keys are answered. */
+  /** Resolves when earlier writes to these keys have finished. */
   writesOf({ keys }: WriteScope): Promise<void> | undefined {
     return allOf(keys.map((key) => this.#keys.get(key)?.writes));
   }
 
-  /**
-   * Adds a read. When it is answered, the caller first calls `ended` with the same completion, and then completes it.
-   */
+  /** Adds a read. When it finishes, call `ended` with the same completion before completing it. */
   addRead(key: ByteString, answered: Completion): void {
     const state = this.#stateOf(key);
     state.reads = this.#joined(key, state.reads, answered);
   }
 
-  /**
-   * Adds a write. When it is answered, the caller first calls `ended` for each key with the same completion, and then
-   * completes it.
-   */
+  /** Adds a write. When it finishes, call `ended` for each key with the same completion before completing it. */
   addWrite(scope: WriteScope, answered: Completion): void {
     for (const key of scope.keys) {
       const state = this.#stateOf(key);
@@ -123,7 +118,7 @@ export class KeyOrder {
   }
 }
 
-/** Many keys and ranges can share a completion, which is waited for once. */
+/** Waits for all completions, deduplicated because many keys and ranges can share one. */
 function allOf(completions: readonly (Completion | undefined)[]): Promise<void> | undefined {
   const open = [...new Set(completions)].flatMap((one) => one?.whenComplete ?? []);
   return open.length > 1 ? Promise.all(open).then(() => {}) : open[0];
@@ -137,10 +132,7 @@ function both(
   return Promise.all([a, b]).then(() => {});
 }
 
-/**
- * Tells whether an operation is complete. The promise is only created when somebody waits for it, because most of the
- * time nobody does.
- */
+/** A completion signal. The promise is created lazily, because most completions are never awaited. */
 export class Completion {
   #isComplete = false;
   #waited: PromiseWithResolvers<void> | undefined;

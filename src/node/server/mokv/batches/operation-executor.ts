@@ -12,22 +12,20 @@ import { Completion, KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 
 const limits = {
-  /** To answer so many gets is a heavy step. */
+  /** A group of at least this many gets waits for the pacer's `heavyStep`. */
   heavyGetsMin: 16,
 } as const;
 
 type Result = mokv.v1.IOperationResult;
-/**
- * Receives the result of the operation at this position. Results come in any order, except for those of the same key.
- */
+/** Receives the result of the operation at `position`. Results are ordered only within the same key. */
 export type Answer = (position: number, result: Result) => void;
 
 export type Executor = Pick<OperationExecutor, 'submit'>;
 
-/** Makes the executor of a call. `broken` receives unexpected errors, with which the call must end. */
+/** Creates a call's executor. `broken` receives unexpected errors, which must fail the call. */
 export type ExecutorOf = (broken: (error: unknown) => void) => Executor;
 
-/** Executes operations, and resolves with their results in their order. Rejects only because of a bug. */
+/** Executes operations and resolves with their results in order. Rejects only on an internal error. */
 export function executeAll(
   executorOf: ExecutorOf,
   operations: readonly mokv.v1.IOperation[],
@@ -46,11 +44,11 @@ export function executeAll(
 
 export interface BatchContext {
   readonly store: StoreService;
-  /** Counts each operation like a call. */
+  /** Each operation is counted as a separate call. */
   readonly statistics: Pick<Statistics, 'operationEnded'>;
 }
 
-/** Gets that wait only for their reader. The linearizable ones of a message share one, and so a barrier. */
+/** Gets that share a reader. The linearizable gets in a message form one group and so share a read barrier. */
 interface Gets {
   readonly reader: Promise<KeyReader>;
   readonly gets: Get[];
@@ -64,8 +62,8 @@ interface Get {
 }
 
 /**
- * Executes the operations of one caller, of which each may fail on its own. A get sees all writes of its key that
- * were submitted before it. Operations that are submitted together share an entry of the log and a read index.
+ * Executes one caller's operations, each of which can fail independently. A get sees all earlier writes to its key.
+ * Operations submitted together share a log entry and a read index.
  */
 export class OperationExecutor {
   readonly #context: BatchContext;
@@ -107,7 +105,7 @@ export class OperationExecutor {
     for (const [position, message] of operations.entries()) {
       try {
         const operation = batchedOperationOf(this.#caller.user, message);
-        // What is refused takes no place in the order, and makes nothing wait.
+        // Validate first, so that a rejected operation never blocks others.
         store.admit(this.#caller, operation);
         const request = message.get ?? {};
         if (operation.type !== 'get')
@@ -153,7 +151,7 @@ export class OperationExecutor {
     const read = await reader;
     const isHeavy = gets.length >= limits.heavyGetsMin;
     if (isHeavy) await node.pacer.heavyStep(this.#caller.peer);
-    // Values that need no room one by one need it together.
+    // Small values skip the memory check individually, so check their combined size.
     const room = isHeavy ? this.#caller.memory.roomFor(gets.length * sizes.freeBytes) : undefined;
     for (const { position, key, request } of gets) {
       let result: Result;
@@ -168,7 +166,7 @@ export class OperationExecutor {
       }
       answer(position, result);
     }
-    // Not before the last one: a key may come again after a pause.
+    // Release keys only after the whole group, because a key may appear again after an await.
     for (const { key } of gets) this.#order.ended(key, answered);
     answered.complete();
   }

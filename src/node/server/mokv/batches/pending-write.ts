@@ -10,26 +10,26 @@ import { Completion } from './key-order.ts';
 
 type Result = mokv.v1.IOperationResult;
 
-/** What the writes share that a caller has submitted together. */
+/** State shared by writes that were submitted together. */
 export interface Submission {
   readonly operations: readonly mokv.v1.IOperation[];
   readonly clock: StoreClock;
   readonly order: WriteOrder;
-  /** `done` is what the metrics record, if the caller cannot be told that. */
+  /** Delivers a result. `done` is the actual result, for metrics, if it was too large to return. */
   answer(position: number, result: Result, done?: Result): void;
-  /** Makes the result of an operation that ended with this error. */
+  /** Converts an error to an operation result. */
   failed(error: unknown): Result;
 }
 
-/** The place of a write in a KeyOrder. */
+/** A write's entry in a KeyOrder. */
 interface Place {
   readonly keys: WriteScope['keys'];
-  /** Resolves when the earlier writes of its keys are answered. */
+  /** Resolves when earlier writes to the same keys have finished. */
   readonly earlier: Promise<void> | undefined;
   readonly answered: Completion;
 }
 
-/** A write of a batch or a pipeline that is not answered yet. */
+/** A batch or pipeline write that is awaiting its result. */
 export class PendingWrite implements WriteListener {
   readonly command: KeyCommand;
   place: Place | undefined;
@@ -50,7 +50,7 @@ export class PendingWrite implements WriteListener {
       result = resultOfOutcome(operations[this.#position] ?? {}, outcome, clock);
     } catch (error) {
       result = failed(error);
-      // It was applied, and has read too much for an answer.
+      // The transaction was applied, but its results are too large to return.
       if (outcome.type === 'txn') this.#done = outcomeResultOf(outcome, clock);
     }
     order.settle(this, result);
@@ -66,32 +66,32 @@ export class PendingWrite implements WriteListener {
 }
 
 /**
- * Keeps the writes of one caller in the order of their keys. While the caller only writes, and the results come in the
- * order of the writes, a queue does that. Only otherwise are the writes indexed by their keys, which costs more.
+ * Delivers one caller's write results in per-key order. A plain queue is enough while there are no reads and results
+ * arrive in order. Otherwise it falls back to a more expensive per-key index.
  */
 export class WriteOrder {
   readonly #keys: KeyOrder;
-  /** The oldest is first. It is empty unless `#keys` is. */
+  /** Fast-path queue, oldest first. Used only while `#keys` is empty. */
   readonly #queue: PendingWrite[] = [];
 
   constructor(keys: KeyOrder) {
     this.#keys = keys;
   }
 
-  /** Resolves when the write overtakes no earlier read; undefined when it need not wait. */
+  /** Adds a write. Returns a promise if it must wait for earlier reads. */
   add(write: PendingWrite): Promise<void> | undefined {
     if (!this.#keys.isEmpty) return this.#index(write);
     this.#queue.push(write);
     return undefined;
   }
 
-  /** Must be called before a read enters the order of the keys. */
+  /** Moves queued writes into the per-key index. Must be called before adding a read. */
   indexAll(): void {
     if (this.#queue.length === 0) return;
     for (const write of this.#queue.splice(0)) void this.#index(write);
   }
 
-  /** Answers the write when the earlier writes of its keys are answered. */
+  /** Delivers the result once earlier writes to the same keys have finished. */
   settle(write: PendingWrite, result: Result): void {
     if (this.#queue[0] === write) this.#queue.shift();
     else this.indexAll();

@@ -9,13 +9,16 @@ import { receive } from './batch.ts';
 import type { Executor, ExecutorOf } from './operation-executor.ts';
 
 const limits = {
-  /** Unanswered operations of one stream. At this limit nothing more is read from the caller. */
+  /** Maximum in-flight operations per stream. Reading from the client pauses at this limit. */
   operationsMax: 1024,
-  /** The size of their keys and values. */
+  /** Maximum size of the in-flight keys and values. */
   bytesMax: 4 * 1024 * 1024,
-  /** A message of answers is sent when it has reached this size. */
+  /** Results are flushed when a message reaches this size. */
   chunkBytesMin: 64 * 1024,
-  /** mokv's client leaves a server that is silent for 2.5 s. It would lose its place in line, again and again. */
+  /**
+   * Heartbeat interval while waiting for memory. mokv's client fails over after 2.5 s of silence, which would cost it
+   * its queue position every time.
+   */
   signOfLifeMs: 1000,
 } as const;
 
@@ -41,7 +44,7 @@ export async function runPipeline(
     if (isInLine && call.repeatsItself && stream.isReady) stream.write({ results: [] }, 0);
   }, limits.signOfLifeMs);
   try {
-    // A bug ends the call at once, even while the caller sends nothing.
+    // An internal error fails the call immediately, even if the client is idle.
     await Promise.race([submitAll(pipeline, exchange), broken.promise]);
   } finally {
     clearInterval(signOfLife);
@@ -101,7 +104,7 @@ class Pipeline {
     await this.#stream.drained();
   }
 
-  /** Resolves when everything is answered. */
+  /** Resolves when all results have been written. */
   async idle(): Promise<void> {
     await this.#until(() => this.#open === 0);
     this.#flush();
@@ -111,7 +114,7 @@ class Pipeline {
     this.#closed = true;
   }
 
-  /** Answers of the same turn of the event loop share a message. */
+  /** Batches results from the same event loop tick into one message. */
   #flushSoon(): void {
     if (this.#flushDue) return;
     this.#flushDue = true;
