@@ -10,10 +10,10 @@ import { followLeaderTimeout } from './timeouts.ts';
 import { recentCandidates } from './vote.ts';
 
 /**
- * Handles AppendEntries as a follower (Raft paper figure 2, raft-wire §5). A success response
- * promises that the log holds everything up to the last entry of the request, durably. This is also
- * true of a request that arrives twice. A blank or displaced node stores the entries but withholds
- * its success while the leader could count it (blank.ts, relocation.ts).
+ * Handles AppendEntries as a follower (Raft paper figure 2, raft-wire §5). A success response guarantees that the log
+ * is durable through the request's last entry, even for a duplicate request. A node that started with an empty disk or
+ * was relocated stores the entries, but withholds success while the leader could count it toward a quorum (blank.ts,
+ * relocation.ts).
  */
 export function onAppendEntries(state: RaftState, request: AppendEntries): void {
   const { persistence, log, outbox } = state;
@@ -39,14 +39,15 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
   }
   const provedIndex = request.prevLogIndex + request.entries.length;
   if (provedIndex > lastLogIndex && logRoomOf(state) === 'none') {
-    // The leader sends the entries again after a pause.
+    // The log is full. The leader resends the entries after a backoff.
     outbox.send({ ...answer, success: false, noRetryBackoff: false });
     return;
   }
   appendMissing(state, request.entries);
-  // After the entries of this request, the log may hold entries of an older term (raft-wire §7).
+  // Commit no further than this request's last entry: the log may hold entries from an older term after it (raft-wire
+  // §7).
   state.commitIndex = Math.max(state.commitIndex, Math.min(request.leaderCommit, provedIndex));
-  invariant(state.commitIndex <= log.lastIndex, 'only what is in the log is committed');
+  invariant(state.commitIndex <= log.lastIndex, 'the commit index is within the log');
   endBlankness(state, request);
   const success = !withholdsSuccess(state, request);
   const response = { ...answer, success, noRetryBackoff: false };
@@ -54,8 +55,8 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
 }
 
 /**
- * The response to a heartbeat says only that this node knows no newer term. That needs no disk: a
- * majority had made this term durable before its leader could send anything.
+ * A heartbeat response only confirms that this node has seen no newer term. It need not wait for the disk, because a
+ * majority had persisted this term before its leader could send anything.
  */
 function onHeartbeat(state: RaftState, request: AppendEntries) {
   const { persistence, commitIndex, appliedIndex, restore, now } = state;
@@ -81,14 +82,11 @@ function matches({ log, commitIndex }: RaftState, request: AppendEntries): boole
   const term = log.termAt(prevLogIndex);
   // Compacted entries were committed, and every leader holds all committed entries (I4).
   if (term === undefined || term === prevLogTerm) return true;
-  invariant(prevLogIndex > commitIndex, `a leader without the committed entry ${prevLogIndex}`);
+  invariant(prevLogIndex > commitIndex, `the leader is missing committed entry ${prevLogIndex}`);
   return false;
 }
 
-/**
- * Deletes entries only when they conflict: a late request must not remove what a newer one
- * appended.
- */
+/** Truncates only on conflict: a delayed request must not remove entries that a newer request appended. */
 function appendMissing(state: RaftState, entries: readonly Entry[]): void {
   const { log } = state;
   const missing = entries.findIndex(
@@ -100,7 +98,7 @@ function appendMissing(state: RaftState, entries: readonly Entry[]): void {
   appendToLog(state, entries.slice(missing));
 }
 
-/** Appends entries. A configuration among them takes effect at once (Raft paper §6). */
+/** Appends entries. Configuration entries take effect immediately (Raft paper §6). */
 export function appendToLog(state: RaftState, entries: readonly Entry[]): void {
   state.persistence.append(entries);
   if (!entries.some((entry) => entry.type === entryTypes.configuration)) return;
@@ -108,7 +106,7 @@ export function appendToLog(state: RaftState, entries: readonly Entry[]): void {
   reportConfiguration(state);
 }
 
-/** Deletes this entry and all after it. The configurations among them lose their effect. */
+/** Deletes the entries from `index` onward, and rolls back any configuration changes among them. */
 function truncateLog(state: RaftState, index: number): void {
   invariant(state.role.type !== 'leader', 'a leader never deletes from its log (I2)');
   invariant(index > state.commitIndex, `entry ${index} is committed and would be deleted`);

@@ -1,27 +1,29 @@
 import type { RaftState } from './state.ts';
 
 const limits = {
-  /** Without any input for longer than this many heartbeat intervals, the process was paused. */
+  /** A gap between inputs of more than this many heartbeat intervals is treated as a process pause. */
   pauseHeartbeats: 3,
-  /** More gaps than this without a punctual tick between them mean a starved process, not a paused one. */
+  /**
+   * After more than this many gaps with no on-time tick between them, the process is considered CPU-starved rather than
+   * paused.
+   */
   consecutivePausesMax: 3,
 } as const;
 
 /**
- * Takes the time that each input carries. After a pause (a long garbage collection, SIGSTOP, a
- * suspended virtual machine) timers are due only because this node has not read yet what its peers
- * sent: Node runs timers before it reads sockets. So after a gap between two inputs:
+ * Advances the clock to an input's timestamp. After a pause (a long garbage collection, SIGSTOP, a suspended VM),
+ * timers are due only because messages from peers are still unread: Node.js runs timers before it reads sockets. So
+ * after a gap between two inputs:
  *
- * - For one heartbeat interval no election timer fires, the quorum check waits, and a known leader
- *   counts as alive. The queued messages are handled in that time.
- * - A leader sends heartbeats at once and answers reads only after a quorum has answered those: a
- *   read round that is older than an election timeout starts again (I21).
- * - The gap does not count as time that the disk or the replication took.
+ * - For one heartbeat interval, election timers and the quorum check are suspended and a known leader
+ *   is assumed alive. The queued messages are handled during this grace period.
+ * - A leader sends heartbeats immediately and serves reads only after a quorum has acknowledged them:
+ *   a read round older than an election timeout is restarted (I21).
+ * - The gap does not count toward disk or replication latency.
  *
- * A process that is starved of CPU sees a gap before every tick. Its gaps count as ordinary time,
- * or its timers would never fire.
+ * A CPU-starved process sees a gap before every tick. Its gaps count as ordinary time, or its timers would never fire.
  *
- * Time never goes back: an input with an older time counts as simultaneous with the newest one.
+ * The clock is monotonic: an input with an older timestamp is treated as simultaneous with the latest input.
  */
 export function advanceClock(state: RaftState, now: number): void {
   const { heartbeatIntervalMs } = state.settings;
@@ -34,7 +36,7 @@ export function advanceClock(state: RaftState, now: number): void {
   state.now = Math.max(state.now, now);
 }
 
-/** Takes the time of a tick. A tick is punctual unless it closely follows a gap. */
+/** Advances the clock for a tick. A tick outside the grace period is on time and resets the gap count. */
 export function tickClock(state: RaftState, now: number): void {
   advanceClock(state, now);
   if (state.now >= state.graceUntil) state.consecutiveGaps = 0;
@@ -56,10 +58,7 @@ function discountPause({ persistence, role }: RaftState, pauseMs: number): void 
   for (const peer of role.peers.values()) peer.servedAt += pauseMs;
 }
 
-/**
- * Returns a new time for the election timer. It is random, so that two nodes rarely campaign at
- * once (§5.2).
- */
+/** Returns a new election deadline, randomized so that two nodes rarely campaign simultaneously (§5.2). */
 export function nextElectionAt(state: RaftState): number {
   return state.now + state.settings.electionTimeoutMs * (1 + state.random());
 }

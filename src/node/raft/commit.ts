@@ -6,12 +6,12 @@ import { updateRemovedMembers } from './membership/removed-members.ts';
 import type { Leadership, RaftState } from './state.ts';
 
 /**
- * Commits what a majority of the voters holds durably. This node counts only if it is a voter, and
- * only as far as its own disk is. Entries of older terms are committed together with the first one
- * of this term, never by counting copies (Raft paper §5.4.2, figure 8).
+ * Commits the entries that are durable on a majority of voters. The leader counts itself only if it is a voter, and
+ * only up to its own durable index. Entries from older terms are committed together with the first entry of this term,
+ * never by counting replicas (Raft paper §5.4.2, figure 8).
  *
- * Peers learn at once that a configuration or the noop is committed: the leader may step down
- * because of it, and a removed peer waits for it.
+ * Peers are notified immediately when a configuration entry or the noop commits, because the commit may make the leader
+ * step down, and a removed peer is waiting for it.
  */
 export function advanceCommit(state: RaftState, leadership: Leadership): void {
   const { membership, persistence, log } = state;
@@ -36,15 +36,18 @@ export function advanceCommit(state: RaftState, leadership: Leadership): void {
 export function takeRestore(state: RaftState): SnapshotMeta | undefined {
   const { restore, persistence } = state;
   if (restore === undefined || !persistence.isDurable(restore.after)) return undefined;
-  invariant(restore.snapshot.index > state.applyingIndex, 'a snapshot never goes back');
+  invariant(
+    restore.snapshot.index > state.applyingIndex,
+    'a restored snapshot is newer than the applied entries',
+  );
   state.restore = undefined;
   state.applyingIndex = restore.snapshot.index;
   return restore.snapshot;
 }
 
 /**
- * Returns the entries to apply: they are committed, and durable on this node (I9). There are none
- * while a snapshot replaces the log.
+ * Returns the entries to apply, which are both committed and locally durable (I9). Returns none while a snapshot
+ * restore is pending.
  */
 export function takeCommitted(state: RaftState): readonly Entry[] {
   const { commitIndex, persistence, applyingIndex, log } = state;

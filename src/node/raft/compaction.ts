@@ -3,28 +3,35 @@ import type { Progress } from './progress.ts';
 import type { RaftState } from './state.ts';
 
 const limits = {
-  /** Shares of `logBytesMax`; see `LogRoom`. */
+  /** Fractions of `logBytesMax`; see `LogRoom`. */
   shortShare: 5 / 8,
   reserveShare: 7 / 8,
-  /** After a wait in vain there is none for so many times as long: a peer that is slow for good must not set the pace. */
+  /**
+   * Cooldown after a catch-up wait times out, as a multiple of the wait. Keeps a persistently slow peer from throttling
+   * writes.
+   */
   restPerWait: 4,
 } as const;
 
 /**
- * How much the log in memory can still take (docs/internals/decisions.md, "The log fits its limit"). When it is `short`
- * of room, a snapshot must hurry. The `reserve` is for small commands. With `none`, everything waits for a snapshot.
+ * The in-memory log's remaining capacity (docs/internals/decisions.md, "The log fits its limit"). At `short`, a
+ * snapshot is urgent. At `reserve`, only small commands are accepted. At `none`, all commands wait for a snapshot.
  */
 export type LogRoom = 'ample' | 'short' | 'reserve' | 'none';
 
 export function logRoomOf({ log, settings, commitIndex, snapshot }: RaftState): LogRoom {
   const share = log.memoryBytes / settings.logBytesMax;
   if (share < limits.shortShare) return 'ample';
-  // No snapshot would make room, and the entries that fill the log may need a further one to commit.
+  // If nothing was committed since the last snapshot, keep accepting entries: a new snapshot would free no space, and
+  // the existing entries may need one more entry in order to commit.
   if (share < limits.reserveShare || commitIndex <= (snapshot?.index ?? 0)) return 'short';
   return share < 1 ? 'reserve' : 'none';
 }
 
-/** The log shrinks only with a snapshot. Until then, a lower limit leaves small commands their reserve. */
+/**
+ * Sets the log's memory limit. The log shrinks only after a snapshot, so until then the limit stays high enough to
+ * preserve the reserve for small commands.
+ */
 export function limitLog(state: RaftState, wantedBytes: number): void {
   const { log, settings, ownSettings } = state;
   const neededBytes = Math.min(log.memoryBytes / limits.reserveShare, settings.logBytesMax);
@@ -35,8 +42,8 @@ export function limitLog(state: RaftState, wantedBytes: number): void {
 }
 
 /**
- * Deletes the entries that a new snapshot covers, except for the last ones and those that a peer still needs. Under
- * steady writes that peer would else get one snapshot after the other.
+ * Deletes the entries covered by a new snapshot, except for the trailing entries and those a peer still needs.
+ * Otherwise, under sustained writes, that peer would need one snapshot after another.
  */
 export function compactLog(state: RaftState): void {
   if (isCrowded(state)) makeRoom(state);
@@ -44,8 +51,9 @@ export function compactLog(state: RaftState): void {
 }
 
 /**
- * Deletes what was kept for peers, once commands wait for its room. Large commands first let the peers catch up. No room
- * is made bit by bit meanwhile, because a peer that is no faster than the others would never gain.
+ * Deletes the entries retained for lagging peers once commands are waiting for the space. Large commands first wait for
+ * the peers to catch up. Space is not freed incrementally during that wait, because a peer that is no faster than the
+ * others would then never close the gap.
  */
 export function makeRoom(state: RaftState): void {
   if (!isCrowded(state)) return;
@@ -69,7 +77,7 @@ function firstTrailing({ log, settings, snapshot }: RaftState): number {
   return log.trailing(snapshot?.index ?? 0, limit);
 }
 
-/** The first entry that a responding peer needs to catch up; infinite if none does. */
+/** Returns the lowest index that a responsive peer needs in order to catch up, or Infinity if there is none. */
 function firstNeeded(state: RaftState, includes: (peer: Progress) => boolean = () => true): number {
   const { role, log, catchUp } = state;
   let first = Number.POSITIVE_INFINITY;
@@ -83,7 +91,7 @@ function firstNeeded(state: RaftState, includes: (peer: Progress) => boolean = (
   return first;
 }
 
-/** Waiting does not help a peer that entries do not reach, or whose disk stalls. */
+/** Whether waiting can help the peer. It cannot if replication to the peer or the peer's disk is stalled. */
 function canCatchUp(state: RaftState, peer: Progress): boolean {
   return !isUnreached(state, peer) && diskMs(peer) < stallMs(state);
 }

@@ -4,25 +4,25 @@ import type { Progress } from './progress.ts';
 import type { Leadership, RaftState } from './state.ts';
 
 const limits = {
-  /** In election timeouts: how far a current node may lag in a cluster with fast disks. */
+  /** How far an up-to-date node may lag in a cluster with fast disks, in election timeouts. */
   lagTimeouts: 3,
   /**
-   * A node may lag by so many writes of the majority more. Its own write may have begun just before
-   * an entry came, and one that also changes the head of the log has three syncs.
+   * Additional lag allowed, as a multiple of the quorum's write latency. A node may have started a write just before an
+   * entry arrived, and a write that also updates the log head takes three fsyncs.
    */
   lagWrites: 3,
-  /** In election timeouts: a majority that is slower than this counts as this slow. */
+  /** Cap on the quorum's write latency, in election timeouts. */
   paceTimeoutsMax: 5,
-  /** In election timeouts: a follower whose writes take this long, and ... */
+  /** Write latency, in election timeouts, from which a follower can be considered too slow for reads. */
   heldUpTimeouts: 0.25,
-  /** ... so many times as long as those of the majority, is too slow for reads. */
+  /** To be too slow for reads, a follower's write latency must also be this multiple of the quorum's. */
   heldUpFactor: 4,
 } as const;
 
 /**
- * The one definition of "current" (docs/running/half-broken.md): the node has applied what a
- * majority had committed a few seconds ago. Where a majority of the disks is slow, it gets more
- * time. A node that knows no leader is not current either (status.ts).
+ * The single definition of "up to date" (docs/running/half-broken.md): the node has applied everything that was
+ * committed as of a few seconds ago. The allowance grows if a majority of disks is slow. A node without a leader is
+ * never up to date (status.ts).
  */
 export function isCurrent({ settings, paceMs }: RaftState, lagMs: number | undefined): boolean {
   const { electionTimeoutMs } = settings;
@@ -42,19 +42,22 @@ export function isHeldUp(state: RaftState): boolean {
 }
 
 /**
- * Returns an index after which nothing is committed. Until its noop is, a leader does not know what
- * the leaders before it have committed.
+ * Returns an upper bound on the commit index. Until its noop commits, a leader cannot tell how much its predecessors
+ * committed.
  */
 export function commitBound({ commitIndex }: RaftState, { startIndex }: Leadership): number {
   return Math.max(commitIndex, startIndex);
 }
 
-/** Notes what is committed now, for the leader and each of its peers, and how fast a majority writes. */
+/**
+ * Records the current commit bound in the lag trackers of the leader and its peers, and updates the quorum's write
+ * latency.
+ */
 export function measureLag(state: RaftState, leadership: Leadership): void {
   const index = commitBound(state, leadership);
   state.lag.committed(index, state.now);
   for (const peer of leadership.peers.values()) peer.lag.committed(index, state.now);
-  // The majority with the shortest times is the one with the highest negative times.
+  // Negate the latencies so that quorumIndex, which favors high values, selects the fastest majority.
   const negativeMs = quorumIndex(state.membership.configuration, (voter) => {
     if (voter === state.id) return -diskMs(state.persistence.writeTimes(state.now));
     const peer = leadership.peers.get(voter);
@@ -67,13 +70,13 @@ export function measureLag(state: RaftState, leadership: Leadership): void {
   state.paceMs = Math.round(Math.min(Math.abs(negativeMs), paceMsMax));
 }
 
-/** Whether the peer accepts heartbeats within the lease, so that its vote can be had. */
+/** Whether the peer has accepted a heartbeat within the lease timeout, and is therefore available to vote. */
 export function isResponsive({ now, settings }: RaftState, peer: Progress): boolean {
   const { acceptsHeartbeats, contactAt = Number.NEGATIVE_INFINITY } = peer;
   return acceptsHeartbeats && now - contactAt < settings.leaderLeaseTimeoutMs;
 }
 
-/** How long a write to a node's disk takes, by the last one and the one under way. */
+/** Estimates a node's disk write latency from its last write and the write in progress. */
 export function diskMs(times: WriteTimes): number {
   return Math.max(times.writingMs, times.lastWriteMs);
 }
@@ -82,12 +85,15 @@ export function isSilent({ now, settings }: RaftState, { contactAt }: Progress):
   return contactAt === undefined || now - contactAt >= settings.leaderLeaseTimeoutMs;
 }
 
-/** Whether entries do not reach this peer, though heartbeats do. */
+/** Whether replication to this peer is stalled even though heartbeats get through. */
 export function isUnreached(state: RaftState, peer: Progress): boolean {
   return state.now - peer.servedAt >= stallMs(state);
 }
 
-/** How long replication may make no progress. It is enough to replace a connection that broke silently. */
+/**
+ * How long replication may make no progress before it counts as stalled. Long enough to replace a silently broken
+ * connection.
+ */
 export function stallMs({ settings }: RaftState): number {
   return settings.rpcTimeoutMs + settings.electionTimeoutMs;
 }

@@ -28,24 +28,28 @@ import {
 } from './state.ts';
 
 const limits = {
-  /**
-   * A follower whose leader has disconnected campaigns within this share of the election timeout.
-   */
+  /** A follower whose leader has disconnected campaigns within this fraction of the election timeout. */
   disconnectedShare: 0.15,
-  /** A leader that gave way leaves the elections to others for so many election timeouts, ... */
+  /** A leader that yielded does not campaign for this many election timeouts. */
   abstainTimeouts: 5,
-  /** ... and so many writes once they have begun one. The first votes may be split. */
+  /**
+   * Once an election has started, the former leader also waits for this many disk writes, since the first round may be
+   * a split vote.
+   */
   abstainWrites: 8,
-  /** Three syncs of the slowest disk that is tested. A longer write has hung, and tells nothing of the next. */
+  /**
+   * Caps the write latency estimate at three fsyncs on the slowest tested disk. A longer write is a hang and does not
+   * predict the next write.
+   */
   abstainWriteMsMax: 15_000,
-  /** In election timeouts: a candidate asks again after this time. */
+  /** Interval between a candidate's repeated vote requests, in election timeouts. */
   askAgainTimeouts: 0.5,
 } as const;
 
 /**
- * The leader's last connection broke, as it does when its process ends, so the follower need not
- * wait for the whole election timeout. The leader may still be alive. The pre-vote protects it:
- * every node that hears from the leader refuses (Raft thesis §9.6).
+ * Called when the last connection from the leader closes, as happens when its process exits, so that the follower need
+ * not wait a full election timeout. If the leader is still alive, pre-vote protects it: every node in contact with the
+ * leader rejects the pre-vote (Raft thesis §9.6).
  */
 export function leaderDisconnected(state: RaftState, id: ServerId): void {
   const { role, settings } = state;
@@ -61,7 +65,7 @@ export function tickElection(state: RaftState): void {
   if (role.type === 'leader' || isInGrace(state)) return;
   if (role.type === 'candidate' && role.votes !== undefined) askAgain(state, role.votes);
   if (state.now < role.electionAt) return;
-  // A slow disk is still writing the vote of this node. The timer starts again with `onWritten`.
+  // This node's vote is still being written to a slow disk. `onWritten` restarts the timer.
   if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;
   if (mayCampaign(state) && !abstains(state)) {
     campaign(state, 'nothing was heard of a leader');
@@ -71,7 +75,10 @@ export function tickElection(state: RaftState): void {
   }
 }
 
-/** A slow disk may keep a vote for longer than a request waits. The voter then repeats its answer. */
+/**
+ * Resends vote requests, because a request can time out while the voter persists its vote to a slow disk. The voter
+ * then repeats its response.
+ */
 function askAgain(state: RaftState, votes: Poll): void {
   const { now, settings, persistence } = state;
   if (now - votes.askedAt < limits.askAgainTimeouts * settings.electionTimeoutMs) return;
@@ -79,15 +86,13 @@ function askAgain(state: RaftState, votes: Poll): void {
 }
 
 /**
- * Whether this node may campaign. A blank, displaced, removed or demoted node may not (raft-wire
- * §6).
+ * Whether this node may campaign. It may not if it started with an empty disk, or was relocated, removed or demoted
+ * (raft-wire §6).
  *
- * There is one exception: a node that does not know whether its removal is committed. It may be the
- * only one that holds the entry, and no node with a shorter log can win its vote until it leads and
- * commits that entry (Raft thesis §4.2.2).
+ * The exception is a node whose removal is not yet known to be committed. It may hold the only copy of that entry, and
+ * no node with a shorter log can win its vote until it becomes leader and commits the entry (Raft thesis §4.2.2).
  *
- * A node with a hanging disk, or one that is about to stop, does not campaign either: it would soon
- * lose its leadership again.
+ * A node that has a hung disk or is shutting down does not campaign either, since it would soon lose leadership again.
  */
 export function mayCampaign(state: RaftState): boolean {
   const { writingMs } = state.persistence.writeTimes(state.now);
@@ -95,7 +100,10 @@ export function mayCampaign(state: RaftState): boolean {
   return isFit && mayLead(state) && writingMs < state.settings.electionTimeoutMs;
 }
 
-/** A leader that gave way has the longest log. It would win the next election, and be stuck again. */
+/**
+ * Whether a leader that recently yielded should sit out elections. It has the longest log, so it would win and stall
+ * again.
+ */
 function abstains({ now, gaveWay, settings, persistence }: RaftState): boolean {
   if (gaveWay === undefined) return false;
   const slowestMs = Math.max(gaveWay.peerWriteMs, persistence.writeTimes(now).lastWriteMs);
@@ -113,16 +121,16 @@ function mayLead({ id, membership, commitIndex }: RaftState): boolean {
 
 function campaign(state: RaftState, cause: string): void {
   const { configuration } = state.membership;
-  // A demoted node that does not know that its demotion is committed may see one voter, which is
-  // another node.
+  // Check that the sole voter is this node: it may be another node if this node's demotion is not yet known to be
+  // committed.
   const isAlone = isOnlyVoter(configuration, state.id);
   if (state.settings.preVote && !isAlone) preVote(state, cause);
   else requestVotes(state, cause, { leadershipTransfer: false });
 }
 
 /**
- * Asks the voters whether it could win, before it disturbs them with a new term (Raft thesis §9.6).
- * Voters that owe it an answer in the current term are asked for that first.
+ * Checks whether this node could win before disrupting the voters with a new term (Raft thesis §9.6). First resends any
+ * unanswered vote requests for the current term.
  */
 function preVote(state: RaftState, cause: string): void {
   const votes = state.role.type === 'candidate' ? state.role.votes : undefined;
@@ -153,9 +161,10 @@ export function requestVotes(
 }
 
 /**
- * The requests do not wait for the candidate's own vote, so that all disks work at once. With slow
- * disks every voter would otherwise have become a candidate meanwhile. They do wait for the log that
- * they name: a voter repeats its vote without a look at the log, also after the candidate's crash.
+ * Sends vote requests without waiting for the candidate's own vote to be durable, so that all disks write in parallel.
+ * Otherwise, with slow disks, every voter would become a candidate in the meantime. The requests do wait until the log
+ * they advertise is durable, because a voter repeats its vote without rechecking the log, even after the candidate has
+ * crashed.
  */
 function askForVotes(state: RaftState, votes: Poll, leadershipTransfer: boolean): void {
   const candidacy = { ...candidacyOf(state), type: 'requestVote', leadershipTransfer } as const;
@@ -176,8 +185,8 @@ function unanswered({ id, membership }: RaftState, { answers }: Poll): readonly 
 }
 
 /**
- * Returns what voters judge a candidate by. The log may name the cluster before the candidate knows
- * that this is committed.
+ * Returns the fields that voters use to evaluate a candidate. The cluster ID may come from a log entry not yet known to
+ * be committed.
  */
 function candidacyOf(state: RaftState) {
   const { log, persistence } = state;
@@ -210,8 +219,8 @@ function count(
 }
 
 /**
- * A write has become durable. If it carried the vote, the other disks get as long again before this
- * node takes the election for failed.
+ * Called when a write becomes durable. If it contained the vote, the election deadline is extended by the write's
+ * duration, to give the other nodes' disks the same time.
  */
 export function onWritten(state: RaftState, sequence: WriteSequence): void {
   const { role, persistence } = state;
@@ -222,10 +231,7 @@ export function onWritten(state: RaftState, sequence: WriteSequence): void {
   countVotes(state);
 }
 
-/**
- * Moves to the next phase when a majority of the voters has granted its vote. Votes of non-voters
- * do not count (I11).
- */
+/** Moves to the next phase once a majority of voters have granted their votes. Non-voters do not count (I11). */
 function countVotes(state: RaftState): void {
   const { role, persistence, membership } = state;
   if (role.type !== 'candidate' || !persistence.isVoteDurable) return;

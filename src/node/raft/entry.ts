@@ -2,10 +2,9 @@ import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import type { Configuration, ServerId } from './membership/configuration.ts';
 
 /**
- * hashicorp/raft's log types (raft-wire §4). Types 2 and 3 are retired peer changes and never
- * written. `cluster` exists only in mokv and carries the identity of the cluster. Nodes that do not
- * know it (those of mökv and of mokv 0.1.0) refuse the request that contains it, and so accept
- * nothing after it.
+ * hashicorp/raft's log types (raft-wire §4). Types 2 and 3 are deprecated peer changes and are never written. `cluster`
+ * is specific to mokv and carries the cluster identity. Nodes that do not support it (mökv and mokv 0.1.0) reject any
+ * request that contains it, and so accept no later entries.
  */
 export const entryTypes = {
   command: 0,
@@ -25,7 +24,7 @@ export interface Entry {
   readonly data: Uint8Array;
   /** Opaque to Raft: stored and forwarded as a Go peer sent it. */
   readonly extensions: Uint8Array;
-  /** Go's time.Time of the append in its 15-byte binary form, or empty. Informational only. */
+  /** The append time as a Go time.Time in its 15-byte binary form, or empty. Informational only. */
   readonly appendedAt: Uint8Array;
 }
 

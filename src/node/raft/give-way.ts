@@ -9,27 +9,27 @@ import { handOver } from './transfer.ts';
 
 const limits = {
   /**
-   * Other disks are better when two writes in a row take this many times as long as theirs. On equal disks an append
-   * takes one sync, or three if it starts a segment.
+   * The leader's disk counts as slower when two consecutive writes take this many times as long as the peers' writes.
+   * On identical disks, an append takes one fsync, or three if it starts a segment.
    */
   betterFactor: 4,
   /**
-   * The same for a single write, which can take seven syncs: three for the append, two for the head of the log and two
-   * for a new format version. The rest allows for jitter.
+   * Like `betterFactor`, but for a single write, which can take seven fsyncs: three for the append, two for the log
+   * head and two for a new format version. The remainder allows for jitter.
    */
   singleWriteFactor: 10,
-  /** In election timeouts: a write that takes this long is slow, ... */
+  /** A write is slow if it takes this many election timeouts. */
   slowWriteTimeouts: 0.5,
-  /** ... and so is a disk whose slow writes in a row have taken this long. */
+  /** A disk is slow once its consecutive slow writes add up to this many election timeouts. */
   slowDiskTimeouts: 5,
-  /** In election timeouts: a leader that gave way in vain tries that again after this time. */
+  /** How long a leader waits before yielding again if yielding did not help, in election timeouts. */
   retryTimeouts: 20,
 } as const;
 
 /**
- * A leader that makes no progress gives way if a majority of the voters could do better without it.
- * Otherwise it stays: a slow leader is better than none, and one that cannot commit still serves
- * reads (docs/internals/decisions.md, "A leader is judged by its progress").
+ * A leader that makes no progress yields if a majority of voters could do better without it. Otherwise it stays: a slow
+ * leader is better than none, and a leader that cannot commit still serves reads (docs/internals/decisions.md, "A
+ * leader is judged by its progress").
  */
 export function tickProgress(state: RaftState, leadership: Leadership): void {
   for (const peer of leadership.peers.values()) {
@@ -52,20 +52,23 @@ function noteGivingWay(state: RaftState, { peers }: Leadership): void {
   state.gaveWay = { at: state.now, term: state.persistence.term, peerWriteMs };
 }
 
-/** Whether a peer that answers heartbeats lacks entries that it should be getting. */
+/** Whether a peer that responds to heartbeats is missing entries that it should be receiving. */
 function awaitsEntries(state: RaftState, peer: Progress): boolean {
-  // A large snapshot can take any time, so it is not a stall unless the link has already failed.
+  // A large snapshot can take arbitrarily long, so it is not a stall unless the link has already failed.
   const hasLinkFailed = peer.hasLostSnapshot || isUnreached(state, peer);
   const getsSnapshot = peer.state === 'snapshot' && !hasLinkFailed;
   const isExcused = isSilent(state, peer) || getsSnapshot || peer.snapshotFrom !== undefined;
   return peer.matchIndex < state.log.lastIndex && !isExcused;
 }
 
-/** The leader applies only what its own disk holds, so that disk sets the pace for all clients. */
+/**
+ * Whether the leader's disk is much slower than a majority's. The leader applies only locally durable entries, so a
+ * slow disk delays every client.
+ */
 function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
   const own = state.persistence.writeTimes(state.now);
   if (own.writingMs < state.settings.electionTimeoutMs && !hasSlowDisk(state)) return false;
-  // What an older program or mökv does not report shows in how long it has owed an answer.
+  // Older versions and mökv do not report disk latency, so infer it from how long their response has been outstanding.
   const peerMs = (peer: Progress): number =>
     peer.tellsOfDisk && isUnreached(state, peer)
       ? diskMs(peer)
@@ -78,8 +81,8 @@ function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
 }
 
 /**
- * Whether nothing is committed only because of the peers that entries do not reach, and the other
- * voters could elect a leader. Whether they reach each other shows only when they try.
+ * Whether commits are blocked only by stalled replication to some peers, and the other voters could elect a leader.
+ * Only an election can show whether they can reach each other.
  */
 function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
   const { now, settings, gaveWay } = state;
@@ -100,7 +103,7 @@ function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
   return wouldCommit && peers.some(isCutOff) && areMajority(state, leadership, isIdle);
 }
 
-/** Whether entries reach a majority whose disks are at work, each at about the pace of its last write. */
+/** Whether entries reach a majority whose disks are making progress, each at roughly the latency of its last write. */
 function isOnlySlow(state: RaftState, { peers }: Leadership): boolean {
   return hasQuorum(state.membership.configuration, (voter) => {
     const peer = peers.get(voter);
@@ -111,8 +114,8 @@ function isOnlySlow(state: RaftState, { peers }: Leadership): boolean {
 }
 
 /**
- * Whether the peers that could vote, and pass the test, are a majority without the leader. A voter
- * that the leader does not reach counts if it campaigns among them.
+ * Whether the responsive peers that pass `test` form a majority without the leader. A voter that the leader cannot
+ * reach counts if it is requesting pre-votes from those peers.
  */
 function areMajority(
   state: RaftState,
@@ -135,14 +138,14 @@ function campaignsAmong(peers: readonly Progress[], voter: ServerId): boolean {
   return peers.some(({ candidates }) => candidates?.includes(voter));
 }
 
-/** Counts the write that has just become durable. */
+/** Updates the slow-write total after a write becomes durable. */
 export function noteWrite(state: RaftState): void {
   const { lastWriteMs: ms } = state.persistence.writeTimes(state.now);
   const isSlow = ms >= limits.slowWriteTimeouts * state.settings.electionTimeoutMs;
   state.slowWritesMs = isSlow ? state.slowWritesMs + ms : 0;
 }
 
-/** Whether the last writes were all slow, for some seconds. */
+/** Whether every write in the last several seconds was slow. */
 export function hasSlowDisk({ slowWritesMs, settings, persistence, now }: RaftState): boolean {
   if (persistence.writeTimes(now).lastWriteMs === 0) return false;
   return slowWritesMs >= limits.slowDiskTimeouts * settings.electionTimeoutMs;

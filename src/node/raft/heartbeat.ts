@@ -7,10 +7,7 @@ import { type Leadership, type RaftState, type ReadRound, requestTo } from './st
 import { timeoutToTell } from './timeouts.ts';
 
 const limits = {
-  /**
-   * Heartbeats to one peer without a response. Each ends when the transport or the timeout gives it
-   * up.
-   */
+  /** Maximum unacknowledged heartbeats per peer. A transport failure or timeout frees the slot. */
   inflightMax: 32,
 } as const;
 
@@ -22,8 +19,8 @@ export function tickHeartbeats(state: RaftState, leadership: Leadership): void {
 }
 
 /**
- * Sends the heartbeats of a read round to as many voters as a quorum needs, the fastest ones. That
- * halves what a round costs the leader. The other voters are its spares.
+ * Sends a read round's heartbeats only to the fastest voters needed for a quorum, which halves the leader's cost per
+ * round. The remaining voters become the round's spares.
  */
 export function askQuorum(state: RaftState, leadership: Leadership, round: ReadRound): void {
   const voters = votersOf(state.membership.configuration);
@@ -41,7 +38,7 @@ export function askQuorum(state: RaftState, leadership: Leadership, round: ReadR
   round.spares = peers;
 }
 
-/** Sends the heartbeats of a read round to its spares, because it has not ended in time. */
+/** Sends heartbeats to the spare voters of a read round that has not completed in time. */
 export function askSpares(state: RaftState, leadership: Leadership, round: ReadRound): void {
   for (const peer of round.spares) sendHeartbeat(state, leadership, peer);
   round.spares = [];
@@ -59,15 +56,16 @@ function takeFastest(state: RaftState, peers: Progress[]): Progress | undefined 
   return peers.splice(fastest, 1)[0];
 }
 
-/** How long the last heartbeat took, or the oldest without a response has taken so far. */
+/**
+ * Estimates heartbeat latency: the last round trip or the age of the oldest unacknowledged heartbeat, whichever is
+ * greater.
+ */
 function expectedMs({ now }: RaftState, { heartbeats, heartbeatMs }: Progress): number {
   const oldest = heartbeats.values().next().value ?? now;
   return Math.max(heartbeatMs, now - oldest);
 }
 
-/**
- * Sends a heartbeat in the form that a Go peer answers without waiting for its disk (raft-wire §1).
- */
+/** Sends a heartbeat in the form that a Go peer handles without waiting for its disk (raft-wire §1). */
 function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress): void {
   peer.heartbeatAt = state.now + state.settings.heartbeatIntervalMs;
   if (peer.heartbeats.size >= limits.inflightMax) return;
@@ -97,13 +95,14 @@ export function onHeartbeatResponse(
   peer.heartbeats.delete(rpcId);
   peer.heartbeatMs = success ? now - sentAt : Number.POSITIVE_INFINITY;
   peer.acceptsHeartbeats = success;
-  // The peer is blank. The commit index tells it when it is not blank any more.
+  // The peer started with an empty disk. Resend the commit index, which it needs to determine that it has caught up.
   if (!success) peer.sentCommit = 0;
   peer.writingMs = writingMs;
   peer.tellsOfDisk = lastWriteMs !== undefined;
   peer.lastWriteMs = lastWriteMs ?? peer.lastWriteMs;
   if (isBusy(response)) {
-    // One report alone proves nothing: the first bytes of each attempt may pass a link that loses the rest.
+    // A single busy report does not prove progress: a faulty link may deliver the first bytes of each attempt and drop
+    // the rest.
     if (writingMs > 0 || now - peer.busyAt < settings.rpcTimeoutMs / 2) peer.servedAt = now;
     peer.busyAt = now;
   }

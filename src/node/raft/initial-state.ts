@@ -13,26 +13,24 @@ import type { Follower, RaftState } from './state.ts';
 
 export interface RaftOptions {
   readonly id: ServerId;
-  /** The RPC address of this node, as the configuration has it. */
+  /** This node's RPC address, as listed in the configuration. */
   readonly address: string;
   readonly settings: RaftSettings;
   readonly random: Random;
-  /** The newest cluster version that this program can follow. */
+  /** The highest cluster version that this build supports. */
   readonly clusterVersion: number;
-  /** What the disk holds. The state machine has already loaded `durable.snapshot`. */
+  /** The state read from disk. The state machine has already loaded `durable.snapshot`. */
   readonly durable: DurableState;
   readonly now: number;
 }
 
-/**
- * Returns the state after a start: a follower that knows no leader, and knows to be committed only
- * what its disk says.
- */
+/** Returns the state at startup: a follower with no leader, and with the commit index recorded on disk. */
 export function initialState(options: RaftOptions): RaftState {
   const { id, address, settings, random, clusterVersion, durable, now } = options;
   const { persistence, membership } = recover(durable);
   const snapshotIndex = durable.snapshot?.index ?? 0;
-  // A log that does not continue the snapshot was dropped, together with its committed entries.
+  // Clamp to the log's end: a log that does not continue from the snapshot was discarded, including its committed
+  // entries.
   const commitIndex = Math.min(durable.commitIndex ?? 0, persistence.log.lastIndex);
   const follower: Follower = {
     type: 'follower',
@@ -87,9 +85,9 @@ export function initialState(options: RaftOptions): RaftState {
 }
 
 /**
- * Rebuilds the log and the membership from the disk. A crash between the arrival of a snapshot's
- * file and the reset of the log leaves a log that does not continue the snapshot. That log is
- * dropped here, as it would have been without the crash (raft-wire §8.1).
+ * Rebuilds the log and membership from disk. A crash after receiving a snapshot but before resetting the log leaves a
+ * log that does not continue from the snapshot. That log is discarded here, as it would have been without the crash
+ * (raft-wire §8.1).
  */
 function recover({ hardState, snapshot, entries }: DurableState) {
   const log = new Log(baseOf({ hardState, snapshot, entries }), entries);
@@ -100,10 +98,10 @@ function recover({ hardState, snapshot, entries }: DurableState) {
     'the term on disk is older than the log',
   );
   if (snapshot !== undefined && snapshot.term > hardState.term) {
-    // The file of the snapshot became durable before the term of the leader that sent it.
+    // The snapshot file became durable before the sending leader's term was persisted.
     persistence.setHardState(inTerm(hardState, snapshot.term));
   }
-  // The snapshot can be durable before the hard state that names the same cluster.
+  // The snapshot can become durable before the hard state records its cluster identity.
   if (snapshot?.cluster !== undefined) persistence.setCluster(snapshot.cluster);
   if (snapshot !== undefined && log.termAt(snapshot.index) !== snapshot.term) {
     persistence.resetTo(snapshot);
@@ -118,7 +116,7 @@ function baseOf({ snapshot, entries }: DurableState): LogBase {
   const snapshotIndex = snapshot?.index ?? 0;
   invariant(
     index <= snapshotIndex,
-    `the log starts at ${index + 1} and nothing covers what is before`,
+    `the log starts at ${index + 1}, but no snapshot covers the earlier entries`,
   );
   if (entries.length === 0 || index === snapshotIndex) {
     return { index: snapshotIndex, term: snapshot?.term ?? 0 };
@@ -126,7 +124,7 @@ function baseOf({ snapshot, entries }: DurableState): LogBase {
   return { index, term: index === 0 ? 0 : undefined };
 }
 
-/** Returns a number that is far from those of earlier starts, whose responses may still arrive. */
+/** Picks a random starting ID, far from the IDs of previous runs, whose responses may still arrive. */
 function firstRpcId(random: Random): number {
   return Math.floor(random() * 2 ** 31) * 2 ** 20 + 1;
 }

@@ -1,19 +1,19 @@
 const limits = {
-  /** Commit indexes that are remembered. Beyond them the lag is overestimated. */
+  /** Maximum number of tracked commit indexes. Beyond this, the lag is overestimated. */
   commitsMax: 64,
 } as const;
 
-/** How old the newest moment is at which a node had everything that was committed. */
+/** Measures a node's lag: the time since the latest moment whose committed entries the node now has in full. */
 export class Lag {
-  /** What was committed when, oldest first, as far as the node has not reached it. */
+  /** Commit indexes that the node has not reached yet, with their timestamps, oldest first. */
   readonly #commits: { readonly index: number; readonly at: number }[] = [];
   #reachedIndex = 0;
   #currentAt: number | undefined;
 
-  /** At this time nothing was committed after this index. */
+  /** Records that nothing beyond `index` was committed as of time `at`. */
   committed(index: number, at: number): void {
     const commits = this.#commits;
-    // The index falls when a leader's noop is replaced by that of the next.
+    // The index can decrease when one leader's noop is replaced by the next leader's.
     while ((commits.at(-1)?.index ?? -1) >= index) commits.pop();
     if (commits.length >= limits.commitsMax) commits.pop();
     commits.push({ index, at });
@@ -27,7 +27,7 @@ export class Lag {
     }
   }
 
-  /** Undefined when there was no such moment. */
+  /** Returns the lag, or undefined if the node has never caught up. */
   msAt(now: number): number | undefined {
     return this.#currentAt === undefined ? undefined : Math.max(now - this.#currentAt, 0);
   }

@@ -13,7 +13,7 @@ import type { Leadership, RaftState } from './state.ts';
 import { adoptLongestTimeout } from './timeouts.ts';
 import { continueTransfer, tickTransfer } from './transfer.ts';
 
-/** Acts on everything that has arrived since the last call: commits, answers reads, replicates. */
+/** Processes all input since the last call: advances the commit index, serves reads and replicates. */
 export function advanceLeader(state: RaftState, leadership: Leadership): void {
   advanceCommit(state, leadership);
   raiseClusterVersion(state, leadership);
@@ -54,9 +54,9 @@ function hasLostVote({ id, membership, commitIndex }: RaftState): boolean {
 }
 
 /**
- * Whether a majority of the voters has responded within an election timeout. A leader without such a majority
- * may have been replaced, and steps down (Raft thesis §6.2). Any sooner, a pause of the only follower that is left
- * would cause an election that no other node could win.
+ * Whether a majority of voters have responded within an election timeout. If not, the leader may have been replaced and
+ * steps down (Raft thesis §6.2). With a shorter timeout, a pause on the only remaining follower would trigger an
+ * election that no other node could win.
  */
 function hasQuorumContact(state: RaftState, leadership: Leadership): boolean {
   const silenceMs = state.now - quorumContactAt(state, leadership);

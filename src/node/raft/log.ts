@@ -1,16 +1,16 @@
 import { invariant } from '../../shared/invariant.ts';
 import type { Entry } from './entry.ts';
 
-/** The memory of an entry beside its data, about: three objects and the header of an allocation. */
+/** Approximate memory overhead per entry: three objects and an allocation header. */
 export const entryOverheadBytes = 350;
 
-/** The entry before the first one of a log. After a restart its term may be unknown. */
+/** The entry preceding the log's first entry. Its term may be unknown after a restart. */
 export interface LogBase {
   readonly index: number;
   readonly term: number | undefined;
 }
 
-/** How many entries a request may hold, and how many bytes. */
+/** Maximum entries and bytes per request. */
 export interface BatchLimit {
   readonly entriesMax: number;
   readonly bytesMax: number;
@@ -29,7 +29,10 @@ export class Log {
     this.#base = base;
     this.#entries = [];
     this.#bytes = 0;
-    invariant(base.term !== undefined || entries.length > 0, 'an empty log knows its last term');
+    invariant(
+      base.term !== undefined || entries.length > 0,
+      'the last term of an empty log is known',
+    );
     this.append(entries);
   }
 
@@ -73,16 +76,14 @@ export class Log {
     return this.#entries.some(test);
   }
 
-  /** Returns the entries from one index through another, both included. */
+  /** Returns the entries in the inclusive range [from, through]. */
   slice(from: number, through: number): Entry[] {
     invariant(from >= this.firstIndex, `entry ${from} was compacted`);
     invariant(through <= this.lastIndex, `entry ${through} is beyond the end of the log`);
     return this.#entries.slice(from - this.firstIndex, through + 1 - this.firstIndex);
   }
 
-  /**
-   * Returns the entries from one index through another that fit into one request, but at least one.
-   */
+  /** Returns as many entries from [from, through] as fit in one request, and always at least one. */
   batch(from: number, through: number, limit: BatchLimit): Entry[] {
     const last = Math.min(through, from + limit.entriesMax - 1);
     let bytes = 0;
@@ -94,8 +95,8 @@ export class Log {
   }
 
   /**
-   * Returns the index of the first entry to keep, if the newest entries through `last` have to stay
-   * within the limit; `last` + 1 when none can be kept.
+   * Returns the first index of the longest run of entries that ends at `last` and fits the limit, or `last` + 1 if none
+   * fits.
    */
   trailing(last: number, limit: BatchLimit): number {
     if (this.#bytes <= limit.bytesMax)
@@ -120,13 +121,13 @@ export class Log {
     }
   }
 
-  /** Deletes this entry and all after it. */
+  /** Deletes the entries from `index` onward. */
   truncateFrom(index: number): void {
     invariant(index >= this.firstIndex && index <= this.lastIndex, `no entry ${index} to truncate`);
     this.#forget(this.#entries.splice(index - this.firstIndex));
   }
 
-  /** Deletes every entry up to and including this one. */
+  /** Deletes the entries up to and including `index`. */
   compactThrough(index: number): void {
     invariant(index <= this.lastIndex, `entry ${index} is beyond the end of the log`);
     if (index < this.firstIndex) return;

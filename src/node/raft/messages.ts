@@ -2,42 +2,35 @@ import type { Entry, SnapshotMeta } from './entry.ts';
 import type { ServerId } from './membership/configuration.ts';
 
 /**
- * Every message is a request or the response to one. The sender of a request chooses `rpcId`, and
- * the response returns it. The transport uses connections that answer in order.
+ * Every message is a request or a response. The requester chooses `rpcId` and the response echoes it. Each transport
+ * connection returns responses in request order.
  */
 interface Envelope {
   readonly rpcId: number;
   readonly from: ServerId;
-  /** The sender's address as the configuration has it. */
+  /** The sender's address as listed in the configuration. */
   readonly fromAddress: string;
   readonly to: ServerId;
   /**
-   * The address of `to` in the sender's latest configuration. The transport first tries the address
-   * that the gossip pool has. Only vote requests carry this field over the wire; in others the
-   * receiver fills in its own address.
+   * The address of `to` in the sender's latest configuration. The transport tries the address from gossip first. Only
+   * vote requests carry this field on the wire; for other messages the receiver fills in its own address.
    */
   readonly toAddress: string;
   readonly term: number;
-  /** The cluster of the sender, if it knows one (membership/cluster.ts). */
+  /** The sender's cluster ID, if it has one (membership/cluster.ts). */
   readonly clusterId?: string | undefined;
 }
 
-/**
- * A response also carries the newest cluster version that its sender can follow. Undefined means
- * the first.
- */
+/** A response also carries the highest cluster version that its sender supports. Undefined means the first version. */
 interface Response extends Envelope {
   readonly clusterVersion?: number | undefined;
-  /** The one that its sender is configured with; undefined for the default (timeouts.ts). */
+  /** The sender's configured election timeout, or undefined for the default (timeouts.ts). */
   readonly electionTimeoutMs?: number | undefined;
   /** The node that sent the request was removed from the cluster. */
   readonly isRemovalNotice?: boolean | undefined;
 }
 
-/**
- * Raft paper §5.3. Without entries and with prevLogIndex 0 it is a heartbeat of hashicorp/raft
- * (raft-wire §1).
- */
+/** Raft paper §5.3. With no entries and prevLogIndex 0, this is a hashicorp/raft heartbeat (raft-wire §1). */
 export interface AppendEntries extends Envelope {
   readonly type: 'appendEntries';
   readonly prevLogIndex: number;
@@ -45,20 +38,20 @@ export interface AppendEntries extends Envelope {
   readonly entries: readonly Entry[];
   /** Never above prevLogIndex + entries.length (raft-wire §7). */
   readonly leaderCommit: number;
-  /** A heartbeat has a connection of its own and never waits for entries. */
+  /** Heartbeats use a dedicated connection, so they never queue behind entries. */
   readonly heartbeat: boolean;
   /**
-   * Only in heartbeats of mokv: nothing is committed after this index. It commits nothing, and tells
-   * the receiver whether it is current (current.ts).
+   * mokv heartbeats only: an upper bound on the commit index. The receiver uses it to check whether it is up to date,
+   * never to commit entries (current.ts).
    */
   readonly commitBound?: number | undefined;
-  /** With it: how long a write takes on the fastest majority of the disks. */
+  /** mokv heartbeats only: the write latency of the fastest majority of disks. */
   readonly paceMs?: number | undefined;
-  /** With it: the longest of all members; undefined for the default (timeouts.ts). */
+  /** mokv heartbeats only: the longest election timeout of any member, or undefined for the default (timeouts.ts). */
   readonly electionTimeoutMs?: number | undefined;
   /**
-   * Not on the wire. The receiver sets it if it knows that the sender fills a request up to this
-   * many entries, whatever their size.
+   * Not on the wire. Set by the receiver if the sender is known to batch up to this many entries regardless of their
+   * size.
    */
   readonly entriesMax?: number;
 }
@@ -71,16 +64,16 @@ export interface AppendEntriesResponse extends Response {
    */
   readonly lastLogIndex: number;
   readonly success: boolean;
-  /** The logs did not match: the leader tries again at once with an earlier entry. */
+  /** Set on a log mismatch, so that the leader retries immediately from an earlier entry. */
   readonly noRetryBackoff: boolean;
-  /** Only from mokv, to a heartbeat: how long its disk takes (`WriteTimes`). The second is at least 1. */
+  /** mokv heartbeat responses only: the follower's disk latency (`WriteTimes`). `lastWriteMs` is at least 1. */
   readonly writingMs?: number | undefined;
   readonly lastWriteMs?: number | undefined;
-  /** With them: how many entries it could apply, and has not yet. */
+  /** mokv heartbeat responses only: the number of entries that are ready to apply but not yet applied. */
   readonly unapplied?: number | undefined;
-  /** Set by its transport: since the last heartbeat, a part of a large request has arrived. */
+  /** Set by the follower's transport if part of a large request has arrived since the last heartbeat. */
   readonly isReceiving?: boolean | undefined;
-  /** With them: the voters that have lately asked it for a pre-vote. */
+  /** mokv heartbeat responses only: the voters that recently requested a pre-vote from the follower. */
   readonly candidates?: readonly ServerId[] | undefined;
 }
 
@@ -88,7 +81,7 @@ export interface RequestVote extends Envelope {
   readonly type: 'requestVote';
   readonly lastLogIndex: number;
   readonly lastLogTerm: number;
-  /** The leader asked for this election, so voters that hear from it may vote all the same. */
+  /** The leader requested this election, so voters may grant their vote even while in contact with the leader. */
   readonly leadershipTransfer: boolean;
 }
 
@@ -112,13 +105,13 @@ export interface PreVoteResponse extends Response {
    * configuration.
    */
   readonly leader?: { readonly id: ServerId; readonly configurationIndex: number } | undefined;
-  /** Where the sender gossips, as host:port. The transport adds it, and the core ignores it. */
+  /** The sender's gossip host:port. Added by the transport and ignored by the core. */
   readonly gossipAddress?: string | undefined;
 }
 
 /**
- * Raft paper §7. The sender's transport streams the file of `snapshot`. The receiver's core gets
- * this message once the whole file is durable.
+ * Raft paper §7. The sender's transport streams the snapshot file. The receiver's core gets this message once the whole
+ * file is durable.
  */
 export interface InstallSnapshot extends Envelope {
   readonly type: 'installSnapshot';
@@ -130,7 +123,7 @@ export interface InstallSnapshotResponse extends Response {
   readonly success: boolean;
 }
 
-/** Raft thesis §3.10: the receiver campaigns at once. */
+/** Raft thesis §3.10: the receiver campaigns immediately. */
 export interface TimeoutNow extends Envelope {
   readonly type: 'timeoutNow';
 }
@@ -139,19 +132,16 @@ export interface TimeoutNowResponse extends Response {
   readonly type: 'timeoutNowResponse';
 }
 
-/**
- * A follower asks the leader for a read index (Raft thesis §6.4). Only mokv nodes know this
- * message, and Go peers never get it.
- */
+/** A follower's request for a read index (Raft thesis §6.4). Specific to mokv and never sent to Go peers. */
 export interface ReadIndex extends Envelope {
   readonly type: 'readIndex';
 }
 
 export interface ReadIndexResponse extends Response {
   readonly type: 'readIndexResponse';
-  /** 0 when the receiver does not lead, or could not confirm that it does. */
+  /** 0 if the responder is not the leader or could not confirm its leadership. */
   readonly index: number;
-  /** The leader's clock, by which keys expire. The replica adds it, and the core ignores it. */
+  /** The leader's clock, used for key expiry. Added by the replica and ignored by the core. */
   readonly timeMs?: number | undefined;
 }
 
@@ -177,7 +167,7 @@ export function isRequest(message: RaftMessage): message is RaftRequest {
   return !message.type.endsWith('Response');
 }
 
-/** Whether the response says that entries are on their way to the sender's disk, however slowly. */
+/** Whether the response shows that its sender is receiving or writing entries, however slowly. */
 export function isBusy(response: RaftResponse): boolean {
   if (response.type !== 'appendEntriesResponse') return false;
   return (response.writingMs ?? 0) > 0 || response.isReceiving === true;

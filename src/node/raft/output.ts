@@ -10,8 +10,8 @@ import type {
 import type { Persistence, WriteSequence } from './persistence.ts';
 
 /**
- * What the core wants done. All of it may be done at once: the core holds back each message, entry
- * and read until the writes that it depends on are durable (I8, I9).
+ * Actions for the driver. All can be performed immediately, because the core holds back each message, entry and read
+ * until the writes it depends on are durable (I8, I9).
  */
 export interface Output {
   readonly messages: readonly RaftMessage[];
@@ -23,9 +23,7 @@ export interface Output {
   readonly events: readonly RaftEvent[];
 }
 
-/**
- * The result of readIndex(id). The state machine may answer the read once it has applied `index`.
- */
+/** The result of readIndex(id). The state machine may serve the read once it has applied `index`. */
 export type ReadOutcome =
   | { readonly id: number; readonly type: 'confirmed'; readonly index: number }
   | { readonly id: number; readonly type: 'failed'; readonly leader: Leader | undefined };
@@ -49,7 +47,10 @@ export type RaftEvent =
       readonly type: 'leaderChanged';
       readonly leader: Leader | undefined;
       readonly term: number;
-      /** Without a leader: since the node last heard one or, if it led itself, a quorum. */
+      /**
+       * Set if there is no leader: the time since the last contact with a leader or, if this node was the leader, with
+       * a quorum.
+       */
       readonly silentMs?: number;
     }
   | {
@@ -58,22 +59,19 @@ export type RaftEvent =
       readonly index: number;
     }
   | { readonly type: 'peerStateChanged'; readonly peer: ServerId; readonly state: ProgressState }
-  /**
-   * The log of a peer ends before an entry that it had acknowledged: its disk lost entries, or is
-   * an older copy.
-   */
+  /** A peer's log ends before an entry it had acknowledged: its disk lost entries or was replaced by an older copy. */
   | {
       readonly type: 'peerLostEntries';
       readonly peer: ServerId;
       readonly acknowledgedIndex: number;
       readonly lastIndex: number;
     }
-  /** The votes and acknowledgements of this node count from now on (membership/blank.ts). */
+  /** This node's votes and acknowledgments count from now on (membership/blank.ts). */
   | { readonly type: 'blanknessEnded'; readonly cause: string }
   | { readonly type: 'electionTimeoutChanged'; readonly electionTimeoutMs: number }
   /**
-   * A node of another cluster sent a message. The two exchange nothing. `clusterId` is undefined
-   * for a leader that knows none.
+   * A message from another cluster's node was rejected. `clusterId` is undefined if the sender is a leader without a
+   * cluster ID.
    */
   | {
       readonly type: 'foreignCluster';
@@ -81,15 +79,12 @@ export type RaftEvent =
       readonly clusterId: string | undefined;
       readonly ownClusterId: string;
       /**
-       * The other cluster has a leader and has this node as a member, while this node is alone in
-       * its own cluster.
+       * The other cluster has a leader and lists this node as a member, while this node is the only member of its own
+       * cluster.
        */
       readonly isClaimed: boolean;
     }
-  /**
-   * The program of a peer is too old for the log. The peer accepts nothing until it runs a newer
-   * one.
-   */
+  /** A peer's version is too old for the log. The peer accepts no entries until it is upgraded. */
   | {
       readonly type: 'peerOutdated';
       readonly peer: ServerId;
@@ -98,7 +93,7 @@ export type RaftEvent =
     }
   /** A member reports that this node was removed from the cluster. */
   | { readonly type: 'removed'; readonly peer: ServerId }
-  /** A message was invalid. It was refused and changed nothing. */
+  /** An invalid message was rejected without changing any state. */
   | { readonly type: 'messageRefused'; readonly peer: ServerId; readonly reason: string };
 
 export type RoleName = 'follower' | 'candidate' | 'leader';
@@ -108,9 +103,9 @@ export type ProgressState = 'probe' | 'pipeline' | 'snapshot';
 
 export type Refusal =
   | { readonly type: 'notLeader'; readonly leader: Leader | undefined }
-  /** Leadership is being handed over. */
+  /** A leadership transfer is in progress. */
   | { readonly type: 'transferring' }
-  /** Too many bytes wait to be committed. */
+  /** Too many bytes are waiting to be committed. */
   | { readonly type: 'overloaded' }
   /** Another configuration change is not committed yet, or this term has committed nothing yet. */
   | { readonly type: 'changeInProgress' }
@@ -119,22 +114,23 @@ export type Refusal =
 export interface Proposed {
   readonly type: 'proposed';
   readonly term: number;
-  /** The index of the first of the proposed entries; the others follow. */
+  /** The index of the first proposed entry. */
   readonly index: number;
 }
 
 const limits = {
-  /** While the disk hangs, peers repeat their requests. The oldest of them were given up long ago. */
+  /**
+   * Caps held messages, since peers keep retrying while the disk hangs. The oldest requests have long since timed out.
+   */
   heldMax: 1024,
 } as const;
 
-/** A message that says what the disk of its sender holds. */
+/** A message that asserts what is stored on its sender's disk. */
 type Pledge = RequestVote | RequestVoteResponse | AppendEntriesResponse | InstallSnapshotResponse;
 
 /**
- * Holds each promise back until it is on disk (I8): a vote, and the acknowledgement of entries or of
- * a snapshot. Other messages promise nothing and leave at once, so that a node with a slow disk is
- * still heard. So do events and read outcomes.
+ * Holds back votes and acknowledgments of entries or snapshots until the state they assert is durable (I8). All other
+ * messages, events and read outcomes are released immediately, so that a node with a slow disk stays responsive.
  */
 export class Outbox {
   readonly #persistence: Persistence;
@@ -151,7 +147,7 @@ export class Outbox {
     this.#messages.push(message);
   }
 
-  /** Sends the response once the present term and vote, and the write `after`, are durable. */
+  /** Sends the response once the current term and vote, and the write `after`, are durable. */
   promise(response: Exclude<Pledge, RequestVote>, after: WriteSequence = 0): void {
     this.hold(response, Math.max(after, this.#persistence.hardStateSequence));
   }
@@ -162,7 +158,7 @@ export class Outbox {
     else if (this.#held.push({ message, after }) > limits.heldMax) this.#held.shift();
   }
 
-  /** Lets the messages leave that waited for the last write. */
+  /** Sends the held messages whose writes are now durable. */
   release(): void {
     const held = this.#held;
     this.#held = [];
@@ -178,10 +174,9 @@ export class Outbox {
   }
 
   /**
-   * Called when the node adopts a new term. Promises of an older term that have not left yet must
-   * not leave: an entry that they acknowledge may be gone when they arrive. Each request of a peer
-   * still gets a response, which is a rejection in the new term. The node's own requests are
-   * dropped.
+   * Called when the node adopts a new term. Held responses from older terms must not be sent, because an entry they
+   * acknowledge may be truncated by the time they arrive. Each is replaced by a rejection in the new term, so every
+   * request still gets a response. This node's own held requests are dropped.
    */
   withdrawOlderTerms(term: number): void {
     for (const { message } of this.#held.splice(0)) {
@@ -198,7 +193,7 @@ export class Outbox {
   }
 }
 
-/** Returns the rejection that replaces a response of an older term. */
+/** Returns the rejection that replaces a response from an older term. */
 function withdrawn(response: Exclude<Pledge, RequestVote>, term: number): RaftMessage {
   switch (response.type) {
     case 'appendEntriesResponse':

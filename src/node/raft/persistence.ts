@@ -4,27 +4,25 @@ import type { Entry, SnapshotMeta } from './entry.ts';
 import type { Log } from './log.ts';
 
 const limits = {
-  /** An older write says nothing of the disk as it is now. */
+  /** Writes older than this no longer reflect the disk's latency. */
   lastWriteAgeMs: 60_000,
 } as const;
 
 /**
- * The number of a write. What depends on the disk waits for the write that carries it. 0 waits for
- * nothing.
+ * A write's sequence number. Anything that requires durability waits for the write that contains it. 0 means no wait.
  */
 export type WriteSequence = number;
 
 /**
- * Tracks what is on disk, what the write under way carries, and what the next write must carry.
- * Only this class changes the hard state and the log, so that no change stays unwritten.
+ * Tracks what is on disk, what the in-flight write contains, and what the next write must contain. Only this class
+ * modifies the hard state and the log, so every change gets persisted.
  *
- * Entries of the log in memory, from the oldest to the newest:
+ * Watermarks in the in-memory log, from oldest to newest:
  *
- *     ... durableIndex | ... underWayIndex | ... handedOverIndex = all that any write carried | ... lastIndex
+ *     ... durableIndex | ... in-flight index | ... handedOverIndex (last in any write) | ... lastIndex
  *
- * An entry up to a mark is covered as memory holds it now. A truncation lowers all marks: a write
- * under way that carries an older entry of the same index proves nothing about the newer one (the
- * ABA race of asynchronous appends).
+ * A watermark covers entries as they currently exist in memory. Truncation lowers all watermarks, because an in-flight
+ * write of an older entry at the same index proves nothing about the new entry (the ABA race of asynchronous appends).
  */
 export class Persistence {
   readonly log: Log;
@@ -53,7 +51,7 @@ export class Persistence {
     return this.#hardState.term;
   }
 
-  /** Every entry up to this index is on disk as it is in memory. */
+  /** The log on disk matches the log in memory up to this index. */
   get durableIndex(): number {
     return this.#durableIndex;
   }
@@ -65,24 +63,27 @@ export class Persistence {
     return { writingMs, lastWriteMs: (since ?? now) - endedAt < limits.lastWriteAgeMs ? ms : 0 };
   }
 
-  /** The process did not run for this time. The write under way may have ended at its start. */
+  /**
+   * Excludes a process pause from the in-flight write's latency, since the write may have completed when the pause
+   * began.
+   */
   paused(ms: number): void {
     if (this.#underWay !== undefined) this.#underWay.since += ms;
   }
 
-  /** Whether the present term and vote are durable. */
+  /** Whether the current term and vote are durable. */
   get isVoteDurable(): boolean {
     return this.isDurable(this.#hardStateSequence);
   }
 
-  /** The write that carries the present term, vote and end of blankness. */
+  /** The write that contains the current term, vote and `blank` flag. */
   get hardStateSequence(): WriteSequence {
     return this.#hardStateSequence;
   }
 
-  /** Returns the write that carries the present entries up to this index. */
+  /** Returns the write that makes the current entries up to this index durable. */
   sequenceOf(index: number): WriteSequence {
-    invariant(index <= this.log.lastIndex, `entry ${index} cannot become durable`);
+    invariant(index <= this.log.lastIndex, `entry ${index} is beyond the end of the log`);
     if (index <= this.#durableIndex) return 0;
     const { sequence, index: underWayIndex } = this.#underWay ?? { sequence: 0, index: 0 };
     return index <= underWayIndex ? sequence : this.#nextSequence;
@@ -96,23 +97,23 @@ export class Persistence {
   setHardState(next: Pick<HardState, 'term' | 'votedFor' | 'votedForAddress'>): void {
     const { term, votedFor } = this.#hardState;
     const hardState = { ...this.#hardState, ...next };
-    invariant(hardState.term >= term, `term ${hardState.term} would go back from ${term}`);
+    invariant(hardState.term >= term, `the term would decrease from ${term} to ${hardState.term}`);
     invariant(
       hardState.term > term || votedFor === '' || hardState.votedFor === votedFor,
-      `a second vote in term ${term}`,
+      `attempted to vote twice in term ${term}`,
     );
     this.#replaceHardState(hardState);
   }
 
-  /** Sets the first term of a new cluster. No promise can have been made before it. */
+  /** Sets a new cluster's first term. The node cannot have voted or acknowledged anything before that term. */
   bootstrap(term: number, cluster: ClusterIdentity | undefined): void {
-    invariant(this.#hardState.term === 0, 'a cluster is founded on an empty disk');
+    invariant(this.#hardState.term === 0, 'bootstrap requires an empty disk');
     const named = cluster === undefined ? {} : { cluster };
     this.#replaceHardState({ term, votedFor: '', votedForAddress: '', ...named });
   }
 
   /**
-   * Lets the votes and acknowledgements of this node count. None of them leaves before this is
+   * Clears the `blank` flag so that this node's votes and acknowledgments count. They are held until this change is
    * durable.
    */
   endBlankness(): void {
@@ -120,7 +121,7 @@ export class Persistence {
     this.#replaceHardState(hardState);
   }
 
-  /** No message waits for this: the log or the snapshot holds the identity, too. */
+  /** Messages need not wait for this write, because the identity is also stored in the log or snapshot. */
   setCluster(cluster: ClusterIdentity): void {
     this.#hardState = { ...this.#hardState, cluster };
     this.#pending.hardState = this.#hardState;
@@ -144,7 +145,7 @@ export class Persistence {
     this.#pending.compactTo = index;
   }
 
-  /** Drops the log in favour of a snapshot. Nothing of the log is durable until that is written. */
+  /** Replaces the log with a snapshot. No entry counts as durable until the reset is written. */
   resetTo(snapshot: SnapshotMeta): void {
     this.log.resetTo(snapshot);
     this.#lowerMarks(0);
@@ -154,10 +155,7 @@ export class Persistence {
     delete this.#pending.compactTo;
   }
 
-  /**
-   * Returns everything that changed since the last write. Undefined when nothing did, or a write is
-   * under way.
-   */
+  /** Returns all changes since the last write, or undefined if there are none or a write is in flight. */
   takeWrite(now: number): Write | undefined {
     if (this.#underWay !== undefined || !this.#hasPending()) return undefined;
     const sequence = this.#nextSequence;
@@ -172,12 +170,12 @@ export class Persistence {
   }
 
   written(sequence: WriteSequence, now: number): void {
-    invariant(this.#underWay?.sequence === sequence, `write ${sequence} is not the one under way`);
+    invariant(this.#underWay?.sequence === sequence, `write ${sequence} is not in flight`);
     this.#durableIndex = Math.max(this.#durableIndex, this.#underWay.index);
     this.#writtenSequence = sequence;
     this.#lastWrite = { ms: Math.round(now - this.#underWay.since), endedAt: now };
     this.#underWay = undefined;
-    invariant(this.#durableIndex <= this.log.lastIndex, 'what is durable is in the log');
+    invariant(this.#durableIndex <= this.log.lastIndex, 'the durable index is within the log');
   }
 
   #replaceHardState(hardState: HardState): void {
@@ -197,11 +195,11 @@ export class Persistence {
   }
 }
 
-/** How long a disk takes, in whole milliseconds. */
+/** Disk write latencies, in whole milliseconds. */
 export interface WriteTimes {
-  /** The write under way so far: at least 1, and 0 when there is none. */
+  /** Elapsed time of the in-flight write (at least 1), or 0 if there is none. */
   readonly writingMs: number;
-  /** 0 when the disk has been idle for a minute since. */
+  /** Duration of the last write, or 0 if the disk then stayed idle for a minute. */
   readonly lastWriteMs: number;
 }
 
@@ -211,19 +209,18 @@ type Pending = {
   >;
 };
 
-/** What Raft must never forget (Raft paper, figure 2), as one atomic record (raft-wire §8.2). */
+/** Raft's persistent state (Raft paper, figure 2), stored as one atomic record (raft-wire §8.2). */
 export interface HardState {
   readonly term: number;
-  /** The id of the candidate that got this node's vote in this term, or an empty string. */
+  /** The ID of the candidate this node voted for in this term, or an empty string. */
   readonly votedFor: string;
   /**
-   * The address of that candidate, because hashicorp/raft compares votes by address (raft-wire §5,
-   * RequestVote 6).
+   * The address of `votedFor`, needed because hashicorp/raft compares votes by address (raft-wire §5, RequestVote 6).
    */
   readonly votedForAddress: string;
   /**
-   * The node started with an empty disk and may have forgotten promises (membership/blank.ts). Each
-   * record repeats this until the node is no longer blank.
+   * The node started with an empty disk and may have lost earlier votes and acknowledged entries (membership/blank.ts).
+   * Repeated in every record until it is cleared.
    */
   readonly blank?: true;
   /**
@@ -239,26 +236,23 @@ export function inTerm(hardState: HardState, term: number): HardState {
   return { ...hardState, term, votedFor: '', votedForAddress: '', ...blank };
 }
 
-/**
- * One atomic, synced change of the disk. Writes are numbered from 1 without gaps, and only one is
- * under way at a time.
- */
+/** One atomic, fsynced disk update. Writes are numbered consecutively from 1, and only one is in flight at a time. */
 export interface Write {
   readonly sequence: number;
   readonly hardState?: HardState;
-  /** Forget the whole log: it starts again after this snapshot, whose file is durable. */
+  /** Discard the whole log and restart it after this snapshot, whose file is already durable. */
   readonly resetTo?: SnapshotMeta;
   /** Delete this entry and all after it, before appending. */
   readonly truncateFrom?: number;
-  /** Entries to append. They continue the log on the disk without a gap. */
+  /** Entries to append, contiguous with the log on disk. */
   readonly entries: readonly Entry[];
   /** Delete the entries up to and including this index, which a durable snapshot covers. */
   readonly compactTo?: number;
-  /** The commit index that the node knows. A new commit index alone causes no write. */
+  /** The node's current commit index. A commit index change alone does not trigger a write. */
   readonly commitIndex?: number;
 }
 
-/** What a node finds on its disk when it starts. */
+/** The state read from disk at startup. */
 export interface DurableState {
   readonly hardState: HardState;
   readonly snapshot: SnapshotMeta | undefined;
@@ -267,6 +261,6 @@ export interface DurableState {
    * kept for followers that lag.
    */
   readonly entries: readonly Entry[];
-  /** The commit index in the last write that had one. More may be committed. */
+  /** The last persisted commit index. The actual commit index may be higher. */
   readonly commitIndex?: number | undefined;
 }

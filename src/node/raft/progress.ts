@@ -3,16 +3,16 @@ import type { ServerId } from './membership/configuration.ts';
 import type { ProgressState } from './output.ts';
 
 /**
- * What the leader knows about one peer, and how it sends to it:
+ * The leader's replication state for one peer:
  *
- *               answered
- *     probe ──────────────> pipeline        from both, when the log does
- *       ^ ^                    │            not reach back: ──> snapshot
- *       │ └─ refused or lost ──┘                                   │
+ *               accepted
+ *     probe ──────────────> pipeline        from either, if the needed entries
+ *       ^ ^                    │            were compacted: ──> snapshot
+ *       │ └─ rejected or lost ─┘                                   │
  *       └────────────────────── installed ─────────────────────────┘
  *
- * A probe has one request under way and finds out where the logs match. A pipeline sends entries
- * before earlier ones are acknowledged.
+ * In `probe`, one request is in flight at a time to find where the logs match. In `pipeline`, entries are sent before
+ * earlier ones are acknowledged.
  */
 export interface Progress {
   readonly id: ServerId;
@@ -20,70 +20,67 @@ export interface Progress {
   state: ProgressState;
   /** The highest entry that the peer is known to hold durably. It is always below nextIndex. */
   matchIndex: number;
-  /** The next entry to send. A pipeline increases it before the peer responds. */
+  /** The next entry to send. Advanced optimistically while pipelining. */
   nextIndex: number;
-  /**
-   * The peer can continue only from a snapshot of this index or a newer one (`awaitNewerSnapshot`).
-   */
+  /** If set, the peer can resume only from a snapshot at or after this index (`awaitNewerSnapshot`). */
   snapshotFrom: number | undefined;
-  /** AppendEntries requests, or one InstallSnapshot, without a response; oldest first. */
+  /** In-flight AppendEntries requests, oldest first, or a single InstallSnapshot. */
   inflight: Inflight[];
   /**
-   * The highest commit index that was sent. It is 0 again after a rejection or a lost request, so
-   * that the peer gets it once more.
+   * The highest commit index sent to the peer. Reset to 0 after a rejection or a lost request, so that it is resent.
    */
   sentCommit: number;
   /** When the last AppendEntries was sent. */
   sentAt: number;
-  /** Failures in a row. Because of them, nothing more is sent before `retryAt`. */
+  /** Consecutive failures, which determine the backoff until `retryAt`. */
   failures: number;
   retryAt: number;
-  /** Heartbeats without a response, and when each was sent. */
+  /** Send times of unacknowledged heartbeats, by RPC ID. */
   readonly heartbeats: Map<number, number>;
   heartbeatAt: number;
   /** How long the last heartbeat took. Infinite when it was rejected or lost. */
   heartbeatMs: number;
   /**
-   * Whether the last response to a heartbeat was a success. A blank peer rejects heartbeats
+   * Whether the last heartbeat succeeded. A peer that started with an empty disk rejects heartbeats
    * (membership/blank.ts).
    */
   acceptsHeartbeats: boolean;
-  /** The one that it is configured with, or 0 for the default. Undefined until it has responded. */
+  /** The peer's configured election timeout, or 0 for the default. Undefined until the peer responds. */
   electionTimeoutMs: number | undefined;
   /** When the peer last responded to this leader. */
   contactAt: number | undefined;
-  /** An older program does not. Its last write is then taken to be as long as it owed an answer. */
+  /**
+   * Whether the peer reports its disk latency. Older versions do not, so their latency is estimated from response
+   * times.
+   */
   tellsOfDisk: boolean;
-  /** How long its disk takes (`WriteTimes`), as it last said. */
+  /** The peer's last reported disk latency (`WriteTimes`). */
   writingMs: number;
   lastWriteMs: number;
-  /** When it last said that it receives or writes. Its acknowledgements may wait for that. */
+  /** When the peer last reported that it was receiving or writing entries, which can delay its acknowledgments. */
   busyAt: number;
-  /** When entries last reached it, or it needed none (give-way.ts). */
+  /** The last time entries reached the peer, or the peer needed none (give-way.ts). */
   servedAt: number;
 
-  /** A snapshot for it was lost, and it has answered heartbeats ever since. */
+  /** Whether a snapshot transfer to the peer failed and the peer has kept responding to heartbeats since. */
   hasLostSnapshot: boolean;
-  /** How far it is from what a majority has committed. */
+  /** How far the peer lags behind the commit index. */
   readonly lag: Lag;
-  /** How many of the entries that it holds it said it has yet to apply. */
+  /** The peer's last reported number of unapplied entries. */
   unapplied: number;
-  /** The voters that it said have lately asked it for a pre-vote. */
+  /** The voters that recently requested a pre-vote from the peer. */
   candidates: readonly ServerId[] | undefined;
-  /** The newest request of this leader to which the peer responded with success. */
+  /** The ID of this leader's latest request that the peer accepted. */
   confirmedRpcId: number;
-  /**
-   * The newest cluster version that the peer's program can follow. Undefined until it has
-   * responded.
-   */
+  /** The highest cluster version that the peer supports. Undefined until the peer responds. */
   clusterVersion: number | undefined;
-  /** The entry that removed the peer from the configuration, which is the last one that it gets. */
+  /** The entry that removed the peer from the configuration. No later entries are sent to the peer. */
   removedBy: { readonly index: number; readonly until: number | undefined } | undefined;
 }
 
 export interface Inflight {
   readonly rpcId: number;
-  /** The last entry that the peer holds if it answers with success. */
+  /** The index through which the peer's log matches if the request succeeds. */
   readonly lastIndex: number;
   readonly prevLogIndex: number;
   readonly sentAt: number;
@@ -134,13 +131,13 @@ export function newProgress(
   };
 }
 
-/** Removes the request from those under way. Returns undefined when it was given up before. */
+/** Removes and returns an in-flight request. Returns undefined if it was already abandoned. */
 export function takeInflight(progress: Progress, rpcId: number): Inflight | undefined {
   const index = progress.inflight.findIndex((request) => request.rpcId === rpcId);
   return index < 0 ? undefined : progress.inflight.splice(index, 1)[0];
 }
 
-/** Notes that the peer holds everything up to this index. */
+/** Records that the peer's log matches up to this index. */
 export function matched(progress: Progress, index: number): void {
   progress.matchIndex = Math.max(progress.matchIndex, index);
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);

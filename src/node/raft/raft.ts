@@ -45,16 +45,16 @@ import { step, willRefuse } from './step.ts';
 import { beginTransfer, retire, transferLost } from './transfer.ts';
 
 /**
- * One node of the Raft protocol, without clock, network or disk. Its driver calls the input methods
- * as things happen and then, in this order, `takeOutput` and `takeWrite`:
+ * The Raft state machine for one node, with no clock, network or disk access. The driver calls the input methods as
+ * events occur, then `takeOutput`, then `takeWrite`:
  *
- *     tick, step, propose, ... ─> takeOutput ─> send, apply, answer, all at once
- *                                 takeWrite  ─> make durable, then `written`
+ *     tick, step, propose, ... ─> takeOutput ─> send, apply and respond immediately
+ *                                 takeWrite  ─> persist, then call `written`
  *
- * Inputs may come while a write is under way; their changes go into the next one. The output
- * contains each message, entry and read only when the writes that it depends on are durable. Every
- * request of a peer gets one response, which may be a rejection. Times are monotonic milliseconds.
- * No message of a peer makes the core throw, unless it proves that the protocol itself is broken.
+ * Inputs may arrive while a write is in flight; their changes go into the next write. A message, entry or read appears
+ * in the output only once the writes it depends on are durable. Every peer request gets one response, which may be a
+ * rejection. Times are monotonic milliseconds. The core throws on a peer's message only if it proves that the protocol
+ * itself is broken.
  */
 export class Raft {
   readonly #state: RaftState;
@@ -77,22 +77,19 @@ export class Raft {
     }
   }
 
-  /** Handles a message of a peer, request or response. */
+  /** Handles a request or response from a peer. */
   step(message: RaftMessage, now: number): void {
     advanceClock(this.#state, now);
     step(this.#state, message);
   }
 
-  /**
-   * Whether a snapshot need not be received, because it belongs to another cluster or to a newer
-   * program.
-   */
+  /** Whether to skip receiving a snapshot because it is from another cluster or requires a newer version. */
   willRefuse(request: InstallSnapshot): boolean {
     return willRefuse(this.#state, request);
   }
 
   /**
-   * Bootstraps a cluster of these servers. Returns false if this node holds data or has heard of a
+   * Bootstraps a cluster with this configuration. Returns false if this node has data or has been contacted by a
    * leader.
    */
   bootstrap(configuration: Configuration, now: number): boolean {
@@ -100,7 +97,7 @@ export class Raft {
     return bootstrap(this.#state, configuration);
   }
 
-  /** Reports who answered at the address `addressToProbe` of the status. */
+  /** Reports the result of probing the status's `addressToProbe`. */
   addressProbed(address: string, answer: ProbeResult, now: number): void {
     advanceClock(this.#state, now);
     onAddressProbed(this.#state, address, answer);
@@ -120,9 +117,7 @@ export class Raft {
     }
   }
 
-  /**
-   * Reports that the last connection from this peer has closed, as all do when its process ends.
-   */
+  /** Reports that the last connection from this peer has closed, as happens when its process exits. */
   peerDisconnected(id: ServerId, now: number): void {
     advanceClock(this.#state, now);
     leaderDisconnected(this.#state, id);
@@ -132,8 +127,8 @@ export class Raft {
   propose(commands: readonly Uint8Array[], now: number): Proposed | Refusal {
     const state = this.#state;
     advanceClock(state, now);
-    invariant(commands.length > 0, 'a proposal without a command');
-    invariant(!commands.some((data) => data.length === 0), 'an empty command kills a Go peer');
+    invariant(commands.length > 0, 'a proposal has at least one command');
+    invariant(!commands.some((data) => data.length === 0), 'an empty command crashes a Go peer');
     const leadership = writable(state);
     if (leadership.type !== 'leader') return leadership;
     const bytes = commands.reduce((sum, data) => sum + data.length, 0);
@@ -148,8 +143,8 @@ export class Raft {
   }
 
   /**
-   * Requests the index that this node must have applied to answer a read linearizably; see
-   * `Output.reads`. Works on every node.
+   * Requests the index that this node must apply before serving a linearizable read; see `Output.reads`. Works on any
+   * node.
    */
   readIndex(id: number, now: number): void {
     advanceClock(this.#state, now);
@@ -157,8 +152,8 @@ export class Raft {
   }
 
   /**
-   * Identifies the read round under way, if only a quorum was asked for it; undefined otherwise.
-   * The driver calls `hedgeRead` after a moment.
+   * The ID of the current read round if only a minimal quorum has been contacted, otherwise undefined. The driver calls
+   * `hedgeRead` after a short delay.
    */
   get unhedgedRead(): number | undefined {
     const { role } = this.#state;
@@ -166,7 +161,10 @@ export class Raft {
     return round !== undefined && round.spares.length > 0 ? round.afterRpcId : undefined;
   }
 
-  /** Asks the other voters, too, in the next output. Returns false when this round has ended. */
+  /**
+   * Sends the read round's heartbeats to the remaining voters in the next output. Returns false if the round has
+   * finished.
+   */
   hedgeRead(id: number, now: number): boolean {
     const state = this.#state;
     advanceClock(state, now);
@@ -177,9 +175,9 @@ export class Raft {
   }
 
   /**
-   * The commit index of this leader, if a peer has not been sent it yet; undefined otherwise. It
-   * travels with the next entries, or alone after `sendCommit`. A message with the commit index
-   * alone costs as much as one with entries, and while clients write the next entries follow soon.
+   * The leader's commit index if some peer has not been sent it yet, otherwise undefined. It is piggybacked on the next
+   * entries, or sent alone after `sendCommit`. A commit-only message costs as much as one with entries, and under write
+   * load more entries follow soon.
    */
   get unsentCommit(): number | undefined {
     const { role, commitIndex } = this.#state;
@@ -189,8 +187,8 @@ export class Raft {
   }
 
   /**
-   * Sends this commit index in the next output to all peers that have not got it, without waiting
-   * for entries. Returns false when all have it.
+   * Sends this commit index in the next output to peers that do not have it, without waiting for entries. Returns false
+   * if every peer has it.
    */
   sendCommit(index: number): boolean {
     const { role } = this.#state;
@@ -200,19 +198,19 @@ export class Raft {
     return false;
   }
 
-  /** Changes one server. Refused while another change is uncommitted (Raft thesis §4.1). */
+  /** Proposes a single-server change. Rejected while another change is uncommitted (Raft thesis §4.1). */
   changeConfiguration(change: ConfigurationChange, now: number): Proposed | Refusal {
     const state = this.#state;
     advanceClock(state, now);
     const leadership = writable(state);
     if (leadership.type !== 'leader') return leadership;
     const { configuration, configurationIndex } = state.membership.latest;
-    // Before an entry of this term is committed, the change of an older leader may still be
-    // uncommitted.
+    // Until an entry from this term commits, a previous leader's change may still be uncommitted.
     if (state.commitIndex < Math.max(configurationIndex, leadership.startIndex)) {
       return { type: 'changeInProgress' };
     }
-    // The caller checks a new server against the committed cluster version.
+    // Wait for a pending version upgrade, because the caller validates a new server against the committed cluster
+    // version.
     if (change.type === 'addNonvoter' && isRaisingVersion(state, leadership)) {
       return { type: 'changeInProgress' };
     }
@@ -227,7 +225,7 @@ export class Raft {
     return { type: 'proposed', term: state.persistence.term, index };
   }
 
-  /** Transfers leadership to a voter. The default is the one that holds most of the log. */
+  /** Transfers leadership to a voter, by default the one with the most up-to-date log. */
   transferLeadership(
     target: ServerId | undefined,
     now: number,
@@ -239,15 +237,15 @@ export class Raft {
   }
 
   /**
-   * Prepares for a stop: this node leads only until another voter does. Returns whether leadership
-   * is being transferred.
+   * Prepares for shutdown: this node stays leader only until another voter takes over. Returns whether a leadership
+   * transfer is in progress.
    */
   retire(now: number): boolean {
     advanceClock(this.#state, now);
     return retire(this.#state);
   }
 
-  /** Steps down if this node leads. `cause` is for the operator's log. */
+  /** Steps down if this node is the leader. `cause` is logged. */
   stepDown(cause: string, now: number): void {
     const state = this.#state;
     advanceClock(state, now);
@@ -255,19 +253,21 @@ export class Raft {
   }
 
   /**
-   * Reports that a snapshot of the applied state is durable. It was made with
+   * Reports that a snapshot of the applied state is durable. Its configuration must come from
    * `configurationAt(meta.index)`.
    */
   snapshotTaken(meta: SnapshotMeta, limits?: CatchUpLimits): void {
     onSnapshotTaken(this.#state, meta, limits);
   }
 
-  /** The driver proposes no more than this allows, and saves a snapshot when there is none. */
+  /**
+   * The log's remaining capacity. The driver limits proposals accordingly, and takes a snapshot when the log is full.
+   */
   get logRoom(): LogRoom {
     return logRoomOf(this.#state);
   }
 
-  /** Changes `logBytesMax` of the settings. */
+  /** Updates the `logBytesMax` setting. */
   limitLog(bytes: number): void {
     limitLog(this.#state, bytes);
   }
@@ -277,8 +277,8 @@ export class Raft {
   }
 
   /**
-   * Whether a peer can continue only from a newer snapshot, and a snapshot of the state at
-   * `appliedIndex` would be new enough. Such a snapshot is due even if the log is short.
+   * Whether a peer is waiting for a newer snapshot, and one taken at `appliedIndex` would suffice. If so, a snapshot is
+   * due even if the log is short.
    */
   awaitsSnapshot(appliedIndex: number): boolean {
     return isSnapshotAwaited(this.#state, appliedIndex);
@@ -288,7 +288,7 @@ export class Raft {
     return this.#state.role.type === 'leader';
   }
 
-  /** The same as in `status()`, which costs more. */
+  /** A cheaper alternative to reading this from `status()`. */
   get leader(): Leader | undefined {
     return knownLeader(this.#state);
   }
@@ -298,7 +298,7 @@ export class Raft {
     return isHeldUp(this.#state);
   }
 
-  /** As they are in force (timeouts.ts). */
+  /** The effective settings (timeouts.ts). */
   get settings(): RaftSettings {
     return this.#state.settings;
   }
@@ -324,17 +324,17 @@ export class Raft {
     return { entries: log.slice(from, log.lastIndex), firstIndex: log.firstIndex };
   }
 
-  /** Everything up to this index is on a quorum of disks, as far as this node knows. */
+  /** The highest index known to be durable on a quorum. */
   get commitIndex(): number {
     return this.#state.commitIndex;
   }
 
-  /** Whether an entry of the log, which a new server could be sent, passes the test. */
+  /** Whether any retained log entry, which could be sent to a new server, passes the test. */
   someEntry(test: (entry: Entry) => boolean): boolean {
     return this.#state.log.some(test);
   }
 
-  /** Undefined for an index that the log does not reach. */
+  /** Returns undefined if the index is outside the log. */
   termAt(index: number): number | undefined {
     return this.#state.log.termAt(index);
   }
@@ -347,7 +347,7 @@ export class Raft {
     return { ...this.#state.membership.at(index), ...removedMembersAt(this.#state, index) };
   }
 
-  /** Returns everything there is to do, and forgets it. */
+  /** Returns and clears the pending output. */
   takeOutput(): Output {
     const state = this.#state;
     if (state.role.type === 'leader') advanceLeader(state, state.role);
@@ -359,10 +359,7 @@ export class Raft {
     return { messages, events, reads, restore, committed: takeCommitted(state) };
   }
 
-  /**
-   * Returns everything that must become durable. Undefined while a write is under way, or when
-   * there is nothing to write.
-   */
+  /** Returns the changes to persist, or undefined if there are none or a write is in flight. */
   takeWrite(): Write | undefined {
     return this.#state.persistence.takeWrite(this.#state.now);
   }
@@ -377,30 +374,32 @@ export class Raft {
     onWritten(state, sequence);
   }
 
-  /** Reports how far the state machine has come with what the output gave it. */
+  /** Reports the state machine's applied index. */
   applied(index: number): void {
     this.#state.appliedIndex = index;
     this.#state.lag.reached(index);
   }
 
-  /** The same as in `status()`, which costs more. */
+  /** A cheaper alternative to reading this from `status()`. */
   get clusterId(): string | undefined {
     return knownCluster(this.#state)?.id;
   }
 
-  /** The last committed one. */
+  /** The latest committed cluster version. */
   get clusterVersion(): number {
     return knownCluster(this.#state)?.version ?? clusterVersions.first;
   }
 
-  /** Whether this node is the only server, and knows a later version. The first command makes it switch. */
+  /**
+   * Whether this node is the only server and supports a later cluster version. The first command triggers the upgrade.
+   */
   get raisesVersionAlone(): boolean {
     return (
       this.clusterVersion < this.#state.clusterVersion && this.configuration.servers.length === 1
     );
   }
 
-  /** The same as in `status()`, which costs more. */
+  /** A cheaper alternative to reading this from `status()`. */
   currency(now: number): OwnCurrency {
     return currencyOf(this.#state, now);
   }
@@ -423,7 +422,7 @@ export class Raft {
   }
 }
 
-/** Returns the leadership if it accepts new entries, and otherwise why not. */
+/** Returns the leader state if this node can accept new entries, or a rejection otherwise. */
 function writable(state: RaftState): Leadership | Refusal {
   if (state.role.type !== 'leader') return { type: 'notLeader', leader: knownLeader(state) };
   return state.role.transfer === undefined ? state.role : { type: 'transferring' };

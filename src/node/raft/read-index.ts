@@ -13,7 +13,7 @@ import {
 } from './state.ts';
 
 const limits = {
-  /** Reads that wait for a round. Further ones fail at once. */
+  /** Maximum reads waiting for a round. Additional reads fail immediately. */
   waitingMax: 65_536,
 } as const;
 
@@ -30,7 +30,7 @@ export function askReadIndex(state: RaftState, id: number): void {
   }
 }
 
-/** A follower requests a read index for its own state machine. */
+/** Handles a follower's request for a read index. */
 export function onReadIndex(state: RaftState, request: ReadIndex): void {
   const { role, outbox } = state;
   if (role.type !== 'leader' || role.reads.waiting.length >= limits.waitingMax) {
@@ -41,9 +41,9 @@ export function onReadIndex(state: RaftState, request: ReadIndex): void {
 }
 
 /**
- * Starts a round for all reads that wait, unless one is under way. Returns it, because heartbeats
- * must be sent for it. Before an entry of its term is committed, the leader does not know what is
- * committed, so the reads wait (Raft thesis §6.4).
+ * Starts a round for all waiting reads unless one is in progress, and returns it so that the caller can send
+ * heartbeats. Reads wait until the leader has committed an entry from its own term, because its commit index may be out
+ * of date until then (Raft thesis §6.4).
  */
 export function beginReadRound(state: RaftState, leadership: Leadership): ReadRound | undefined {
   const { reads, startIndex } = leadership;
@@ -61,9 +61,8 @@ export function beginReadRound(state: RaftState, leadership: Leadership): ReadRo
 }
 
 /**
- * Answers the reads of the round once a quorum of voters has responded to requests that were sent
- * after it started. If that took an election timeout, another node may lead by now, and the round
- * starts again (I21).
+ * Confirms the round's reads once a quorum of voters has acknowledged requests sent after the round started. If that
+ * took an election timeout or longer, another node may now be leader, so the round restarts (I21).
  */
 export function finishReadRound(state: RaftState, leadership: Leadership): void {
   const { reads, peers } = leadership;
@@ -74,13 +73,13 @@ export function finishReadRound(state: RaftState, leadership: Leadership): void 
     return (peers.get(voter)?.confirmedRpcId ?? 0) > round.afterRpcId;
   });
   if (!confirmed) return;
-  invariant(round.index <= state.commitIndex, 'the commit index never goes back');
+  invariant(round.index <= state.commitIndex, 'the commit index never decreases');
   reads.round = undefined;
   if (state.now - round.startedAt >= state.settings.electionTimeoutMs) {
     reads.waiting = [...round.reads, ...reads.waiting];
   } else {
     for (const read of round.reads) confirm(state, read, round.index);
-    // A follower can answer the read only when it knows that its entries are committed.
+    // Send the commit index now, since a follower needs it before it can serve the read.
     const isRemote = round.reads.some(({ type }) => type === 'remote');
     if (isRemote) leadership.commitToSend = state.commitIndex;
   }
@@ -92,7 +91,7 @@ function confirm(state: RaftState, read: Read, index: number): void {
   else outbox.send({ ...responseTo(state, read.request), type: 'readIndexResponse', index });
 }
 
-/** Fails all reads, because this node does not lead any more. */
+/** Fails all reads because this node is no longer the leader. */
 export function failLeaderReads(
   state: RaftState,
   leadership: Leadership,
@@ -107,7 +106,7 @@ export function failLeaderReads(
   reads.waiting = [];
 }
 
-/** Sends one request to the leader for all reads that wait, unless one is under way. */
+/** Batches all waiting reads into one request to the leader, unless a request is already in flight. */
 export function forwardReads(state: RaftState, follower: Follower): void {
   const { reads, leader } = follower;
   if (reads.request !== undefined || reads.waiting.length === 0) return;
@@ -138,7 +137,7 @@ export function expireForwardedReads(state: RaftState): void {
   if (now - role.reads.request.sentAt >= settings.rpcTimeoutMs) failReadRequest(state, role);
 }
 
-/** Fails the reads of the request under way, which got no response or a rejection. */
+/** Fails the reads in the in-flight request after it was lost or rejected. */
 export function failReadRequest(state: RaftState, follower: Follower): void {
   for (const id of follower.reads.request?.ids ?? []) {
     state.outbox.answerRead({ id, type: 'failed', leader: follower.leader });
@@ -146,7 +145,7 @@ export function failReadRequest(state: RaftState, follower: Follower): void {
   follower.reads.request = undefined;
 }
 
-/** Fails all reads that were meant for a leader that does not lead any more. */
+/** Fails all reads that were directed at a former leader. */
 export function failForwardedReads(
   state: RaftState,
   follower: Follower,

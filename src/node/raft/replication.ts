@@ -8,24 +8,21 @@ import { type Inflight, matched, newProgress, type Progress, takeInflight } from
 import { type Leadership, type RaftState, requestTo } from './state.ts';
 
 const limits = {
-  /** The pause after a failed request doubles from the minimum to the maximum. */
+  /** Bounds for the exponential backoff after a failed request. */
   retryMinMs: 10,
   retryMaxMs: 500,
-  /**
-   * A snapshot counts as lost if the transport has neither finished it nor given it up after this
-   * time.
-   */
+  /** A snapshot transfer is considered lost if the transport reports neither success nor failure within this time. */
   snapshotTimeoutMs: 30 * 60 * 1000,
-  /** In election timeouts: a removed peer is sent its removal for at most this long. */
+  /** How long the leader tries to notify a peer of its removal, in election timeouts. */
   removedPeerTimeouts: 1,
   /**
-   * If the log of a peer is longer than the leader's by more entries than this, the peer waits
-   * until clients have written as much.
+   * Maximum noops appended to outgrow a peer's longer log. For a larger gap, the peer waits until client writes fill
+   * it.
    */
   noopsMax: 10_000,
 } as const;
 
-/** Sends each peer the entries that it lacks, as far as its window allows (Raft paper §5.3). */
+/** Sends each peer its missing entries, up to its in-flight window (Raft paper §5.3). */
 export function replicate(state: RaftState, leadership: Leadership): void {
   for (const peer of leadership.peers.values()) {
     while (isDue(state, leadership, peer)) sendEntries(state, peer);
@@ -33,9 +30,8 @@ export function replicate(state: RaftState, leadership: Leadership): void {
 }
 
 /**
- * Whether a peer needs a request: it lacks entries or the commit index, or a probe must find out
- * where the logs match. Now and then a peer gets a request without any of these, so that a peer
- * that restarted unnoticed learns the commit index.
+ * Whether to send a request to a peer: it is missing entries or the commit index, or it is being probed. An idle peer
+ * also gets a periodic request, so that it receives the commit index after an undetected restart.
  */
 function isDue(state: RaftState, { commitToSend }: Leadership, peer: Progress): boolean {
   const { settings, now } = state;
@@ -60,7 +56,7 @@ function sendEntries(state: RaftState, peer: Progress): void {
   const limit = { entriesMax: settings.appendEntriesMax, bytesMax: settings.appendBytesMax };
   const entries = log.batch(peer.nextIndex, lastIndexFor(state, peer), limit);
   const lastIndex = prevLogIndex + entries.length;
-  // A Go follower commits everything that it holds up to this index, even entries that do not match
+  // Clamp the commit index, because a Go follower commits all its entries up to it, even ones that do not match
   // (raft-wire §7).
   const leaderCommit = Math.min(commitIndex, lastIndex);
   const request = requestTo(state, peer);
@@ -78,7 +74,7 @@ function sendEntries(state: RaftState, peer: Progress): void {
   if (peer.state === 'pipeline') peer.nextIndex = lastIndex + 1;
 }
 
-/** Sends a snapshot, because the log does not reach back to what the peer lacks (Raft paper §7). */
+/** Sends a snapshot because the entries that the peer needs have been compacted (Raft paper §7). */
 function sendSnapshot(state: RaftState, peer: Progress): void {
   const snapshot: SnapshotMeta | undefined = state.snapshot;
   invariant(snapshot !== undefined, 'a log is compacted only after a snapshot');
@@ -123,15 +119,15 @@ export function onAppendResponse(
 }
 
 function accepted(state: RaftState, peer: Progress, request: Inflight): void {
-  invariant(request.lastIndex <= state.log.lastIndex, 'a peer accepts only what the leader has');
+  invariant(
+    request.lastIndex <= state.log.lastIndex,
+    "acknowledged entries are in the leader's log",
+  );
   matched(peer, request.lastIndex);
   setProgressState(state, peer, 'pipeline');
 }
 
-/**
- * The logs do not match where the leader expected. It goes back to where they can match (raft-wire
- * §7).
- */
+/** Handles a rejected append by backtracking to an index where the logs may match (raft-wire §7). */
 function rejected(
   state: RaftState,
   peer: Progress,
@@ -140,8 +136,8 @@ function rejected(
 ): void {
   const hasLostEntries = lastLogIndex < request.matchIndex;
   if (hasLostEntries) {
-    // The peer held more when the request was sent. Its disk has lost entries, which must not count
-    // any more.
+    // The peer's log is shorter than it had acknowledged. Its disk lost entries, which must no longer count toward a
+    // quorum.
     peer.matchIndex = 0;
     state.outbox.report({
       type: 'peerLostEntries',
@@ -155,7 +151,7 @@ function rejected(
   if (!noRetryBackoff) {
     backOff(state, peer);
   } else if (!hasLostEntries && request.prevLogIndex <= request.matchIndex) {
-    // The peer had acknowledged the entry before, and would reject everything after it for ever.
+    // The peer reports a mismatch at an entry it already acknowledged, so it would reject every later entry forever.
     awaitNewerSnapshot(state, peer, lastLogIndex);
   }
 }
@@ -179,7 +175,7 @@ export function onSnapshotResponse(
   }
 }
 
-/** The request got no response. The peer may have restarted, so it is sent everything again. */
+/** Handles a request that got no response. The peer may have restarted, so resend everything unacknowledged. */
 export function onRequestLost(state: RaftState, peer: Progress, rpcId: number): void {
   if (peer.heartbeats.delete(rpcId)) {
     peer.heartbeatMs = Number.POSITIVE_INFINITY;
@@ -192,8 +188,7 @@ export function onRequestLost(state: RaftState, peer: Progress, rpcId: number): 
 }
 
 /**
- * Counts requests without a response as lost once their time is over. That time starts again while
- * the peer says that it receives or writes.
+ * Treats timed-out requests as lost. The timeout restarts whenever the peer reports that it is receiving or writing.
  */
 export function expireRequests(state: RaftState, peer: Progress): void {
   const { settings, now } = state;
@@ -208,9 +203,9 @@ export function expireRequests(state: RaftState, peer: Progress): void {
   }
 }
 
-/** Searches from this index for the place where the logs match. */
+/** Starts probing from this index for the point where the logs match. */
 function probeFrom(state: RaftState, peer: Progress, index: number): void {
-  invariant(index > peer.matchIndex, 'a probe starts after what is known to match');
+  invariant(index > peer.matchIndex, 'a probe starts after matchIndex');
   setProgressState(state, peer, 'probe');
   peer.nextIndex = index;
   peer.sentCommit = 0;
@@ -225,13 +220,13 @@ function backOff(state: RaftState, peer: Progress): void {
 function setProgressState(state: RaftState, peer: Progress, progressState: ProgressState): void {
   if (peer.state === progressState) return;
   peer.state = progressState;
-  // Responses to the requests of the old state mean nothing to the new one.
+  // Ignore responses to requests sent in the previous state.
   peer.inflight = [];
   state.outbox.report({ type: 'peerStateChanged', peer: peer.id, state: progressState });
 }
 
 /**
- * Adapts the peers to the latest configuration. Removed ones stay until they know of their removal.
+ * Syncs the peer set with the latest configuration. Removed peers are kept until they are notified of their removal.
  */
 export function syncPeers(state: RaftState, leadership: Leadership): void {
   const { configuration, configurationIndex } = state.membership.latest;
@@ -239,11 +234,11 @@ export function syncPeers(state: RaftState, leadership: Leadership): void {
   current.delete(state.id);
   for (const { id, address } of current.values()) {
     const known = leadership.peers.get(id);
-    // A peer that comes back after its removal may have lost its disk, and one at another address
-    // may be a copy.
+    // Reset the progress of a re-added peer, which may have lost its disk, and of a peer at a new address, which may be
+    // a clone.
     if (known === undefined || known.removedBy !== undefined || known.address !== address) {
       const progress = newProgress(id, address, state.log.lastIndex, state.now);
-      // Otherwise the leader would seem to lose contact when many peers move at once.
+      // Keep the last contact time, or the leader would appear to lose its quorum when many peers move together.
       if (known?.removedBy === undefined) progress.contactAt = known?.contactAt;
       leadership.peers.set(id, progress);
     }
@@ -254,8 +249,7 @@ export function syncPeers(state: RaftState, leadership: Leadership): void {
 }
 
 /**
- * Forgets removed peers once they know that their removal is committed, or after a while (raft-wire
- * §7).
+ * Drops removed peers once they have been notified that their removal is committed, or after a timeout (raft-wire §7).
  */
 export function dropRemovedPeers(state: RaftState, leadership: Leadership): void {
   for (const peer of leadership.peers.values()) {
@@ -268,26 +262,21 @@ export function dropRemovedPeers(state: RaftState, leadership: Leadership): void
   }
 }
 
-/**
- * Returns the last entry that this peer may get. For a removed peer that is the entry with its
- * removal.
- */
+/** Returns the last index that may be sent to this peer. For a removed peer, this is the entry that removed it. */
 function lastIndexFor(state: RaftState, peer: Progress): number {
   return peer.removedBy?.index ?? state.log.lastIndex;
 }
 
 /**
- * Sends the peer nothing more until there is a snapshot that is newer than its whole log.
+ * Pauses replication to the peer until there is a snapshot newer than its entire log.
  *
- * A node of hashicorp/raft (1.7) keeps its log when it installs a snapshot. If that is the log of a
- * deposed leader and continues after the snapshot, the node rejects all further entries: it looks
- * in its log for the last entry of the snapshot, and finds none or a different one. Only a snapshot
- * that is newer than the whole log helps.
+ * A hashicorp/raft (1.7) node keeps its log when it installs a snapshot. If that log came from a deposed leader and
+ * extends past the snapshot, the node rejects all further entries: it looks up the snapshot's last entry in its log and
+ * finds it missing or different. Only a snapshot newer than the entire log fixes this.
  *
- * An idle cluster would never reach the index of such a snapshot, so the leader appends noops up to
- * it. A request without a previous entry would be accepted at once. But it could put the right
- * entries after stale ones, and as a leader the peer would send both to others (docs/internals/decisions.md,
- * "Clusters with nodes of mökv").
+ * An idle cluster would never reach the required index, so the leader pads its log with noops. A request with no
+ * previous entry would be accepted immediately, but it could append correct entries after stale ones, and the peer
+ * would replicate both if it became leader (docs/internals/decisions.md, "Clusters with nodes of mökv").
  */
 function awaitNewerSnapshot(state: RaftState, peer: Progress, lastLogIndex: number): void {
   const { log, role } = state;
@@ -302,10 +291,7 @@ function awaitNewerSnapshot(state: RaftState, peer: Progress, lastLogIndex: numb
   );
 }
 
-/**
- * Whether a peer waits for a snapshot that is newer than the last one and can be taken at this
- * index.
- */
+/** Whether a peer is waiting for a newer snapshot, and one taken at `appliedIndex` would suffice. */
 export function isSnapshotAwaited({ role, snapshot }: RaftState, appliedIndex: number): boolean {
   if (role.type !== 'leader') return false;
   const newest = snapshot?.index ?? 0;

@@ -4,7 +4,7 @@ import type { RaftRequest, RaftResponse } from './messages.ts';
 import { knownCluster, type RaftState } from './state.ts';
 import { timeoutToTell } from './timeouts.ts';
 
-/** Returns the response to a request that is refused. It grants and changes nothing. */
+/** Builds the rejection for a request, without changing any state. */
 export function rejectionTo(state: RaftState, request: RaftRequest): RaftResponse {
   const envelope = responseTo(state, request);
   switch (request.type) {
@@ -29,7 +29,7 @@ export function rejectionTo(state: RaftState, request: RaftRequest): RaftRespons
   }
 }
 
-/** Returns the fields that all responses have, in the current term. */
+/** Builds the envelope common to all responses, in the current term. */
 export function responseTo(state: RaftState, request: RaftRequest) {
   const version = versionOf(state);
   return {
@@ -46,8 +46,8 @@ export function responseTo(state: RaftState, request: RaftRequest) {
 }
 
 /**
- * A displaced node may be a copy of a disk that runs a newer program than the original node. It
- * reports only the version that the cluster has.
+ * A relocated node reports only the cluster's current version, because it may be a disk clone running a newer version
+ * than the original node.
  */
 function versionOf(state: RaftState): number {
   if (displacedFrom(state) === undefined) return state.clusterVersion;

@@ -8,9 +8,8 @@ import { failForwardedReads, failLeaderReads } from './read-index.ts';
 import { type Follower, knownLeader, type RaftState } from './state.ts';
 
 /**
- * Follows in the current or a newer term, without a leader until one is known (Raft paper §5.1). A
- * node that already follows keeps its election timer: only a message of the leader or a granted
- * vote resets it (raft-wire §5).
+ * Becomes a follower in the current or a newer term, possibly with no known leader (Raft paper §5.1). An existing
+ * follower keeps its election timer, which only a message from the leader or a granted vote resets (raft-wire §5).
  */
 export function becomeFollower(
   state: RaftState,
@@ -42,20 +41,20 @@ export function becomeFollower(
   return follower;
 }
 
-/** Follows in the current term, without a leader until one is known. */
+/** Becomes a follower in the current term, with no known leader. */
 export function stepDown(state: RaftState, cause: string): Follower {
   return becomeFollower(state, state.persistence.term, undefined, cause);
 }
 
-/** Follows the sender of a request that only the leader of a term sends. */
+/** Accepts the sender as leader, since only a term's leader sends these requests. */
 export function followLeader(state: RaftState, request: AppendEntries | InstallSnapshot): Follower {
   const { from: id, fromAddress: address, term } = request;
   if (term === state.persistence.term) {
-    invariant(state.role.type !== 'leader', `${id} leads in term ${term}, and so does this node`);
+    invariant(state.role.type !== 'leader', `two leaders in term ${term}: ${id} and this node`);
     const known = knownLeader(state);
     invariant(
       known === undefined || known.id === id,
-      `${id} and ${known?.id} lead in term ${term}`,
+      `two leaders in term ${term}: ${id} and ${known?.id}`,
     );
   }
   const follower = becomeFollower(state, term, { id, address }, `${id} leads`);
@@ -65,7 +64,7 @@ export function followLeader(state: RaftState, request: AppendEntries | InstallS
   return follower;
 }
 
-/** Starts the election timer again, because the leader was heard or a vote was granted. */
+/** Restarts the election timer after contact with the leader or after granting a vote. */
 export function resetElectionTimer(state: RaftState, follower: Follower): void {
   follower.contactAt = state.now;
   follower.electionAt = nextElectionAt(state);
@@ -73,7 +72,10 @@ export function resetElectionTimer(state: RaftState, follower: Follower): void {
 
 function adoptTerm(state: RaftState, term: number): void {
   const { persistence, outbox } = state;
-  invariant(term >= persistence.term, `term ${term} would go back from ${persistence.term}`);
+  invariant(
+    term >= persistence.term,
+    `the term would decrease from ${persistence.term} to ${term}`,
+  );
   if (term === persistence.term) return;
   persistence.setHardState(inTerm(persistence.hardState, term));
   outbox.withdrawOlderTerms(term);

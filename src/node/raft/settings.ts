@@ -1,31 +1,26 @@
 import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { entryOverheadBytes } from './log.ts';
 
-/**
- * The defaults are those of hashicorp/raft where it has the setting (raft-wire §6). Times are in
- * milliseconds.
- */
+/** Defaults match hashicorp/raft where it has an equivalent setting (raft-wire §6). Times are in milliseconds. */
 export interface RaftSettings {
-  /** A follower that hears nothing for a random time in [t, 2t) campaigns. */
+  /** A follower campaigns after a random time in [t, 2t) without leader contact. */
   readonly electionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** A leader relies on the answer of a peer for this long. At most the election timeout. */
+  /** How long after a response the leader still considers a peer reachable. Must not exceed the election timeout. */
   readonly leaderLeaseTimeoutMs: number;
   /** A request without a response counts as lost after this time. */
   readonly rpcTimeoutMs: number;
   readonly appendEntriesMax: number;
   readonly appendBytesMax: number;
-  /** AppendEntries requests to one peer that may be without a response while pipelining. */
+  /** Maximum in-flight AppendEntries requests per peer while pipelining. */
   readonly inflightMax: number;
-  /** How many entries that a snapshot covers are kept for followers that lag a little. */
+  /** How many entries covered by a snapshot are retained for slightly lagging followers. */
   readonly trailingEntries: number;
-  /** How many bytes of such entries are kept. */
+  /** Maximum total size of the trailing entries. */
   readonly trailingBytesMax: number;
-  /**
-   * Bytes of this leader's entries that may wait to be committed. Further proposals are refused.
-   */
+  /** Maximum size of this leader's uncommitted entries. Further proposals are rejected. */
   readonly uncommittedBytesMax: number;
-  /** The memory that the log may take (compaction.ts). */
+  /** The log's memory limit (compaction.ts). */
   readonly logBytesMax: number;
   /** Must be off while a voter older than hashicorp/raft 1.7 belongs to the cluster. */
   readonly preVote: boolean;
@@ -47,8 +42,9 @@ export const defaultRaftSettings: RaftSettings = {
 };
 
 /**
- * The other timeouts follow. The heartbeat interval does not: distance delays heartbeats, but does
- * not thin them out, and a follower with the default timeout must find them often enough.
+ * Sets the election timeout and scales the other timeouts with it. The heartbeat interval is unchanged: latency delays
+ * heartbeats without lowering their rate, and a follower still using the default timeout must receive them often
+ * enough.
  */
 export function withElectionTimeout(
   settings: RaftSettings,
@@ -63,7 +59,7 @@ export function withElectionTimeout(
   };
 }
 
-/** What is kept before a snapshot takes an eighth of the log at most. */
+/** Sets the log's memory limit, and caps trailing entries at one eighth of it. */
 export function withLogBytes(settings: RaftSettings, logBytesMax: number): RaftSettings {
   const sixteenth = Math.floor(logBytesMax / 16);
   return {

@@ -9,10 +9,9 @@ import { followLeader, resetElectionTimer } from './role.ts';
 import type { CatchUpLimits, RaftState } from './state.ts';
 
 /**
- * Handles InstallSnapshot as a follower (Raft paper §7), once the file is durable. A log that holds
- * the last entry of the snapshot continues as it is. Any other log is dropped as a whole, because
- * stale entries would remain after the snapshot otherwise (raft-wire §8.1). The response waits for
- * the write that does this.
+ * Handles InstallSnapshot as a follower (Raft paper §7), once the file is durable. If the log contains the snapshot's
+ * last entry, it is kept. Otherwise the whole log is discarded, so that no stale entries remain after the snapshot
+ * (raft-wire §8.1). The response is held until that write is durable.
  */
 export function onInstallSnapshot(state: RaftState, request: InstallSnapshot): void {
   const { persistence, log, outbox } = state;
@@ -33,8 +32,8 @@ export function onInstallSnapshot(state: RaftState, request: InstallSnapshot): v
 }
 
 /**
- * A snapshot of the applied state is durable. Deletes the entries that it covers, except for some
- * that followers may still need.
+ * Called once a snapshot of the applied state is durable. Deletes the entries it covers, except those that followers
+ * may still need.
  */
 export function onSnapshotTaken(
   state: RaftState,
@@ -44,10 +43,10 @@ export function onSnapshotTaken(
   const { log, membership } = state;
   // A newer snapshot may have been received in the meantime.
   if (snapshot.index <= (state.snapshot?.index ?? 0)) return;
-  invariant(snapshot.index <= state.applyingIndex, 'a snapshot holds only what was applied');
+  invariant(snapshot.index <= state.applyingIndex, 'a snapshot covers only applied entries');
   invariant(
     log.termAt(snapshot.index) === snapshot.term,
-    'a snapshot ends with an entry of the log',
+    "the snapshot's last entry is in the log",
   );
   state.snapshot = snapshot;
   membership.compactThrough(snapshot.index);
@@ -55,9 +54,9 @@ export function onSnapshotTaken(
   compactLog(state);
 }
 
-/** Replaces the whole log by a received snapshot (Raft paper §7, raft-wire §8.1). */
+/** Replaces the whole log with a received snapshot (Raft paper §7, raft-wire §8.1). */
 function replaceLog(state: RaftState, snapshot: SnapshotMeta): void {
-  invariant(snapshot.index > state.commitIndex, 'a snapshot never takes committed entries back');
+  invariant(snapshot.index > state.commitIndex, 'a snapshot never rolls back committed entries');
   const { persistence, membership } = state;
   persistence.resetTo(snapshot);
   if (snapshot.cluster !== undefined) persistence.setCluster(snapshot.cluster);

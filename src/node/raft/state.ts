@@ -12,15 +12,15 @@ import type { Progress } from './progress.ts';
 import type { RaftSettings } from './settings.ts';
 
 /**
- * The whole state of one node. The rules are functions of it: election.ts, append.ts,
- * replication.ts and the other files each hold one part of the protocol, and raft.ts calls them.
+ * The complete Raft state of one node. election.ts, append.ts, replication.ts and the other files each implement part
+ * of the protocol as functions over this state, called from raft.ts.
  */
 export interface RaftState {
   readonly id: ServerId;
   readonly address: string;
   /**
-   * The addresses at which this node accepts requests: `address`, other names of the same place,
-   * and old addresses at which nobody answers (membership/relocation.ts).
+   * The addresses this node treats as its own: `address`, its aliases, and old addresses where no node responds
+   * (membership/relocation.ts).
    */
   readonly ownAddresses: Set<string>;
   /**
@@ -28,13 +28,13 @@ export interface RaftState {
    * this node's own.
    */
   addressInRequest: string | undefined;
-  /** Since when this node has probed for another node of its name, without finding one. */
+  /** When this node began probing, so far without result, for another node with the same name. */
   probingSince: number | undefined;
-  /** As this node is configured, and as they are in force (timeouts.ts). */
+  /** `ownSettings` is this node's configuration; `settings` holds the effective values (timeouts.ts). */
   ownSettings: RaftSettings;
   settings: RaftSettings;
   readonly random: Random;
-  /** The newest cluster version that this program can follow. */
+  /** The highest cluster version that this build supports. */
   readonly clusterVersion: number;
   /** Only Persistence changes the log. */
   readonly log: Omit<Log, 'append' | 'truncateFrom' | 'compactThrough' | 'resetTo'>;
@@ -42,11 +42,9 @@ export interface RaftState {
   readonly membership: Membership;
   readonly outbox: Outbox;
   role: Role;
-  /** The node is about to stop. It leads only until another node does. */
+  /** The node is shutting down and stays leader only until another node takes over. */
   isRetiring: boolean;
-  /**
-   * When a leader last sent something, or this node last led. Undefined when neither ever happened.
-   */
+  /** When this node last received a message from a leader or was the leader itself. Undefined if never. */
   leaderContactAt: number | undefined;
   /** Everything up to this index is on a quorum of disks, though not necessarily on this node's. */
   commitIndex: number;
@@ -58,8 +56,8 @@ export interface RaftState {
    */
   restore: { readonly snapshot: SnapshotMeta; readonly after: WriteSequence } | undefined;
   /**
-   * While the node is blank: in this term, the leader had no entry after this index, up to which
-   * this log equals its log. `isFresh`: that was so after this process had started.
+   * Used while the `blank` flag is set: in `term`, the leader's log ended at `index` and this node's log matched it.
+   * `isFresh` means that this is known to have held after this process started.
    */
   caughtUp:
     | { readonly term: number; readonly index: number; readonly isFresh: boolean }
@@ -68,25 +66,25 @@ export interface RaftState {
   applyingIndex: number;
   /** Every entry up to this index was applied by the state machine. */
   appliedIndex: number;
-  /** How far the state machine is from what a majority has committed. */
+  /** How far the state machine lags behind the cluster's commit index. */
   readonly lag: Lag;
-  /** How long a write takes on the fastest majority of the disks, as the leader last measured. */
+  /** The write latency of the fastest majority of disks, as last measured by the leader. */
   paceMs: number;
-  /** How long the last writes to this node's disk took together, as far as all were slow. */
+  /** Total duration of the current streak of slow disk writes. */
   slowWritesMs: number;
   catchUp: CatchUp;
   /**
-   * When this node gave up leadership for lack of progress, if no other has led since, and how long
-   * the last write of the slowest peer had taken.
+   * When this node yielded leadership for lack of progress, and the slowest peer's write latency at that time. Cleared
+   * when another node becomes leader.
    */
   gaveWay: { readonly at: number; readonly term: number; readonly peerWriteMs: number } | undefined;
-  /** When this process began. */
+  /** When this process started. */
   readonly startedAt: number;
   /** The time of the newest input. */
   now: number;
-  /** After a pause, until this time no other node counts as silent (clock.ts). */
+  /** The end of the grace period after a process pause, during which no peer is considered unresponsive (clock.ts). */
   graceUntil: number;
-  /** Gaps between inputs since the last punctual tick (clock.ts). */
+  /** The number of gaps between inputs since the last on-time tick (clock.ts). */
   consecutiveGaps: number;
   /**
    * Servers that a committed configuration removed, each with the index of that configuration or of
@@ -95,23 +93,17 @@ export interface RaftState {
   removedMembers: Map<ServerId, number>;
   /** The removed members that may join again only when an operator adds them. */
   expelled: Set<ServerId>;
-  /** When a member of the cluster last sent something. */
+  /** When the last message from any cluster member arrived. */
   memberContactAt: number;
-  /** The candidate that this node last granted a pre-vote. */
+  /** The last candidate to which this node granted a pre-vote. */
   preVotedFor: ServerId | undefined;
-  /** When each voter last asked this node for a pre-vote, while that is recent. */
+  /** When each voter last requested a pre-vote from this node. Only recent requests are kept. */
   readonly preVotesAskedAt: Map<ServerId, number>;
-  /**
-   * A member refused a request because this node was removed, and this node has heard from no
-   * leader since.
-   */
+  /** Set when a member rejects a request because this node was removed. Cleared on contact with a leader. */
   isReportedRemoved: boolean;
-  /** Nodes of other clusters that were reported. */
+  /** Nodes from other clusters that have already been reported. */
   readonly reportedClusters: Set<string>;
-  /**
-   * The number of the next request. It starts at random, so that no number is used again after a
-   * restart.
-   */
+  /** The next request ID. Starts at a random value so that IDs are not reused after a restart. */
   nextRpcId: number;
 }
 
@@ -134,8 +126,8 @@ export interface Follower {
 }
 
 /**
- * Reads that need the leader's read index. One request is under way at a time, and the other reads
- * wait for the next.
+ * Reads that need the leader's read index. One request is in flight at a time, and later reads wait for the next
+ * request.
  */
 export interface ForwardedReads {
   waiting: number[];
@@ -144,9 +136,11 @@ export interface ForwardedReads {
 
 export interface Candidate {
   readonly type: 'candidate';
-  /** The votes in the current term, if this node campaigns in it. */
+  /** The votes for the current term, if this node is campaigning in it. */
   readonly votes: Poll | undefined;
-  /** The pre-votes for the next term. Votes that slow disks delay still count meanwhile. */
+  /**
+   * The pre-votes for the next term. While they are collected, current-term votes delayed by slow disks still count.
+   */
   readonly preVotes: Poll | undefined;
   electionAt: number;
 }
@@ -155,31 +149,29 @@ export interface Poll {
   /** Only responses to this request and to later ones count. */
   readonly firstRpcId: number;
   askedAt: number;
-  /** Whether each voter that has responded has granted it. */
+  /** For each voter that has responded, whether it granted the vote. */
   readonly answers: Map<ServerId, boolean>;
 }
 
 export interface Leadership {
   readonly type: 'leader';
-  /** The index of the leader's noop. All entries from there on are of its term. */
+  /** The index of the leader's noop, which is the first entry of its term. */
   readonly startIndex: number;
   readonly startedAt: number;
-  /** One for each other server, and for removed ones that do not know of their removal yet. */
+  /** Progress for every other server, including removed servers that have not been notified yet. */
   readonly peers: Map<ServerId, Progress>;
   readonly reads: LeaderReads;
   /**
-   * The commit index that peers are sent at once. A newer one waits for a moment, to travel with
-   * entries (`Raft.sendCommit`).
+   * The commit index to send to peers immediately. A higher commit index waits briefly to be piggybacked on entries
+   * (`Raft.sendCommit`).
    */
   commitToSend: number;
   uncommittedBytes: number;
-  /** When the commit index last grew, or nothing waited for it. */
+  /** The last time the commit index advanced or no entries were pending. */
   committedAt: number;
-  /** The identity that the log gives the cluster, committed or not. */
+  /** The cluster identity according to the log, committed or not. */
   cluster: ClusterIdentity | undefined;
-  /**
-   * The log holds commands. Nodes of hashicorp/raft could not read those if this leader is alone.
-   */
+  /** Whether the log contains commands. hashicorp/raft nodes cannot read commands written by a single-node leader. */
   hasCommands: boolean;
   transfer: Transfer | undefined;
 }
@@ -195,11 +187,9 @@ export type Read =
   | { readonly type: 'remote'; readonly request: ReadIndex };
 
 export interface ReadRound {
-  /** The commit index at the start of the round, which is the result of the reads. */
+  /** The read index: the commit index at the start of the round. */
   readonly index: number;
-  /**
-   * Responses to requests with higher numbers prove that this node led after the round had started.
-   */
+  /** Responses to requests with higher IDs prove that this node was still leader after the round started. */
   readonly afterRpcId: number;
   readonly startedAt: number;
   readonly reads: readonly Read[];
@@ -210,17 +200,17 @@ export interface ReadRound {
 export interface Transfer {
   readonly target: Leader;
   readonly begunAt: number;
-  /** The slowest pace of the majority's disks since the transfer began. */
+  /** The highest quorum write latency seen since the transfer began. */
   paceMs: number;
-  /** Why the leader steps down if the target does not take over. Undefined: it goes on then. */
+  /**
+   * If set, the leader steps down with this cause when the target fails to take over. If undefined, it remains leader.
+   */
   cause: string | undefined;
-  /** The TimeoutNow without a response. Undefined while the target is catching up. */
+  /** The ID of the in-flight TimeoutNow. Undefined while the target is catching up. */
   rpcId: number | undefined;
 }
 
-/**
- * Returns the fields that all requests to a peer have, in the current term and with a new number.
- */
+/** Builds the envelope common to all requests, with the current term and a new ID. */
 export function requestTo(state: RaftState, to: Leader) {
   const rpcId = state.nextRpcId;
   state.nextRpcId += 1;
@@ -250,8 +240,8 @@ function requestedCluster(state: RaftState): ClusterIdentity | undefined {
 }
 
 /**
- * Returns the identity unless only the founder can know it: no log entry holds an identity of the
- * first version.
+ * Hides a first-version identity once the cluster has several servers. That identity is never written to the log, so
+ * only the founding member has it.
  */
 function whileItCounts(
   { membership }: RaftState,
@@ -273,11 +263,14 @@ export function knownLeader(state: RaftState): Leader | undefined {
   }
 }
 
-/** What a leader spends on peers that catch up (compaction.ts). The driver knows what a snapshot costs instead. */
+/**
+ * Limits on how far a leader accommodates peers that are catching up (compaction.ts). The driver sets them from the
+ * cost of sending a snapshot instead.
+ */
 export interface CatchUpLimits {
-  /** A longer log is not kept for them. */
+  /** Entries are not retained for lagging peers once the log exceeds this size. */
   readonly logBytesMax: number;
-  /** Large commands wait so long for them. */
+  /** How long large commands wait for lagging peers. */
   readonly waitMs: number;
 }
 

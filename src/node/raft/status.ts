@@ -10,7 +10,7 @@ import type { WriteTimes } from './persistence.ts';
 import type { Progress } from './progress.ts';
 import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
 
-/** Returns what an operator sees of a node. */
+/** Builds the node status shown to operators. */
 export function statusOf(state: RaftState, now: number): RaftStatus {
   const { role, persistence, log, membership } = state;
   const peers = role.type === 'leader' ? [...role.peers.values()] : [];
@@ -41,7 +41,7 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
   };
 }
 
-/** A node that knows no leader cannot know what is committed. */
+/** A node without a leader is never up to date, because it cannot tell what has been committed. */
 export function currencyOf(state: RaftState, now: number): OwnCurrency {
   const { role, appliedIndex, lag } = state;
   const hasAll = role.type === 'leader' && appliedIndex >= commitBound(state, role);
@@ -59,7 +59,8 @@ function uncommittedMs({ commitIndex, log }: RaftState, role: Leadership, now: n
 
 function peerStatusOf(state: RaftState, peer: Progress, now: number): PeerStatus {
   const lastContactMs = peer.contactAt === undefined ? undefined : now - peer.contactAt;
-  // A silent peer may hold everything, but it cannot know that.
+  // The lag is at least the time since the last contact: a disconnected peer may have every entry, but cannot verify
+  // that.
   const heldMs = peer.lag.msAt(now);
   const lagMs = heldMs === undefined ? undefined : Math.max(heldMs, lastContactMs ?? 0);
   return {
@@ -78,8 +79,8 @@ function peerStatusOf(state: RaftState, peer: Progress, now: number): PeerStatus
 }
 
 /**
- * Whether this node was removed, as far as it knows. A node that joins hears from a leader before
- * it has the entry that adds it.
+ * Whether this node appears to have been removed. False while it has a leader, because a joining node is contacted by
+ * the leader before it receives the entry that adds it.
  */
 function isRemovedMember(state: RaftState): boolean {
   const { id, membership, commitIndex, isReportedRemoved } = state;
@@ -100,17 +101,17 @@ function leaderContactMs(state: RaftState, now: number): number | undefined {
 
 export interface Currency {
   /**
-   * The node has applied everything that was committed so many milliseconds ago. Undefined when it
-   * has not got that far since it started; of a peer, since this leader began.
+   * The node has applied everything that was committed as of this many milliseconds ago. Undefined if it has not caught
+   * up since it started or, for a peer, since this leader was elected.
    */
   readonly lagMs: number | undefined;
-  /** By the definition in current.ts. A node that is not current is behind. */
+  /** Whether the node is up to date, as defined in current.ts. */
   readonly isCurrent: boolean;
 }
 
-/** What a node knows of itself. */
+/** How up to date the local node is. */
 export interface OwnCurrency extends Currency {
-  /** It is behind, and for longer than an election or its own start takes. */
+  /** Whether the node is stale: it has been behind for longer than an election or its own startup would explain. */
   readonly isOutOfTouch: boolean;
 }
 
@@ -123,19 +124,19 @@ export interface RaftStatus extends OwnCurrency {
    * leader: 0 within the lease, else the time since a quorum last responded.
    */
   readonly leaderContactMs: number | undefined;
-  /** `isSlow`: its last writes were all slow, for some seconds. */
+  /** `isSlow` is set if every write in the last several seconds was slow. */
   readonly disk: WriteTimes & { readonly isSlow: boolean };
-  /** How long a write takes on a majority of the disks, as the leader last measured it. */
+  /** The quorum's write latency, as last measured by the leader. */
   readonly paceMs: number;
-  /** For how long this leader has had entries to commit, and has committed none. Else 0. */
+  /** How long this leader has had pending entries without committing any, or 0. */
   readonly uncommittedMs: number;
-  /** This leader is handing leadership over. */
+  /** Whether a leadership transfer is in progress. */
   readonly isTransferring: boolean;
-  /** The one in force: the longest of all members, as far as this node knows. */
+  /** The effective election timeout: the longest known timeout of any member. */
   readonly electionTimeoutMs: number;
-  /** The node started with an empty disk, and its votes and acknowledgements do not count yet. */
+  /** The node started with an empty disk, and its votes and acknowledgments do not count yet. */
   readonly isBlank: boolean;
-  /** The node was removed from the cluster, as far as it knows. */
+  /** Whether the node has learned that it was removed from the cluster. */
   readonly isRemoved: boolean;
   /** Members that an operator removed. They may join again only when an operator adds them. */
   readonly expelled?: ReadonlySet<ServerId>;
@@ -154,7 +155,7 @@ export interface RaftStatus extends OwnCurrency {
   readonly logBytes: number;
   readonly configuration: Configuration;
   readonly configurationIndex: number;
-  /** One for each other server; empty unless this node leads. */
+  /** The status of every other server. Empty unless this node is the leader. */
   readonly peers: readonly PeerStatus[];
 }
 
@@ -168,10 +169,13 @@ export interface PeerStatus extends Currency {
    * Milliseconds since the peer last responded. Undefined when it never responded to this leader.
    */
   readonly lastContactMs: number | undefined;
-  /** Whether the last response to a heartbeat was a success. A blank peer rejects heartbeats. */
+  /** Whether the last heartbeat succeeded. A peer that started with an empty disk rejects heartbeats. */
   readonly acceptsHeartbeats: boolean;
-  /** How long a write to its disk has been under way, as it last said. 0 when there is none. */
+  /** The last reported elapsed time of the peer's in-flight disk write, or 0 if there is none. */
   readonly writingMs: number;
-  /** For how long entries have not reached it, though heartbeats do. 0 until that is certain. */
+  /**
+   * How long replication to the peer has been stalled while heartbeats get through. 0 until the stall threshold is
+   * reached.
+   */
   readonly unreachedMs: number;
 }

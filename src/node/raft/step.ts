@@ -36,13 +36,12 @@ import { onPreVote, onRequestVote } from './vote.ts';
 
 const limits = {
   /**
-   * A peer whose term is further ahead is broken. Terms are limited, and such a peer could use them
-   * all up.
+   * A peer whose term is further ahead than this is considered faulty. Accepting its term could exhaust the term range.
    */
   termJumpMax: 1_000_000,
 } as const;
 
-/** Handles a message. An invalid one is refused and changes nothing. */
+/** Handles a message. Invalid messages are rejected without changing any state. */
 export function step(state: RaftState, message: RaftMessage): void {
   const reason = faultOfMessage(state, message);
   if (reason !== undefined) {
@@ -71,8 +70,8 @@ function handleMessage(state: RaftState, message: RaftMessage): void {
 }
 
 /**
- * Whether a snapshot will be refused once it has arrived. It must not be stored then, because the
- * next start would take it for this node's own.
+ * Whether a snapshot would be rejected on arrival. If so, it must not be stored, because the next startup would load it
+ * as this node's own.
  */
 export function willRefuse(state: RaftState, request: InstallSnapshot): boolean {
   return (
@@ -134,7 +133,7 @@ function handleResponse(state: RaftState, response: RaftResponse): void {
 }
 
 /**
- * Counts a request to another cluster as lost, because the term in its response means nothing here.
+ * Treats a request that reached another cluster as lost, because the response's term is meaningless in this cluster.
  */
 function forgetRequest(state: RaftState, { from, rpcId }: RaftResponse): void {
   const peer = state.role.type === 'leader' ? state.role.peers.get(from) : undefined;
@@ -142,17 +141,14 @@ function forgetRequest(state: RaftState, { from, rpcId }: RaftResponse): void {
 }
 
 /**
- * Whether a response shows a newer term (§5.1). The term in a pre-vote response may be one that no
- * node is in.
+ * Whether a response reveals a newer term (§5.1). Pre-vote responses are excluded, since they may carry a term that no
+ * node has entered.
  */
 function showsNewerTerm(response: RaftResponse, term: number): boolean {
   return response.type !== 'preVoteResponse' && response.term > term;
 }
 
-/**
- * Passes a response to the peer that sent it. Responses of an older term do not concern this
- * leadership.
- */
+/** Runs the callback with the responding peer's progress. Ignores responses from earlier terms. */
 function withPeer(state: RaftState, response: RaftResponse, take: (peer: Progress) => void): void {
   if (state.role.type !== 'leader' || response.term !== state.persistence.term) return;
   const leadership = state.role;
@@ -173,7 +169,7 @@ function withPeer(state: RaftState, response: RaftResponse, take: (peer: Progres
  * malformed one crashes Go peers and could take down the whole cluster (raft-wire §8.16).
  */
 function faultOfMessage(state: RaftState, message: RaftMessage): string | undefined {
-  if (message.from === state.id) return 'it carries the id of this node';
+  if (message.from === state.id) return "the sender has this node's ID";
   if (message.term > state.persistence.term + limits.termJumpMax) {
     return `term ${message.term} is too far ahead`;
   }
@@ -187,15 +183,15 @@ function faultOfMessage(state: RaftState, message: RaftMessage): string | undefi
 
 function faultOfEntries(state: RaftState, request: AppendEntries): string | undefined {
   if (request.heartbeat && (request.entries.length > 0 || request.prevLogIndex > 0)) {
-    return 'a heartbeat with entries';
+    return 'heartbeat contains entries';
   }
   let index = request.prevLogIndex;
   let term = request.prevLogTerm;
   for (const entry of request.entries) {
     index += 1;
-    if (entry.index !== index) return `entry ${entry.index} where ${index} must be`;
+    if (entry.index !== index) return `expected entry ${index}, got ${entry.index}`;
     if (entry.term < term || entry.term > request.term) {
-      return `entry ${index} of term ${entry.term} out of order`;
+      return `entry ${index} has out-of-order term ${entry.term}`;
     }
     const fault = faultOfEntry(state, entry);
     if (fault !== undefined) return `entry ${index} ${fault}`;
@@ -219,8 +215,8 @@ function faultOfEntry(state: RaftState, entry: Entry): string | undefined {
         faultOfVersion(state, decodeClusterIdentity(entry.data))
       );
   }
-  // The type excludes this case, but the entry came from a peer.
-  return `is of the unknown type ${String(entry.type)}`;
+  // Unreachable according to the types, but the entry is untrusted peer input.
+  return `has unknown type ${String(entry.type)}`;
 }
 
 function faultOfData(decode: () => unknown): string | undefined {
@@ -228,28 +224,28 @@ function faultOfData(decode: () => unknown): string | undefined {
     decode();
     return undefined;
   } catch (error) {
-    return `holds a ${(error as MokvError).message}`;
+    return `contains a ${(error as MokvError).message}`;
   }
 }
 
 /**
- * Returns why this program cannot follow a cluster identity. It would apply the entries after it by
- * the rules of an older version.
+ * Returns an error message if this build does not support the cluster version. It would otherwise apply later entries
+ * under an older version's rules.
  */
 function faultOfVersion(
   { clusterVersion }: RaftState,
   cluster: ClusterIdentity | undefined,
 ): string | undefined {
   if (cluster === undefined || cluster.version <= clusterVersion) return undefined;
-  return `is of cluster version ${cluster.version}, and this program follows ${clusterVersion}: start a newer one`;
+  return `requires cluster version ${cluster.version}, but this node supports up to ${clusterVersion}: upgrade mokv`;
 }
 
 function faultOfSnapshot(snapshot: SnapshotMeta, term: number): string | undefined {
   if (snapshot.index < 1 || snapshot.term < 1 || snapshot.term > term) {
-    return `a snapshot of index ${snapshot.index} and term ${snapshot.term}`;
+    return `snapshot has an invalid index or term (index ${snapshot.index}, term ${snapshot.term})`;
   }
   if (snapshot.configurationIndex > snapshot.index)
-    return 'a snapshot older than its configuration';
+    return 'snapshot is older than its configuration';
   const fault = faultOfConfiguration(snapshot.configuration);
-  return fault === undefined ? undefined : `a snapshot whose configuration is none: ${fault}`;
+  return fault === undefined ? undefined : `snapshot has an invalid configuration: ${fault}`;
 }

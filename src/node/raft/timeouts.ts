@@ -4,15 +4,18 @@ import type { AppendEntries, RaftResponse } from './messages.ts';
 import { withElectionTimeout } from './settings.ts';
 import type { Leadership, RaftState } from './state.ts';
 
-// A cluster runs by the longest election timeout that any member is configured with. Each response tells that of its
-// sender, and each heartbeat the longest (docs/internals/decisions.md, "The longest election timeout counts").
+// A cluster uses the longest election timeout configured on any member. Each response carries its sender's timeout, and
+// each heartbeat carries the longest (docs/internals/decisions.md, "The longest election timeout counts").
 
-/** The form for a message, which leaves the default out. */
+/** Returns the timeout to put in a message. The default is omitted. */
 export function timeoutToTell(electionTimeoutMs: number): number | undefined {
   return electionTimeoutMs > electionTimeouts.defaultMs ? electionTimeoutMs : undefined;
 }
 
-/** A candidate learns from its voters, or it could win and then lose its leadership before any answer has come. */
+/**
+ * Handles the timeout reported in a response. A candidate adopts its voters' timeouts, or it could win and then step
+ * down before the first response arrives.
+ */
 export function onToldTimeout(state: RaftState, response: RaftResponse): void {
   const { role, membership, settings } = state;
   const { from, electionTimeoutMs = 0 } = response;
@@ -28,7 +31,10 @@ export function followLeaderTimeout(state: RaftState, heartbeat: AppendEntries):
   adopt(state, heartbeat.electionTimeoutMs ?? 0);
 }
 
-/** A peer that has not answered this leader may be the one that needs the present timeout. */
+/**
+ * Adopts the longest timeout of any peer. A peer that has not responded to this leader yet is assumed to need the
+ * current timeout.
+ */
 export function adoptLongestTimeout(state: RaftState, { peers }: Leadership): void {
   let longestMs = 0;
   for (const { electionTimeoutMs = state.settings.electionTimeoutMs } of peers.values()) {

@@ -9,13 +9,13 @@ import { responseTo } from './responses.ts';
 import { stepDown } from './role.ts';
 import { type Leadership, type RaftState, requestTo } from './state.ts';
 
-/** The cause of the change of role in the operator's log. */
+/** The cause logged when a node steps down because it is shutting down. */
 const stops = 'it stops';
 
 /**
- * Starts a leadership transfer (Raft thesis §3.10). The leader accepts no new entries, the target
- * catches up, and then the target campaigns at once. If there is no new leader after an election
- * timeout, and the two writes that the target may need to catch up, the old one continues.
+ * Starts a leadership transfer (Raft thesis §3.10). The leader stops accepting entries, and the target catches up and
+ * then campaigns immediately. The old leader resumes if there is no new leader within an election timeout plus the two
+ * disk writes that the target may need to catch up.
  */
 export function beginTransfer(
   state: RaftState,
@@ -25,11 +25,11 @@ export function beginTransfer(
   if (leadership.transfer !== undefined) return { type: 'transferring' };
   const target = wanted ?? bestTarget(state, leadership);
   if (target === undefined) return invalid('there is no other voter');
-  if (target === state.id) return invalid(`${target} leads already`);
+  if (target === state.id) return invalid(`${target} is already the leader`);
   const { configuration } = state.membership;
   const server = serverOf(configuration, target);
   if (server === undefined || !isVoter(configuration, target)) {
-    return invalid(`${target} is no voter`);
+    return invalid(`${target} is not a voter`);
   }
   const { now: begunAt, paceMs } = state;
   leadership.transfer = { target: server, begunAt, paceMs, cause: undefined, rpcId: undefined };
@@ -37,9 +37,8 @@ export function beginTransfer(
 }
 
 /**
- * Prepares for a stop: the node does not campaign any more, and a leader transfers its leadership
- * to another voter. The only voter leads until the end. Returns whether leadership is being
- * transferred.
+ * Prepares for shutdown: the node stops campaigning, and a leader transfers leadership to another voter. A sole voter
+ * stays leader until it exits. Returns whether a transfer is in progress.
  */
 export function retire(state: RaftState): boolean {
   state.isRetiring = true;
@@ -49,8 +48,8 @@ export function retire(state: RaftState): boolean {
 }
 
 /**
- * Transfers leadership to the best voter, and steps down if that does not take over. Returns false,
- * and goes on leading, when there is no other voter.
+ * Transfers leadership to the best voter, and steps down even if that voter fails to take over. Returns false and stays
+ * leader if there is no other voter.
  */
 export function handOver(state: RaftState, leadership: Leadership, cause: string): boolean {
   beginTransfer(state, leadership, undefined);
@@ -64,7 +63,7 @@ export function continueTransfer(state: RaftState, leadership: Leadership): void
   const { transfer } = leadership;
   if (transfer === undefined || transfer.rpcId !== undefined) return;
   const matchIndex = leadership.peers.get(transfer.target.id)?.matchIndex ?? 0;
-  invariant(matchIndex <= state.log.lastIndex, 'a peer holds no more than its leader');
+  invariant(matchIndex <= state.log.lastIndex, "a peer's matchIndex is within the leader's log");
   if (matchIndex < state.log.lastIndex) return;
   const request = requestTo(state, transfer.target);
   transfer.rpcId = request.rpcId;
@@ -82,14 +81,14 @@ export function tickTransfer(state: RaftState, leadership: Leadership): void {
   if (cause !== undefined) stepDown(state, cause);
 }
 
-/** TimeoutNow got no response. It is sent again while there is time. */
+/** Handles a lost TimeoutNow, which is resent until the transfer times out. */
 export function transferLost(leadership: Leadership, rpcId: number): void {
   if (leadership.transfer?.rpcId === rpcId) leadership.transfer.rpcId = undefined;
 }
 
 /**
- * Campaigns at once, without a pre-vote, if the request comes from the leader that this node
- * follows. A late request must not depose that leader's successor.
+ * Campaigns immediately, skipping pre-vote, but only if the request is from this node's current leader. A delayed
+ * request must not depose that leader's successor.
  */
 export function onTimeoutNow(state: RaftState, request: TimeoutNow): void {
   const { role, outbox } = state;
@@ -100,8 +99,8 @@ export function onTimeoutNow(state: RaftState, request: TimeoutNow): void {
 }
 
 /**
- * Returns the voter that holds most of the log, and among equals not one with a slow disk. Voters that do not respond come last, because they
- * may hold as much.
+ * Returns the voter with the highest matchIndex, breaking ties by disk speed. Unresponsive voters rank last, even if
+ * their logs are equally complete.
  */
 function bestTarget(state: RaftState, leadership: Leadership): ServerId | undefined {
   const voters = [...leadership.peers.values()].filter((peer) =>

@@ -7,13 +7,13 @@ import { becomeFollower, resetElectionTimer } from './role.ts';
 import { knownLeader, type RaftState } from './state.ts';
 
 /**
- * Handles RequestVote, in the order of raft-wire §5. Rules 1 and 2 do not even change the term, so
- * that removed and disconnected servers disturb nobody.
+ * Handles RequestVote, applying the rules of raft-wire §5 in order. Rules 1 and 2 reject without updating the term, so
+ * that removed or partitioned servers cannot disrupt the cluster.
  *
- * A non-voter grants its vote like a voter: the candidate already has the entry that made this node
- * a voter, and may need its vote to commit that entry (Raft thesis §4.1). Only a blank or displaced
- * node grants none, because it, or the other node of its name, may have voted before
- * (membership/blank.ts, membership/relocation.ts).
+ * A non-voter grants votes like a voter: the candidate already has the entry that promoted this node, and may need its
+ * vote to commit that entry (Raft thesis §4.1). Only a node that started with an empty disk or was relocated withholds
+ * its vote, because it, or another node with the same name, may already have voted (membership/blank.ts,
+ * membership/relocation.ts).
  */
 export function onRequestVote(state: RaftState, request: RequestVote): void {
   const { outbox, persistence } = state;
@@ -37,9 +37,9 @@ export function onRequestVote(state: RaftState, request: RequestVote): void {
 }
 
 /**
- * Handles PreVote. A granted pre-vote promises nothing: no state is stored, no term adopted, no
- * timer reset (raft-wire §8.8), and an earlier vote does not matter. But while a slow disk is still
- * writing that vote, its election is not over, and the next one would only undo it.
+ * Handles PreVote. Granting a pre-vote is non-binding: it persists nothing, adopts no term and resets no timer
+ * (raft-wire §8.8), and an earlier vote does not prevent it. The exception is a vote still being written to a slow
+ * disk: that election is unfinished, and a new one would only disrupt it.
  */
 export function onPreVote(state: RaftState, request: PreVote): void {
   const { outbox, persistence } = state;
@@ -62,8 +62,8 @@ export function onPreVote(state: RaftState, request: PreVote): void {
 }
 
 /**
- * Returns the voters that reach this node and no leader, if there are any. They ask again within two
- * election timeouts.
+ * Returns the voters, if any, that can reach this node but no leader. Entries expire after two election timeouts, by
+ * which time a candidate would have asked again.
  */
 export function recentCandidates(state: RaftState): readonly ServerId[] | undefined {
   const { preVotesAskedAt, now, settings } = state;
@@ -74,8 +74,8 @@ export function recentCandidates(state: RaftState): readonly ServerId[] | undefi
 }
 
 /**
- * Returns the leader or, without one, the member that this node would vote for. The candidate may
- * think that this member was removed (membership/removed-members.ts).
+ * Returns the leader or, if there is none, the member this node would vote for. This corrects a candidate that still
+ * considers that member removed (membership/removed-members.ts).
  */
 function leaderToReport(state: RaftState): PreVoteResponse['leader'] {
   const { configuration, configurationIndex } = state.membership.latest;
@@ -85,8 +85,8 @@ function leaderToReport(state: RaftState): PreVoteResponse['leader'] {
 }
 
 /**
- * Whether the request names an address of this node. A candidate with a newer log may know that
- * another node has this name and votes there (membership/relocation.ts).
+ * Whether the request was sent to one of this node's own addresses. A candidate with a newer log may list another node
+ * that votes under this name at a different address (membership/relocation.ts).
  */
 function isAddressedHere(state: RaftState, request: RequestVote | PreVote): boolean {
   if (state.ownAddresses.has(request.toAddress) || compareLogs(state, request) <= 0) return true;
@@ -108,10 +108,9 @@ function grantVote(state: RaftState, request: RequestVote): boolean {
 }
 
 /**
- * Rule 1: the candidate is not in our configuration. Peers older than hashicorp/raft 1.3.7 send no
- * id. Unlike hashicorp/raft, this rule and rule 5 apply only if our log is as new as the
- * candidate's. A newer log may hold the entry that made the candidate a voter, and the candidate
- * may be the only one that can win.
+ * Rule 1: the candidate is not in our configuration. Peers older than hashicorp/raft 1.3.7 send no ID. Unlike in
+ * hashicorp/raft, this rule and rule 5 apply only if our log is at least as up to date as the candidate's. A newer log
+ * may contain the entry that made the candidate a voter, and that candidate may be the only one able to win.
  */
 function isNonMember(state: RaftState, request: RequestVote | PreVote): boolean {
   const { from } = request;
@@ -120,7 +119,7 @@ function isNonMember(state: RaftState, request: RequestVote | PreVote): boolean 
   return serverOf(configuration, from) === undefined && compareLogs(state, request) <= 0;
 }
 
-/** Rule 5: the candidate is in our configuration, but not as a voter. */
+/** Rule 5: reject a candidate that is a non-voter in our configuration. */
 function isElectable(state: RaftState, request: RequestVote | PreVote): boolean {
   const { from } = request;
   const { configuration } = state.membership;

@@ -9,7 +9,7 @@ export function memberState({ leader, peers, isCurrent }: RaftStatus, id: Server
   return peer === undefined ? 'unknown' : peerState(peer);
 }
 
-/** The voters as the leader sees them, without the one that is being `removed`. */
+/** Returns the leader's view of the voters, excluding `removed`. */
 export function voterStates(status: RaftStatus, removed?: ServerId): Voter[] {
   return votersOf(status.configuration)
     .filter(({ id }) => id !== removed)

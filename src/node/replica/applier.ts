@@ -12,7 +12,7 @@ import type { Done, ReplicaPorts } from './ports.ts';
 import { type StoreSummary, summaryOf } from './store-summary.ts';
 
 const limits = {
-  /** The work to apply an entry, and each command in it, beside their data, as bytes. */
+  /** The fixed cost of applying an entry and each of its commands, expressed in bytes and added to the data size. */
   entryBytes: 64,
   commandBytes: 128,
   /** The heap has room for this many full stores. */
@@ -20,11 +20,11 @@ const limits = {
 } as const;
 
 interface ApplyListener {
-  /** `timeMs` is the clock of the store, if the entry has moved it. */
+  /** `timeMs` is the store's clock if the entry advanced it. */
   applied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void;
   dropped(): void;
   restored(meta: SnapshotMeta): void;
-  /** Runs work that follows the load of a snapshot, and may throw, and then a turn. */
+  /** Runs the work that follows a snapshot load, handling any error it throws, then runs a loop iteration. */
   resume(work: () => void): void;
 }
 
@@ -33,21 +33,21 @@ interface ApplierMemory {
   readonly views: PinnedViews;
 }
 
-/** Brings the store up to what is committed, by entries and by snapshots. */
+/** Applies committed entries and snapshots to the store. */
 export class Applier {
   readonly #ports: ReplicaPorts;
   readonly #listener: ApplyListener;
   readonly #hashes = new AppliedHashes();
   readonly #memory: MemoryPool;
   readonly #views: PinnedViews;
-  /** Undefined from the drop of a store until the next one is loaded. */
+  /** Undefined between dropping a store and loading its replacement. */
   #store: Store | undefined;
   #summary: StoreSummary;
-  /** Committed entries that wait for a snapshot to be loaded, or for the next turn. */
+  /** Committed entries waiting for a snapshot load or for the next loop iteration. */
   #waiting: Entry[] = [];
-  /** The newest snapshot that is to be restored. It is loaded when the load of an older one has ended. */
+  /** The latest snapshot to restore. Loading starts once any earlier load has finished. */
   #restoring: SnapshotMeta | undefined;
-  /** Continues a load that waits for the views of the dropped store. */
+  /** Resumes a load that is waiting for the dropped store's views to be released. */
   #paused: Done<void> | undefined;
   #isStopped = false;
 
@@ -79,7 +79,7 @@ export class Applier {
     return this.#summary;
   }
 
-  /** Reads up to this index may be answered. Without a store, all of them wait for the snapshot. */
+  /** Reads up to this index can be served. While there is no store, all reads wait for the snapshot. */
   get readableIndex(): number {
     return this.#store?.appliedIndex ?? 0;
   }
@@ -114,9 +114,9 @@ export class Applier {
     this.#unpause();
   }
 
-  /** Applies one slice. A node that starts has a whole log to apply, and must answer others meanwhile. */
+  /** Applies one slice of entries, so that a node replaying its whole log at startup stays responsive. */
   applySome(): void {
-    // A few bytes can be much work, as those of an expiry are.
+    // Limit time as well as bytes: a tiny entry, such as an expiry command, can be expensive to apply.
     const end = this.#ports.now() + pacing.sliceMs;
     let bytes = 0;
     let count = 0;
@@ -160,7 +160,7 @@ export class Applier {
           return;
         }
         if (error !== undefined) throw error;
-        invariant(store !== undefined, 'a loaded snapshot is a store');
+        invariant(store !== undefined, 'loading a snapshot produces a store');
         this.#restored(meta, store);
       });
     };
@@ -169,7 +169,10 @@ export class Applier {
     );
   }
 
-  /** The old store serves for as long as both fit (docs/internals/decisions.md, "A follower drops its store"). */
+  /**
+   * The old store keeps serving as long as both stores fit in memory (docs/internals/decisions.md, "A follower drops
+   * its store").
+   */
   #reserve(meta: SnapshotMeta, needed: Footprint, proceed: Done<void>): void {
     if (this.#isStopped || this.#restoring !== meta) {
       proceed(new Error('the snapshot is no longer needed'), undefined);

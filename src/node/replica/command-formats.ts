@@ -4,13 +4,13 @@ import type { ServerId } from '../raft/membership/configuration.ts';
 import type { Raft } from '../raft/raft.ts';
 
 /**
- * Decides whether the next entries may have batches. Nodes of mökv read only single commands, so batches need a cluster
- * without them (docs/internals/decisions.md, "Clusters with nodes of mökv").
+ * Decides whether new entries may use the batch format. mökv nodes can read only single commands, so batching requires
+ * a cluster without them (docs/internals/decisions.md, "Clusters with nodes of mökv").
  */
 export class CommandFormats {
   readonly #raft: Raft;
   readonly #readsBatches: (server: ServerId) => boolean;
-  /** The index of the last known batch; 0: none. */
+  /** The index of the last known batch, or 0 if there is none. */
   #lastBatchIndex = 0;
   /** The index of the configuration for which the log was searched for batches. */
   #searchedFor: number | undefined;
@@ -20,7 +20,9 @@ export class CommandFormats {
     this.#readsBatches = readsBatches;
   }
 
-  /** A follower has no connections to judge by, and need not: its proposals are refused. */
+  /**
+   * A follower has no peer connections to decide from, but its choice is irrelevant because its proposals are rejected.
+   */
   choose(): CommandFormat {
     if (!this.#raft.isLeader || this.#hasRecentBatch()) return 'batch';
     const { servers } = this.#raft.configuration;
@@ -31,11 +33,11 @@ export class CommandFormats {
     if (hasBatch(entry)) this.#lastBatchIndex = entry.index;
   }
 
-  /** A batch after the last change of the configuration proves that all its servers read batches. */
+  /** A batch after the last configuration change proves that every server supports batches. */
   #hasRecentBatch(): boolean {
     const { configurationIndex } = this.#raft;
     if (this.#lastBatchIndex > configurationIndex) return true;
-    // Entries that were applied before this start are searched in the log, once for each configuration.
+    // Search the log, once per configuration, for batches applied before this process started.
     if (this.#searchedFor === configurationIndex) return false;
     this.#searchedFor = configurationIndex;
     this.#raft.someEntry((entry) => {

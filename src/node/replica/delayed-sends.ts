@@ -3,15 +3,18 @@ import type { ReplicaPorts } from './ports.ts';
 
 const limits = {
   /**
-   * How long a new commit index waits for entries that carry it to the peers. Clients that write again after their
-   * answer have sent the next command by then.
+   * How long a new commit index waits to be piggybacked on entries. A client that writes back to back sends its next
+   * command within this time.
    */
   commitDelayMs: 3,
-  /** A read round that takes this long, or at most twice as long, is sent to all voters. */
+  /** A read round still pending after one to two of these delays is sent to all voters. */
   hedgeDelayMs: 2,
 } as const;
 
-/** Has the core send the messages that are needed only if nothing else happens within a few milliseconds. */
+/**
+ * Schedules commit notifications and read hedges, which are sent only if they are still needed after a few
+ * milliseconds.
+ */
 export class DelayedSends {
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
@@ -26,7 +29,7 @@ export class DelayedSends {
     this.#turn = turn;
   }
 
-  /** To be called after each turn. */
+  /** Call after each loop iteration. */
   schedule(): void {
     this.#sendCommitLater();
     this.#hedgeReadLater();
@@ -53,7 +56,7 @@ export class DelayedSends {
     this.#isCommitDue = true;
     this.#ports.later(limits.commitDelayMs, () => {
       this.#isCommitDue = false;
-      // While clients write, the next entries have already sent it.
+      // Under write load, newer entries will already have carried the commit index.
       if (this.#raft.sendCommit(index)) this.#turn();
       else if (!this.#isStopped) this.#sendCommitLater();
     });

@@ -7,34 +7,40 @@ import { pacing } from '../pacer/pacer.ts';
 
 const limits = {
   /**
-   * A command deletes as many keys as other bulk work writes. While writers replace half of what expires, each deletes
-   * twice as many as the last, up to this.
+   * Maximum keys deleted per expiry command. The size starts at the usual bulk batch size, and doubles while writers
+   * replace more than half of the expired keys.
    */
   keysMax: 1000,
-  /** The overdue keys that the ranges of one disk write may have, all of which are deleted in one step. */
+  /** Maximum expired keys in the ranges used by one disk write's commands, since they are all deleted in one step. */
   inRangesMax: 1000,
-  /** While there are leases, the log learns of elapsed time this often. A change of leader adds the rest to them. */
+  /**
+   * How often elapsed time is checkpointed to the log while leases exist. A leader change extends leases by the time
+   * since the last checkpoint.
+   */
   checkpointMs: 2000,
 } as const;
 
 interface Leading {
   readonly term: number;
-  /** The time of the next batch, and what has elapsed since the last. */
+  /** The next batch's timestamp, and the time elapsed since the last batch. */
   readonly timeMs: number;
   readonly elapsedMs: number;
 }
 
 /** Decides when the leader proposes to delete expired keys and leases, one command at a time. */
 export class Expiry {
-  /** The term of the command under way. One of an earlier term may stay open until the log is as long again. */
+  /**
+   * The term of the in-flight command. A command from an earlier term is disregarded, since it may stay pending until
+   * the log reaches its index again.
+   */
   #proposedIn: number | undefined;
-  /** The size of the last command, and the keys of the store before it; undefined when nothing was due since. */
+  /** The last command's size and the store's key count before it ran. Reset when nothing is due. */
   #last: { readonly keysMax: number; readonly keys: number } | undefined;
 
   /**
-   * The command to propose if something has expired at the time of the next batch. The caller calls `settled` when
-   * the command is applied or lost. The state machine judges by the time in the batch, so a wrong clock deletes keys
-   * too early or too late, but on all nodes alike.
+   * Returns the command to propose if anything has expired by the next batch's timestamp. Call `settled` once it is
+   * applied or lost. The state machine uses the batch timestamp, so a wrong clock deletes keys early or late, but
+   * identically on all nodes.
    */
   due(store: Store, { term, timeMs, elapsedMs }: Leading): Command | undefined {
     const { nextExpiryMs, firstLeaseLeftMs: leftMs } = store;
@@ -64,9 +70,10 @@ export class Expiry {
 }
 
 /**
- * Returns a test for the commands of one disk write, in their order: whether a command must wait until `Expiry` has
- * deleted the overdue keys of its ranges. Undefined if none must. A store that is not `isCurrent` lacks entries of
- * earlier leaders, or a restore in flight, and these may bring any number of such keys.
+ * Returns a predicate for whether a command must wait until `Expiry` has deleted the expired keys in its ranges, or
+ * undefined if no command must wait. Call it on the commands of one disk write, in order. If `isCurrent` is false, the
+ * store has yet to apply entries from earlier leaders or an in-flight restore, which may add any number of expired
+ * keys.
  */
 export function waitsForExpiry(
   store: Store,
@@ -90,14 +97,14 @@ export function waitsForExpiry(
 }
 
 /**
- * The time that a leader has not yet written to the log. No two leaders count the same time, so the sum in the log is
- * never more than has really elapsed, and no lease ends early.
+ * Tracks elapsed time that the leader has not yet written to the log. No two leaders count the same interval, so the
+ * total in the log never exceeds real elapsed time, and no lease expires early.
  */
 export class ElapsedTime {
   #term = 0;
   #since = 0;
 
-  /** Whole milliseconds. `now` is monotonic, and this node leads in `term`. */
+  /** Returns whole milliseconds. `now` is monotonic, and this node must be the leader of `term`. */
   at(now: number, term: number): number {
     if (term !== this.#term) {
       this.#term = term;
@@ -112,7 +119,7 @@ export class ElapsedTime {
 }
 
 interface Times {
-  /** The clock of the state machine, Unix milliseconds. */
+  /** The state machine's clock, in Unix milliseconds. */
   readonly storeMs: number;
   /** Unix milliseconds. */
   readonly wallMs: number;
@@ -121,9 +128,9 @@ interface Times {
 }
 
 /**
- * The time of the batches that a leader proposes, Unix milliseconds. When the wall clock of the leader is slower than the
- * clock of the state machine, which never goes back, time goes on from the latter. Otherwise nothing would expire
- * until the wall clock has caught up with that of an earlier leader.
+ * Provides timestamps for the leader's batches, in Unix milliseconds. If the leader's wall clock is behind the state
+ * machine's clock, which never decreases, time advances from the state machine's clock instead. Otherwise nothing would
+ * expire until the wall clock caught up with an earlier leader's.
  */
 export class BatchClock {
   #origin: Pick<Times, 'storeMs' | 'now'> | undefined;
@@ -135,7 +142,7 @@ export class BatchClock {
     return storeMs;
   }
 
-  /** On a follower time goes on from each new batch, so that its clock cannot drift away from that of the leader. */
+  /** On a follower, rebases the clock on each new batch so that it cannot drift from the leader's. */
   follow(times: Pick<Times, 'storeMs' | 'now'>): void {
     if (times.storeMs !== this.#origin?.storeMs) this.#origin = times;
   }

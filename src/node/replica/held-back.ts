@@ -9,8 +9,9 @@ interface Queued {
 }
 
 /**
- * The commands that stay for a later write. None is passed by one of its own sequence, or by one that writes the same
- * key: a caller that has given up on a large value and sets or deletes the key expects that to be the last word.
+ * Commands deferred to a later disk write. They cannot be overtaken by a command that is in the same sequence or writes
+ * the same key: a caller that abandons a large write and then sets or deletes the key expects the later operation to
+ * win.
  */
 export class HeldBack {
   readonly #sequences = new Set<object | undefined>();
@@ -29,7 +30,7 @@ export class HeldBack {
     return !this.#sequences.has(sequence) && !stepsOf(command).some((step) => this.#meets(step));
   }
 
-  /** Two deletes of ranges have the same effect in either order. */
+  /** Two range deletes commute, so they never conflict. */
   #meets(step: Step): boolean {
     if (step.type === 'deleteRange') return [...this.#keys].some((key) => contains(step, key));
     if (!writesKey(step)) return false;

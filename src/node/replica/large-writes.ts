@@ -2,17 +2,20 @@ import { type Pacer, pacing } from '../pacer/pacer.ts';
 import type { LogRoom } from '../raft/compaction.ts';
 
 const limits = {
-  /** From the start of a large write to the end of its pause, even if its entry is never applied. */
+  /** The longest a large write can block others, including the pause after it, even if its entry is never applied. */
   heldMsMax: 120,
 } as const;
 
-/** A write takes commands above `smallBytesMax` until it has `largeBytesMax` of them. */
+/** A disk write accepts commands larger than `smallBytesMax` until they total `largeBytesMax`. */
 export interface Allowance {
   readonly smallBytesMax: number;
   readonly largeBytesMax: number;
 }
 
-/** The last room of the log is for what keeps leases and locks alive. Nobody fills it quickly with such commands. */
+/**
+ * The last of the log's capacity is reserved for commands that keep leases and locks alive, which are too small to fill
+ * it quickly.
+ */
 const ofReserve: Allowance = { smallBytesMax: 512, largeBytesMax: 0 };
 
 function isLarge({ bytes }: { readonly bytes: number }): boolean {
@@ -20,13 +23,13 @@ function isLarge({ bytes }: { readonly bytes: number }): boolean {
 }
 
 /**
- * Paces large commands as bulk work, whose slice lasts from the proposal of an entry until it is applied. Megabytes
- * that follow each other closely keep all nodes busy, and a small command would wait for each of them at every step.
+ * Paces large commands as bulk work, with one slice lasting from an entry's proposal until it is applied. Back-to-back
+ * megabyte writes would keep every node busy, and small commands would queue behind them at every stage.
  */
 export class LargeWrites {
   readonly #pacer: Pacer;
   #heldUntil = Number.NEGATIVE_INFINITY;
-  /** The entry that holds back the others. */
+  /** The in-flight entry that is blocking other large writes. */
   #underWay: { readonly index: number; readonly since: number } | undefined;
 
   constructor(pacer: Pacer) {
@@ -54,10 +57,10 @@ export class LargeWrites {
     this.#heldUntil = now + limits.heldMsMax;
   }
 
-  /** Returns the length of the pause that follows this entry, if one does. */
+  /** Returns how long to pause after this entry, or undefined if no pause is needed. */
   applied(index: number, endedAt: number): number | undefined {
     if (this.#underWay?.index !== index) return undefined;
-    // Even a single caller needs the whole pause: a large value cannot be cut into slices.
+    // Use the full pause even if only one other caller is active, because a large value cannot be split into slices.
     const priority = this.#pacer.areOthersActive ? 'background' : 'call';
     const pauseMs = this.#pacer.pauseMs(priority, endedAt - this.#underWay.since);
     this.#heldUntil = Math.min(this.#heldUntil, endedAt + pauseMs);

@@ -2,23 +2,23 @@ import type { Entry } from '../raft/entry.ts';
 import type { AppendEntries, RaftMessage } from '../raft/messages.ts';
 
 /**
- * The clock of the leader as a follower knows it: the time of a batch or a read index, and what has elapsed since that
- * arrived. Only a batch that its own leader had not yet committed counts. One with which a follower catches up may be
- * of any age.
+ * A follower's estimate of the leader's clock: the timestamp of a batch or read index, plus the time since it arrived.
+ * Only batches that their own leader had not yet committed are used, because a batch received while catching up can be
+ * arbitrarily old.
  */
 export class LeaderClock {
-  /** An entry that was new when it arrived, until it is applied. */
+  /** An entry that was uncommitted on arrival, tracked until it is applied. */
   #arrived: { readonly index: number; readonly term: number; readonly now: number } | undefined;
   #offsetMs: number | undefined;
-  /** The time of the last read index; 0 if its leader did not tell, as releases up to 0.2.0 do not. */
+  /** The timestamp of the last read index, or 0 if the leader sent none (releases up to 0.2.0). */
   readTimeMs = 0;
 
-  /** Unix milliseconds; undefined before it has learned any time. `now` is monotonic. */
+  /** Returns Unix milliseconds, or undefined until a timestamp has been received. `now` is monotonic. */
   at(now: number): number | undefined {
     return this.#offsetMs === undefined ? undefined : Math.floor(now + this.#offsetMs);
   }
 
-  /** `term` is that of this node. */
+  /** `term` is this node's current term. */
   received(message: RaftMessage, term: number, now: number): void {
     if (message.type === 'appendEntries') this.#receivedEntries(message, now);
     if (message.type !== 'readIndexResponse' || message.term !== term || message.index === 0)
@@ -27,7 +27,7 @@ export class LeaderClock {
     if (message.timeMs !== undefined) this.#offsetMs = message.timeMs - now;
   }
 
-  /** `timeMs` is the time to which the entry moved the store; undefined if it did not. */
+  /** `timeMs` is the store's new clock value, or undefined if the entry did not advance it. */
   applied({ index, term }: Entry, timeMs: number | undefined): void {
     const arrived = this.#arrived;
     if (arrived === undefined || index < arrived.index) return;

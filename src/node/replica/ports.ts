@@ -8,19 +8,19 @@ import type { RaftMessage } from '../raft/messages.ts';
 import type { RaftEvent } from '../raft/output.ts';
 import type { Write } from '../raft/persistence.ts';
 
-/** Called exactly once, at once or later, with an error or with a result. */
+/** Called exactly once, synchronously or asynchronously, with an error or a result. */
 export type Done<Result> = (error: Error | undefined, result: Result | undefined) => void;
 
 /**
- * Everything outside of the replica. It has callbacks, not promises, because the simulator runs the same replica and
- * decides when, in which order and whether each of them is called.
+ * The replica's interface to the outside world. Uses callbacks instead of promises so that the simulator can run the
+ * same replica and control whether, when and in what order each one is called.
  */
 export interface ReplicaPorts {
   /** Monotonic milliseconds. */
   now(): number;
-  /** Unix milliseconds. Batches carry this time, by which the state machine expires keys. */
+  /** Unix milliseconds. Batches carry this time, and the state machine uses it to expire keys. */
   wallClock(): number;
-  /** Runs the work after everything that the sockets have already received. */
+  /** Runs the work after pending socket input has been processed. */
   defer(work: () => void): void;
   /** Runs the work after the delay, or somewhat later. */
   later(delayMs: number, work: () => void): void;
@@ -34,13 +34,13 @@ export interface ReplicaPorts {
   fail(error: unknown): void;
 }
 
-/** At most one write, one save and one load are under way. */
+/** At most one write, one save and one load are in flight at a time. */
 export interface ReplicaDisk {
-  /** Done when the write is durable. After an error the disk accepts no further write. */
+  /** Calls `done` once the write is durable. After an error, no further writes are accepted. */
   write(write: Write, done: Done<void>): void;
   /**
-   * Takes the next chunk when the disk has written the last one, after a pause unless `isUrgent`. The memory of the last
-   * one is used again then. Done when the file is durable under its name.
+   * Pulls the next chunk once the previous one is written, pausing in between unless `isUrgent`. The previous chunk's
+   * buffer is then reused. Calls `done` once the file is durable under its final name.
    */
   saveSnapshot(
     meta: SnapshotMeta,
@@ -52,8 +52,8 @@ export interface ReplicaDisk {
 }
 
 /**
- * Is called after each chunk of a snapshot, with an estimate of what the whole store will take. The load continues
- * when `proceed` is called, or fails with its error.
+ * Called after each snapshot chunk with an estimate of the full store's footprint. The load continues when `proceed` is
+ * called, or fails if `proceed` is given an error.
  */
 export type Reserve = (needed: Footprint, proceed: Done<void>) => void;
 
@@ -61,13 +61,13 @@ export interface ReplicaObserver {
   raftEvent(event: RaftEvent): void;
   writeDurable(durationMs: number, entries: number): void;
   snapshotSaved(meta: SnapshotMeta, durationMs: number): void;
-  /** The store was dropped, because that of this snapshot does not fit next to it. */
+  /** The store was dropped because it and the snapshot's store do not both fit in memory. */
   storeDropped?(meta: SnapshotMeta): void;
   snapshotRestored(meta: SnapshotMeta): void;
-  /** After each entry, which is the last one in this store. */
+  /** Called after each entry is applied to `store`. */
   applied?(store: Store): void;
-  /** The changes of the state machine, in order. Its history has them already. */
+  /** Called with state machine changes, in order, after they have been added to the history. */
   changed(changes: readonly RevisionChange[]): void;
-  /** Another store replaced the present one. The changes between the two are not known. */
+  /** The store was replaced. The changes between the old and new stores are unknown. */
   storeReplaced(): void;
 }

@@ -18,15 +18,18 @@ import type { Allowance } from './large-writes.ts';
 import type { Done } from './ports.ts';
 
 const limits = {
-  /** The most command bytes in one entry. A larger command has an entry of its own (raft-wire §8.19). */
+  /** Maximum command bytes per entry. A larger command gets its own entry (raft-wire §8.19). */
   entryBytesMax: 512 * 1024,
-  /** An entry is applied in one step, which takes some milliseconds with so many commands. */
+  /** Maximum commands per entry. An entry is applied in one step, which takes a few milliseconds at this size. */
   entryCommandsMax: 1024,
-  /** What one turn encodes and one write carries, beside a last command. The rest waits for the next write. */
+  /**
+   * Bytes encoded per loop iteration and disk write; the last command may exceed the limit. The rest waits for the next
+   * write.
+   */
   turnBytesMax: 2 * 1024 * 1024,
-  /** Small commands need not wait for the rest, until so many bytes of them have overtaken it in one write. */
+  /** How many bytes of small commands may overtake deferred commands in one write. */
   overtakingBytesMax: 64 * 1024,
-  /** Commands that wait to be proposed; more are refused. */
+  /** Maximum commands waiting to be proposed. Additional commands are rejected. */
   waitingMax: 65_536,
 } as const;
 
@@ -37,7 +40,7 @@ interface Waiting {
   readonly sequence: object | undefined;
 }
 
-/** An entry in the log that somebody waits for. */
+/** A proposed log entry that a caller is waiting on. */
 interface Pending {
   readonly term: number;
   settle(outcomes: readonly CommandOutcome[]): void;
@@ -45,8 +48,8 @@ interface Pending {
 }
 
 /**
- * The commands that clients wait for: first until they are proposed in a batch, then until that entry is applied.
- * Each is answered once. When its fate is not known, the answer says so.
+ * Tracks client commands while they wait to be proposed in a batch, and then until their entry is applied. Each command
+ * completes exactly once, with OUTCOME_UNKNOWN if its outcome cannot be determined.
  */
 export class Proposals {
   readonly #waitingBytesMax: number;
@@ -54,13 +57,16 @@ export class Proposals {
   #waitingBytes = 0;
   #finishingRestores = 0;
   /**
-   * By index, which can have several entries: a leader that lost leadership and has it again can propose at the index
-   * of an entry whose fate is still open, because another node may have that entry and win an election with it.
+   * Pending entries by index. An index can have several: a re-elected leader may reuse the index of an earlier entry
+   * that is still undecided, because another node may hold that entry and win an election.
    */
   readonly #pending = new Map<number, Pending[]>();
   #appliedTerm = 0;
 
-  /** Requests wait for their memory before they come here. But behind a disk that hangs, commands outlast their calls. */
+  /**
+   * Requests reserve memory before they get here, but the queue needs its own limit: if the disk hangs, commands
+   * outlive their calls.
+   */
   constructor(waitingBytesMax = Number.POSITIVE_INFINITY) {
     this.#waitingBytesMax = waitingBytesMax;
   }
@@ -69,7 +75,7 @@ export class Proposals {
     return this.#waiting.length > 0;
   }
 
-  /** Whether somebody waits for an answer. */
+  /** Whether any caller is waiting for a result. */
   get areOpen(): boolean {
     return this.hasWaiting || this.#pending.size > 0;
   }
@@ -82,10 +88,10 @@ export class Proposals {
   add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
     const bytes =
       commandBytes(command) + (command.note?.length ?? 0) + (command.changeset?.length ?? 0);
-    // The renewal of a lease has no bytes, and passes the values that wait.
+    // Lease renewals count as zero bytes, so they are admitted even when queued values have reached the byte limit.
     const lacksRoom = bytes > 0 && this.#waitingBytes >= this.#waitingBytesMax;
     if (this.#waiting.length >= limits.waitingMax || lacksRoom) {
-      const message = `${this.#waiting.length} commands already wait on this node`;
+      const message = `${this.#waiting.length} commands are already queued on this node`;
       done(overloaded(message, 'nothing was written; retry later, or raise memory-max'), undefined);
       return;
     }
@@ -102,7 +108,7 @@ export class Proposals {
     };
   }
 
-  /** Whether a waiting command needs a later cluster version, if only to keep its author. */
+  /** Whether any queued command requires a later cluster version, even just to record its author. */
   needMoreThan(version: number): boolean {
     if (version >= clusterVersions.current) return false;
     const losesAuthors = version < clusterVersions.authors;
@@ -123,8 +129,8 @@ export class Proposals {
   }
 
   /**
-   * Takes the commands of one write, in batches of one entry each. With the format `single`, commands that nodes of mökv
-   * cannot read are refused. Commands that `mustWait` stay queued, with those that may not overtake them.
+   * Dequeues the commands for one disk write, as one batch per entry. In the `single` format, commands that mökv nodes
+   * cannot read are rejected. Commands that match `mustWait` stay queued, along with any that may not overtake them.
    */
   takeBatches(
     format: CommandFormat,
@@ -164,7 +170,7 @@ export class Proposals {
     });
   }
 
-  /** Answers when an entry without commands is applied. */
+  /** Calls `done` when a proposed non-command entry is applied. */
   proposedChange({ index, term }: Proposed, done: Done<void>): void {
     this.#await(index, {
       term,
@@ -173,12 +179,12 @@ export class Proposals {
     });
   }
 
-  /** Refuses these commands and all that wait, so that none is applied without those before it. */
+  /** Rejects these commands and all queued ones, so that no command is applied without its predecessors. */
   refused(waiting: readonly Waiting[], refusal: Refusal): void {
     rejectAll([...waiting, ...this.#takeAll()], errorOfRefusal(refusal));
   }
 
-  /** Answers for the entry at this index, which is ours, or that of another leader in its place. */
+  /** Settles the proposals at this index. The applied entry is either ours or another leader's replacement. */
   applied(index: number, term: number, outcomes: readonly CommandOutcome[]): void {
     if (term > this.#appliedTerm) this.#rejectBefore(term);
     const all = this.#pending.get(index);
@@ -190,7 +196,7 @@ export class Proposals {
     }
   }
 
-  /** A snapshot replaced the log up to this index, so the fate of the proposals in it is not known. */
+  /** A snapshot replaced the log up to this index, so the outcome of the proposals it covers is unknown. */
   restored(index: number): void {
     for (const [pendingIndex, all] of this.#pending) {
       if (pendingIndex > index) continue;
@@ -199,15 +205,16 @@ export class Proposals {
     }
   }
 
-  /** Answers everybody when the node stops. */
+  /** Fails all outstanding proposals on shutdown. */
   abandon(): void {
     rejectAll(this.#takeAll(), stopping());
     this.restored(Number.POSITIVE_INFINITY);
   }
 
   /**
-   * Terms never decrease along the log, so once an entry of this term is committed, no later entry of an older term can
-   * be. An idle cluster might never reach the indexes of those entries.
+   * Rejects pending entries from older terms. Terms never decrease along the log, so once an entry from this term is
+   * committed, no later entry from an older term can be. Waiting for their indexes instead could take forever on an
+   * idle cluster.
    */
   #rejectBefore(term: number): void {
     this.#appliedTerm = term;
@@ -243,7 +250,10 @@ export class Proposals {
     return [...taken];
   }
 
-  /** The oldest commands, and small ones of other callers: these would wait for all megabytes before them. */
+  /**
+   * Dequeues the oldest commands, plus small commands from other callers that would otherwise wait behind megabytes of
+   * data.
+   */
   #takeWrite({ smallBytesMax, largeBytesMax }: Allowance): Waiting[] {
     if (this.#waitingBytes <= Math.min(limits.turnBytesMax, largeBytesMax)) return this.#takeAll();
     const taken: Waiting[] = [];
@@ -292,11 +302,11 @@ export function errorOfRefusal(refusal: Refusal): MokvError {
       });
     case 'overloaded':
       return overloaded(
-        'too many writes await a quorum',
+        'too many writes are waiting for a quorum',
         "retry later; 'mokv status' shows whether a quorum is reachable",
       );
     case 'changeInProgress':
-      return new MokvError('UNAVAILABLE', 'another configuration change is under way', {
+      return new MokvError('UNAVAILABLE', 'another configuration change is in progress', {
         hint: 'retry',
       });
     case 'invalidChange':
@@ -309,7 +319,7 @@ export function stopping(): MokvError {
 }
 
 function settleAll(waiting: readonly Waiting[], outcomes: readonly CommandOutcome[]): void {
-  invariant(outcomes.length === waiting.length, 'an entry answers each of its commands');
+  invariant(outcomes.length === waiting.length, 'an entry has one outcome per command');
   waiting.forEach(({ done }, position) => {
     const outcome = outcomes[position];
     if (outcome?.type === 'rejected') {
@@ -323,14 +333,14 @@ function rejectAll(waiting: readonly Waiting[], error: MokvError): void {
 }
 
 function notForEverybody(): MokvError {
-  const message = 'a member of the cluster is no mokv node and knows only plain sets and deletes';
+  const message = 'a cluster member is not a mokv node and supports only plain sets and deletes';
   return new MokvError('UNIMPLEMENTED', message, {
-    hint: 'nothing was written; conditions, expiry, transactions and request ids need mokv on every node',
+    hint: 'nothing was written; conditions, expiry, transactions and request IDs require mokv on every node',
     metadata: { reason: 'mixed-cluster' },
   });
 }
 
-/** Another entry is committed at the index, so the proposed one can never be. */
+/** A different entry was committed at this index, so the proposed entry can never commit. */
 function overtaken(): MokvError {
   return new MokvError('UNAVAILABLE', 'leadership was lost and the write was not applied', {
     hint: 'retry',
@@ -341,12 +351,15 @@ function overtaken(): MokvError {
 function outcomeUnknown(): MokvError {
   return new MokvError(
     'OUTCOME_UNKNOWN',
-    'leadership was lost before the write was acknowledged: it may or may not be in effect',
-    { hint: 'read the key to find out', metadata: { reason: leaderLost } },
+    'leadership was lost before the write was acknowledged: it may or may not have taken effect',
+    {
+      hint: 'read the key to check whether the write was applied',
+      metadata: { reason: leaderLost },
+    },
   );
 }
 
-/** About how many bytes a command takes in the log. It only decides where to cut batches. */
+/** Estimates a command's size in the log. Used only to decide where to split batches. */
 function commandBytes(command: Command | TransactionOperation): number {
   switch (command.type) {
     case 'set':

@@ -5,7 +5,7 @@ import type { Done } from './ports.ts';
 import { stopping } from './proposals.ts';
 
 const limits = {
-  /** Reads that wait for a read index; more are refused. */
+  /** Maximum reads waiting for a read index. Additional reads are rejected. */
   waitingMax: 65_536,
 } as const;
 
@@ -17,20 +17,20 @@ interface Confirmed {
 }
 
 /**
- * Linearizable reads (Raft thesis §6.4). All that arrive between two turns of the replica share one read index, and
- * are answered when the state machine has applied it.
+ * Linearizable reads (Raft thesis §6.4). Reads that arrive between two replica loop iterations share one read index,
+ * and complete once the state machine has applied it.
  */
 export class Reads {
   #waiting: ReadDone[] = [];
   #waitingCount = 0;
   #lastId = 0;
   readonly #requested = new Map<number, readonly ReadDone[]>();
-  /** In the order of confirmation, and so of their indices. */
+  /** In confirmation order, which is also index order. */
   #confirmed: Confirmed[] = [];
 
   add(done: ReadDone): void {
     if (this.#waitingCount >= limits.waitingMax) {
-      const message = `${limits.waitingMax} reads already wait on this node`;
+      const message = `${limits.waitingMax} reads are already queued on this node`;
       done(overloaded(message, 'retry later'), undefined);
       return;
     }
@@ -38,7 +38,7 @@ export class Reads {
     this.#waiting.push(done);
   }
 
-  /** Returns the id with which the replica requests a read index; undefined when no read waits for one. */
+  /** Returns the ID to use for a read index request, or undefined if no reads are waiting. */
   submitWaiting(): number | undefined {
     if (this.#waiting.length === 0) return undefined;
     this.#lastId += 1;
@@ -68,7 +68,7 @@ export class Reads {
     for (const { done } of ready) this.#answer(done, undefined);
   }
 
-  /** Answers everybody when the node stops. */
+  /** Fails all outstanding reads on shutdown. */
   abandon(): void {
     const open = [
       this.#waiting,
@@ -87,11 +87,14 @@ export class Reads {
   }
 }
 
-/** A follower without its leader cannot answer. NOT_LEADER would be wrong: it sends the client to another server. */
+/**
+ * A follower cannot serve a read that its leader did not confirm. NOT_LEADER would be the wrong error, since it
+ * redirects the client to another server.
+ */
 function readFailure(outcome: ReadOutcome & { type: 'failed' }): MokvError {
   if (outcome.leader === undefined) return notLeader(undefined);
-  return new MokvError('UNAVAILABLE', 'the leader could not confirm that it still leads', {
-    hint: "retry, or read what this node has with 'mokv get --consistency stale'",
+  return new MokvError('UNAVAILABLE', 'the leader could not confirm its leadership', {
+    hint: "retry, or read this node's local data with 'mokv get --consistency stale'",
     metadata: { reason: leaderChange },
   });
 }

@@ -27,14 +27,14 @@ import type { StoreSummary } from './store-summary.ts';
 import { reportStore, syncMemory } from './sync-memory.ts';
 
 const limits = {
-  /** With longer pauses between its commands, expiry would not keep up with writers. */
+  /** Maximum pause between expiry commands. With longer pauses, expiry could not keep up with writers. */
   expiryPauseMsMax: 10,
 } as const;
 
 export interface ReplicaOptions {
   readonly id: ServerId;
   readonly raft: Raft;
-  /** The store of the newest snapshot, or an empty one. */
+  /** The store loaded from the latest snapshot, or an empty store. */
   readonly store: Store;
   readonly ports: ReplicaPorts;
   readonly snapshotLimits: SnapshotLimits;
@@ -42,9 +42,9 @@ export interface ReplicaOptions {
 }
 
 /**
- * Drives the Raft core in turns. Each turn passes on what arrived, sends the messages of the core, starts the next
- * disk write, applies committed entries and answers clients. The commands that arrive during a disk write share the
- * next entry, which is the group commit.
+ * Drives the Raft core in a loop. Each iteration feeds in pending input, sends the core's messages, starts the next
+ * disk write, applies committed entries and responds to clients. Commands that arrive during a disk write are batched
+ * into the next entry (group commit).
  */
 export class Replica {
   readonly memory: MemoryPool;
@@ -82,7 +82,7 @@ export class Replica {
     );
     this.views = new PinnedViews({
       pool: memory,
-      // After the store is dropped, all that the views hold is pinned.
+      // Once the store is dropped, everything the views reference counts as pinned.
       store: () => (this.hasStore ? this.store : new Store()),
       ports,
       wake: () => this.#wake(),
@@ -105,7 +105,7 @@ export class Replica {
     return this.#applier.store;
   }
 
-  /** False while a snapshot is loaded that did not fit next to the old store. */
+  /** False while loading a snapshot that did not fit in memory alongside the old store. */
   get hasStore(): boolean {
     return this.#applier.hasStore;
   }
@@ -122,7 +122,7 @@ export class Replica {
     return this.#raft.clusterId;
   }
 
-  /** This node, another one, or undefined while none is known. */
+  /** The current leader (possibly this node), or undefined if unknown. */
   get leader(): Leader | undefined {
     return this.#raft.leader;
   }
@@ -143,7 +143,10 @@ export class Replica {
     return this.#raft.term;
   }
 
-  /** The time that the leader would give the next batch, as far as this node knows: the clock by which keys expire. */
+  /**
+   * The clock used for key expiry: this node's estimate of the timestamp that the leader would assign to the next
+   * batch.
+   */
   get timeMs(): number {
     return this.#timeAt(this.#ports.wallClock());
   }
@@ -165,7 +168,7 @@ export class Replica {
     return Math.max(this.#leaderClock.readTimeMs, this.summary.timeMs);
   }
 
-  /** The time since the last batch that this node proposed; 0 unless it leads. */
+  /** The time since this node last proposed a batch, or 0 if it is not the leader. */
   get elapsedMs(): number {
     return this.#raft.isLeader ? this.#elapsed.at(this.#ports.now(), this.term) : 0;
   }
@@ -179,8 +182,8 @@ export class Replica {
   }
 
   /**
-   * Answers when the command is committed and applied here, or with an error. Commands with the same `sequence` keep
-   * their order; otherwise a small one may overtake large ones.
+   * Calls `done` once the command is committed and applied locally, or fails. Commands with the same `sequence` stay in
+   * order; otherwise small commands may overtake large ones.
    */
   propose(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
     if (this.#stopped) done(stopping(), undefined);
@@ -188,7 +191,7 @@ export class Replica {
     this.#wake();
   }
 
-  /** Answers when this node has applied every write that was acknowledged before the call. */
+  /** Calls `done` once this node has applied every write that was acknowledged before the call. */
   readBarrier(done: Done<void>): void {
     if (this.#stopped) done(stopping(), undefined);
     else this.#reads.add(done);
@@ -201,8 +204,8 @@ export class Replica {
   }
 
   /**
-   * Whether the snapshot would be refused after its transfer: it belongs to another cluster, or needs a newer
-   * program.
+   * Whether the snapshot would be rejected after transfer because it is from another cluster or requires a newer
+   * version.
    */
   willRefuse(request: InstallSnapshot): boolean {
     return this.#raft.willRefuse(request);
@@ -215,21 +218,21 @@ export class Replica {
     this.#wake();
   }
 
-  /** The last connection from this peer has closed, which happens when its process ends. */
+  /** Reports that the last connection from this peer has closed, as happens when its process exits. */
   peerDisconnected(id: ServerId): void {
     if (this.#stopped) return;
     this.#raft.peerDisconnected(id, this.#ports.now());
     this.#wake();
   }
 
-  /** Bootstraps a cluster of these servers, unless this node has data or knows a leader. */
+  /** Bootstraps a cluster with this configuration, unless this node already has data or a leader. */
   bootstrap(configuration: Configuration): boolean {
     const isBootstrapped = this.#raft.bootstrap(configuration, this.#ports.now());
     this.#wake();
     return isBootstrapped;
   }
 
-  /** Reports who answers at the address that the configuration has for this node. */
+  /** Reports the result of probing this node's address in the configuration. */
   addressProbed(address: string, answer: ProbeResult): void {
     this.#raft.addressProbed(address, answer, this.#ports.now());
   }
@@ -240,12 +243,12 @@ export class Replica {
     return answer;
   }
 
-  /** Whether the log has entries that a joining node of mökv could not read. */
+  /** Whether the log has entries that a joining mökv node could not read. */
   logHoldsBatches(): boolean {
     return this.#raft.someEntry(hasBatch);
   }
 
-  /** The running hash after this index; undefined when it is forgotten or not applied yet. */
+  /** The running hash after this index, or undefined if the index is no longer retained or not yet applied. */
   hashAt(index: number): number | undefined {
     return this.#applier.hashAt(index);
   }
@@ -255,17 +258,20 @@ export class Replica {
     return this.#raft.lastEntries(count);
   }
 
-  /** Takes a snapshot, and answers with its index when it is durable. @throws like `store` */
+  /**
+   * Takes a snapshot and calls `done` with its index once it is durable.
+   * @throws UNAVAILABLE unless `hasStore`
+   */
   takeSnapshot(done: Done<number>, { isRenewal } = { isRenewal: false }): void {
     this.#snapshots.take(this.#raft, this.store, done, isRenewal);
   }
 
-  /** Answers when this entry, which this node proposed and which has no commands, is applied here. */
+  /** Calls `done` once a non-command entry proposed by this node has been applied locally. */
   awaitApplied(proposed: Proposed, done: Done<void>): void {
     this.#proposals.proposedChange(proposed, done);
   }
 
-  /** Starts a transfer of leadership. Whether it succeeds shows in the status. */
+  /** Starts a leadership transfer. Check `status()` for the result. */
   transferLeadership(target: ServerId | undefined): ReturnType<Raft['transferLeadership']> {
     const answer = this.#raft.transferLeadership(target, this.#ports.now());
     this.#wake();
@@ -273,8 +279,8 @@ export class Replica {
   }
 
   /**
-   * Prepares a stop: hands leadership over, and does not campaign afterwards. Returns whether another voter is to
-   * take over; whether it did shows in the status.
+   * Prepares for shutdown by transferring leadership and no longer campaigning. Returns whether a transfer is in
+   * progress; check `status()` for the result.
    */
   retire(): boolean {
     if (this.#stopped) return false;
@@ -283,7 +289,7 @@ export class Replica {
     return isHandedOver;
   }
 
-  /** Whether clients still wait for an answer to a command. */
+  /** Whether any client is still waiting for a command's result. */
   get hasOpenProposals(): boolean {
     return this.#proposals.areOpen;
   }
@@ -325,7 +331,7 @@ export class Replica {
     });
   }
 
-  /** After a broken invariant the node must not send or write anything. */
+  /** Stops the replica if `work` throws: after an invariant violation, the node must not send or write anything. */
   #guard(work: () => void): void {
     if (this.#stopped) return;
     try {
@@ -354,16 +360,17 @@ export class Replica {
   }
 
   /**
-   * Waits while the disk writes, so that all commands that arrive meanwhile share one entry, and one write of each
-   * peer.
+   * Holds proposals while a disk write is in flight, so that commands arriving in the meantime share one entry and one
+   * write on each peer.
    */
   #propose(now: number): void {
     if (this.#raft.isLeader && (this.#raft.logRoom === 'none' || this.#applier.isRestoring)) {
-      // Nobody can renew a lease now, so this time does not count for leases.
+      // Leases cannot be renewed right now, so do not count this time against them.
       this.#elapsed.logged(this.elapsedMs);
       return;
     }
-    // Clients wait for the answer to a renewal before they send the next one.
+    // Also pause the lease clock while views block applying: clients do not send a renewal until the previous one
+    // completes.
     if (this.views.isBlocking) this.#elapsed.logged(this.elapsedMs);
     if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
     const format = this.#formats.choose();
@@ -393,7 +400,7 @@ export class Replica {
   ): ReturnType<Proposals['takeBatches']> {
     const { isLeader, clusterVersion, raisesVersionAlone, logRoom } = this.#raft;
     if (isLeader && this.#proposals.needMoreThan(clusterVersion)) {
-      // An empty batch counts as the first command.
+      // Propose an empty batch, which counts as the first command and triggers the cluster version upgrade.
       if (raisesVersionAlone) return [[]];
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
@@ -409,8 +416,8 @@ export class Replica {
   }
 
   /**
-   * A former leader whose disk hangs does not learn what became of its entries. Their callers are told so, and can ask
-   * the new leader.
+   * A former leader with a hung disk cannot learn the outcome of its entries. Fail them with OUTCOME_UNKNOWN so that
+   * callers can ask the new leader.
    */
   #leaveProposals(now: number): void {
     if (!this.#isWriting || !this.#proposals.areOpen || this.leader === undefined) return;
@@ -433,14 +440,14 @@ export class Replica {
   }
 
   /**
-   * Only the leader with which a restore began can finish it. Keys that are staged when a new leader begins would
-   * stay in the memory of all nodes.
+   * Discards keys staged by an interrupted restore. Only the leader that started a restore can finish it, so after a
+   * leader change they would stay in every node's memory.
    */
   #dropLeftStaged(): void {
     if (this.#raft.isLeader && this.summary.stagedBytes > 0) this.propose(dropStaged, () => {});
   }
 
-  /** Sends, writes and applies in this order, so that the peers and the disk work while this node applies. */
+  /** Sends, then writes, then applies, so that the peers and the disk work in parallel with applying. */
   #pump(): void {
     const output = this.#raft.takeOutput();
     for (const message of output.messages) {
@@ -502,7 +509,7 @@ export class Replica {
     this.#snapshots.restored(meta);
     this.#proposals.restored(meta.index);
     this.#raft.applied(meta.index);
-    // Reads may wait for an index that the snapshot contains, and the next entry may take long.
+    // Release reads waiting for an index covered by the snapshot, since the next entry may not arrive for a long time.
     this.#reads.applied(this.store.appliedIndex);
   }
 }

@@ -10,17 +10,17 @@ import type { Raft } from '../raft/raft.ts';
 import type { CatchUpLimits } from '../raft/state.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 
-/** When the log after the last snapshot is long enough for the next one. */
+/** Thresholds on log growth since the last snapshot that trigger the next snapshot. */
 export interface SnapshotLimits {
-  /** A snapshot is due when that log takes this many bytes of memory. With a larger store it may take more, ... */
+  /** Lower bound on the log memory that triggers a snapshot. The threshold grows with the store size. */
   readonly logBytesMin: number;
-  /** ... up to this many bytes. */
+  /** Upper bound on the log memory that triggers a snapshot. */
   readonly logBytesMax: number;
-  /** A snapshot is also due after this many entries, because a node that starts has to apply them. */
+  /** A snapshot is also due after this many entries, to bound replay time at startup. */
   readonly logEntriesMax: number;
 }
 
-/** A snapshot is due early enough to leave as much room in the log for the writes that arrive while it is saved. */
+/** Triggers snapshots early enough that the log can grow by the same amount again while the snapshot is saved. */
 export function snapshotLimitsOf(memory: MemoryPool): SnapshotLimits {
   return {
     logBytesMin: 8 * 1024 * 1024,
@@ -31,31 +31,33 @@ export function snapshotLimitsOf(memory: MemoryPool): SnapshotLimits {
   };
 }
 
-/** The range of the time for which large writes may wait for a lagging peer. */
+/** Bounds on how long large writes may wait for a lagging peer. */
 export const catchUpWaitMs = { min: 3000, max: 15_000 } as const;
 
 const costs = {
-  /** A peer that catches up is worth the log of this many snapshots, and the time to save as many. */
-  snapshotsPerCatchUp: 4,
   /**
-   * The log of a small store may be this many times as large as the store, so that snapshots take a hundredth of the
-   * work, ...
+   * For a peer that is catching up, retain this many snapshot intervals of log, and wait as long as saving this many
+   * snapshots takes.
    */
+  snapshotsPerCatchUp: 4,
+  /** A small store's log may grow to this multiple of the store size, which keeps snapshots to about 1% of the work. */
   logPerStore: 16,
-  /** ... but not larger than this, unless the store is. */
+  /** Caps the log size allowed by `logPerStore`, unless the store itself is larger. */
   smallLogBytesMax: 64 * 1024 * 1024,
   /**
-   * A start applies a write several times as slowly as it loads a key. So a snapshot is also due after so many
-   * revisions, ...
+   * A snapshot is also due after this many revisions, because at startup replaying a write is several times slower than
+   * loading a key.
    */
   revisionsMin: 200_000,
-  /** ... or so many for each key of a large store. */
+  /** For large stores, the revision threshold is this many revisions per key instead. */
   revisionsPerKey: 0.2,
-  /** When a burst of writes has ended, this share of them is enough: a snapshot disturbs little then. */
+  /**
+   * After a write burst, this fraction of the revision threshold triggers a snapshot, since it then has little impact.
+   */
   shareAfterBurst: 0.25,
-  /** It has ended when an interval of this length ... */
+  /** The sampling interval for detecting the end of a burst. A shorter lull could be just an election. */
   intervalMs: 1000,
-  /** ... has less than this share of the writes of the busiest one. A shorter one could be an election. */
+  /** A burst has ended when an interval has less than this fraction of the busiest interval's writes. */
   calmShare: 0.1,
 } as const;
 
@@ -68,7 +70,7 @@ export class Snapshots {
   #appliedTerm = 0;
   #bytesSince = 0;
   #entriesSince = 0;
-  /** The revision of the store when the count began. */
+  /** The store's revision when the counters were last reset. */
   #revisionBefore: number | undefined;
   #saving = false;
   #burst = new Burst();
@@ -101,8 +103,8 @@ export class Snapshots {
   }
 
   /**
-   * Takes a snapshot at once, and answers with its index; UNAVAILABLE while another one is being written or loaded.
-   * With `isRenewal` it replaces one of the same index.
+   * Takes a snapshot immediately and calls `done` with its index. Fails with UNAVAILABLE while another snapshot is
+   * being written or loaded. With `isRenewal`, rewrites an existing snapshot at the same index.
    */
   take(raft: Raft, store: Store, done: Done<number>, isRenewal: boolean): void {
     const term = raft.termAt(store.appliedIndex);
@@ -172,7 +174,10 @@ export class Snapshots {
   }
 }
 
-/** Writing a snapshot costs time in proportion to the store and its history, and waiting costs memory. */
+/**
+ * Returns the log size that triggers a snapshot. This trades snapshot time, which is proportional to the store and its
+ * history, against log memory.
+ */
 function dueBytesOf(store: Store): number {
   const bytes = store.bytes + store.stagedBytes;
   return Math.max(
@@ -189,7 +194,7 @@ function catchUpLimitsOf(dueBytes: number, saveMs: number): CatchUpLimits {
   };
 }
 
-/** Follows the rate of writes. */
+/** Tracks the write rate to detect the end of a burst. */
 class Burst {
   #interval: { readonly since: number; readonly revision: number } | undefined;
   #writes = 0;

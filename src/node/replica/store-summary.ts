@@ -2,8 +2,8 @@ import { loadingSnapshot } from '../../shared/cluster/leader-errors.ts';
 import type { Store } from '../kv/store.ts';
 
 /**
- * What a node knows of its store at all times. While it has dropped the store to load a snapshot, these are the last
- * values of that store, like those of any lagging follower.
+ * Store metadata that is always available. While the store is dropped to load a snapshot, the summary keeps the old
+ * store's last values, so the node looks like any lagging follower.
  */
 export type StoreSummary = Pick<
   Store,
@@ -25,7 +25,7 @@ export type StoreSummary = Pick<
   | 'history'
 >;
 
-/** A copy that keeps no contents in memory. Reading events from its history throws UNAVAILABLE. */
+/** Returns a copy that does not retain the store's contents. Reading events from its history throws UNAVAILABLE. */
 export function summaryOf(store: Store): StoreSummary {
   const { compactedRevision, compaction } = store.history;
   return {

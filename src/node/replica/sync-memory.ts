@@ -2,7 +2,10 @@ import type { Store } from '../kv/store.ts';
 import type { MemoryPool } from '../memory/pool.ts';
 import type { Raft } from '../raft/raft.ts';
 
-/** The pure cores don't know the pool. This reports what they use, and gives the log its present limit. */
+/**
+ * Reports the memory usage of the store and the Raft core, which have no access to the pool, and updates the log's
+ * limit.
+ */
 export function syncMemory(pool: MemoryPool, store: Store | undefined, raft: Raft): void {
   const { used } = pool;
   reportStore(pool, store);
@@ -12,7 +15,10 @@ export function syncMemory(pool: MemoryPool, store: Store | undefined, raft: Raf
   raft.limitLog(pool.limitOf('log'));
 }
 
-/** One delete can turn the whole store into pinned memory, so this cannot wait for the next tick. */
+/**
+ * Called right after applying entries instead of on the next tick, because one delete can turn the whole store into
+ * pinned memory.
+ */
 export function reportStore(pool: MemoryPool, store: Store | undefined): void {
   pool.used.store = store ? store.footprint.bytes + store.stagedFootprint.bytes : 0;
 }

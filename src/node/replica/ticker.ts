@@ -2,16 +2,16 @@ import { Interval } from '../runtime/interval.ts';
 
 const limits = {
   intervalMs: 50,
-  /** A tick that comes this much too late means that the process was paused. */
+  /** A tick this late means that the process was paused. */
   lateMs: 70,
-  /** Turns of the event loop in which a process reads its sockets after a pause. */
+  /** Event loop ticks to wait after a pause, so that pending socket data is read first. */
   turnsAfterPause: 3,
 } as const;
 
 /**
- * Ticks the replica, and returns a function that ends it. After a pause of the process, Node runs timers before it
- * reads the sockets, and a follower would campaign although heartbeats of its leader have arrived. A late tick
- * therefore waits for some turns of the event loop.
+ * Ticks the replica periodically and returns a stop function. After a process pause, Node.js runs timers before reading
+ * sockets, so a follower would campaign even though heartbeats have arrived. A late tick is therefore deferred by a few
+ * event loop iterations.
  */
 export function startTicking(now: () => number, tick: () => void): () => void {
   let last = now();

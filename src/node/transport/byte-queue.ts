@@ -2,7 +2,7 @@ import { bufferOf } from '../../shared/keys/byte-string.ts';
 
 const limits = {
   capacityMin: 4096,
-  /** When the queue is empty, it frees its memory if that is larger than this. The largest value fits. */
+  /** An empty queue frees its buffer if it exceeds this size, which is enough for the largest value. */
   idleCapacityMax: 2 * 1024 * 1024,
 } as const;
 
@@ -24,7 +24,7 @@ export class ByteQueue {
     return this.#chunk === undefined ? this.#end - this.#start : this.#chunk.length;
   }
 
-  /** The queue may pass the chunk on, so the caller must not change it afterwards. */
+  /** The chunk may be returned without copying, so the caller must not modify it afterward. */
   push(chunk: Uint8Array): void {
     if (this.length === 0) {
       this.#chunk = bufferOf(chunk);
@@ -34,7 +34,7 @@ export class ByteQueue {
     this.#append(chunk);
   }
 
-  /** Returns the whole content. It is valid until the next push. */
+  /** Returns a view of all queued bytes, valid until the next push. */
   view(): Buffer {
     return this.#chunk ?? this.#memory.subarray(this.#start, this.#end);
   }
@@ -73,8 +73,7 @@ export class ByteQueue {
   #makeRoom(bytes: number): void {
     const held = this.#memory.subarray(this.#start, this.#end);
     const needed = held.length + bytes;
-    // Bytes are moved only if at least as many have been taken before, which limits how often each
-    // is copied.
+    // Compact in place only if at least as many bytes have been consumed as remain, which bounds the amortized copying.
     const canMove = this.#start >= held.length && needed <= this.#memory.length;
     if (!canMove) {
       this.#memory = Buffer.allocUnsafeSlow(

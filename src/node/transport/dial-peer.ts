@@ -20,13 +20,13 @@ import {
 } from './transport-security.ts';
 
 /**
- * The first byte of a Raft connection. mökv's port multiplexer has other bytes for the other
- * protocols of the port.
+ * The first byte of a Raft connection. mökv's port multiplexer uses it to distinguish Raft from other protocols on the
+ * port.
  */
 const raftByte = 1;
 
 const limits = {
-  /** Time without traffic after which TCP checks whether the peer still exists. */
+  /** Idle time before TCP keepalive probes start. */
   keepAliveMs: 30_000,
 } as const;
 
@@ -39,14 +39,14 @@ export interface Peer {
 /** An open connection. */
 export interface Dialled {
   readonly socket: Duplex;
-  /** Whether the peer is a mokv node. If not, it is a node of mökv. */
+  /** True for a mokv peer, false for a mökv peer. */
   readonly speaksMokv: boolean;
 }
 
 /**
- * Connects to a peer's Raft port: TCP, then the byte 1, then TLS. Without `security`, the greeting
- * of mokv nodes replaces TLS. The signal can abort the attempt. Afterwards the caller must destroy
- * the socket. `onAccepted` is called when something listens there, whatever it is.
+ * Connects to a peer's Raft port: TCP, then the byte 1, then TLS. Without `security`, the mokv greeting replaces TLS.
+ * `signal` aborts the attempt; once connected, the caller is responsible for destroying the socket. `onAccepted` is
+ * called when the TCP connection is accepted, before the peer is identified.
  */
 export async function dialPeer(
   peer: Peer,
@@ -65,9 +65,8 @@ export async function dialPeer(
 }
 
 /**
- * Connects without TLS. A node of mökv takes the greeting for an unknown request and closes the
- * connection, so it is dialled again without a greeting. A node that requires TLS also closes the
- * connection, and must be recognized before that.
+ * Connects without TLS. A mökv node treats the greeting as an unknown request and closes the connection, so it is
+ * redialed without a greeting. A node that requires TLS also closes the connection, so check for that case first.
  */
 async function dialPlain(
   id: ServerId,
@@ -81,7 +80,7 @@ async function dialPlain(
   });
   if (greeted !== undefined) return { socket: greeted, speaksMokv: true };
   if (await opened(address, signal, answersTls)) {
-    const message = 'the peer requires TLS, and this node runs without (--insecure)';
+    const message = 'the peer requires TLS, but this node is running with --insecure';
     throw new MokvError('UNAVAILABLE', message);
   }
   const socket = await opened(address, signal, async (connected) => connected);
@@ -89,8 +88,8 @@ async function dialPlain(
 }
 
 /**
- * Connects for the calls of clients, which have connections of their own so that large values delay
- * no heartbeat. Returns undefined if the program of the peer does not take such calls.
+ * Opens a connection for forwarded client calls, separate from Raft so that large values do not delay heartbeats.
+ * Returns undefined if the peer's version does not support forwarding.
  */
 export async function dialForCalls(
   peer: Peer,
@@ -110,7 +109,7 @@ export async function dialForCalls(
   });
 }
 
-/** Resolves with whether the peer knows the greeting. If not, the socket is closed. */
+/** Resolves to true if the peer recognizes the greeting. Otherwise closes the socket. */
 async function exchangeGreetings(
   socket: Socket,
   id: ServerId,
@@ -122,7 +121,7 @@ async function exchangeGreetings(
   return greetedId !== undefined;
 }
 
-/** Whether the server answers a TLS handshake at all. No certificate is shown or checked. */
+/** Whether the server responds to a TLS handshake. No certificate is presented or verified. */
 async function answersTls(socket: Socket): Promise<boolean> {
   const tls = connectTls({ socket, rejectUnauthorized: false });
   const isAnswered = await new Promise<boolean>((resolve) => {
@@ -145,7 +144,7 @@ async function opened<Result>(
   use: (socket: Socket) => Promise<Result>,
 ): Promise<Result> {
   const socket = connect({ ...address, noDelay: true });
-  const abort = () => socket.destroy(new Error('no answer in time'));
+  const abort = () => socket.destroy(new Error('connection timed out'));
   signal.addEventListener('abort', abort, { once: true });
   try {
     signal.throwIfAborted();
@@ -187,7 +186,8 @@ async function secured(
   });
   tls.on('error', () => {});
   let shown: Partial<PeerCertificate> = {};
-  // Node closes the socket of a certificate that it refuses, and then shows that no longer.
+  // Capture the certificate now: if verification fails, Node.js closes the socket and the certificate is no longer
+  // available.
   tls.prependOnceListener('secure', () => {
     shown = tls.getPeerCertificate();
   });
@@ -217,5 +217,8 @@ async function written(socket: Socket, bytes: Buffer): Promise<void> {
 function hostAndPort(address: string): HostPort {
   const parsed = parseHostPort(address);
   if (parsed !== undefined) return parsed;
-  throw new MokvError('INVALID_ARGUMENT', `peer address ${quoted(address)} is no host:port`);
+  throw new MokvError(
+    'INVALID_ARGUMENT',
+    `invalid peer address ${quoted(address)}: expected host:port`,
+  );
 }

@@ -25,7 +25,7 @@ export function recordOfEntry(entry: Entry): EntryRecord {
 /** Decodes an entry. Its byte strings are views of the received frame. */
 export function entryOfRecord(record: EntryRecord): Entry {
   const type = knownTypes.get(record.Type);
-  if (type === undefined) throw refused(`an entry of type ${record.Type}`);
+  if (type === undefined) throw refused(`an entry of unknown type ${record.Type}`);
   return {
     index: record.Index,
     term: record.Term,
@@ -37,11 +37,10 @@ export function entryOfRecord(record: EntryRecord): Entry {
 }
 
 /**
- * Returns why an AppendEntries must not contain these entries, or undefined. Each of these faults
- * crashed Go nodes or blocked their log (raft-wire §8.16). The check is therefore made for sent and
- * for received entries. Faults are nil entries (which arrive with index 0), gaps, decreasing terms,
- * invalid configurations, and empty commands, of which mökv's state machine reads the first byte
- * unchecked.
+ * Returns why these entries are invalid in an AppendEntries request, or undefined. Checks for nil entries (which arrive
+ * with index 0), gaps, decreasing terms, invalid configurations, and empty commands (mökv's state machine reads the
+ * first byte unchecked). Each of these has crashed Go nodes or blocked their log (raft-wire §8.16), so both sent and
+ * received entries are validated.
  */
 export function problemOfEntries(
   entries: readonly Entry[],
@@ -53,7 +52,7 @@ export function problemOfEntries(
       return `entry ${entry.index} after entry ${previous.index}`;
     }
     if (entry.term < previous.term || entry.term > term || entry.term === 0) {
-      return `entry ${entry.index} of term ${entry.term} after term ${previous.term} in term ${term}`;
+      return `entry ${entry.index} with invalid term ${entry.term} (previous entry's term ${previous.term}, request term ${term})`;
     }
     const problem = problemOfData(entry);
     if (problem !== undefined) return `entry ${entry.index} ${problem}`;
@@ -100,12 +99,12 @@ export function normalizeAppendedAt(bytes: Uint8Array): Uint8Array {
     case 16:
       return Uint8Array.of(1, ...ofVersion(view, 2).subarray(1, 15));
     default:
-      throw refused(`a time of ${bytes.length} bytes`);
+      throw refused(`a timestamp of invalid length ${bytes.length}`);
   }
 }
 
 function goTime(unixSeconds: bigint, nanoseconds: number): Uint8Array {
-  if (nanoseconds > nanosecondsMax) throw refused('a time with more than a second of nanoseconds');
+  if (nanoseconds > nanosecondsMax) throw refused('a timestamp with out-of-range nanoseconds');
   const time = Buffer.alloc(15);
   time[0] = 1;
   time.writeBigInt64BE(BigInt.asIntN(64, unixSeconds + secondsFromYear1ToUnix), 1);
@@ -115,6 +114,6 @@ function goTime(unixSeconds: bigint, nanoseconds: number): Uint8Array {
 }
 
 function ofVersion(time: Buffer, version: number): Buffer {
-  if (time[0] !== version) throw refused(`a time of version ${time[0]}`);
+  if (time[0] !== version) throw refused(`a timestamp with unsupported version ${time[0]}`);
   return time;
 }

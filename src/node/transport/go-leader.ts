@@ -1,17 +1,17 @@
 import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
 
-/** `MaxAppendEntries` of hashicorp/raft and of mökv. They have no limit in bytes. */
+/** `MaxAppendEntries` in hashicorp/raft and mökv. Neither has a byte limit. */
 const appendEntriesMax = 64;
 
-/** Adds what is known of a request because a node of hashicorp/raft has sent it. */
+/** Annotates a request from a hashicorp/raft node with that library's known batch size. */
 export function asSentByGo(request: RaftRequest): RaftRequest {
   return request.type === 'appendEntries' ? { ...request, entriesMax: appendEntriesMax } : request;
 }
 
 /**
- * Whether the response refuses entries for another reason than the log or the term, as a blank or
- * displaced node does. The request may then be in a pipeline, where a refusal can stop a leader of
- * hashicorp/raft from ever sending entries again (raft-wire §8.21).
+ * Whether the response rejects entries for a reason other than a log or term mismatch, as a node does if it started
+ * with an empty disk or was relocated. If the request was pipelined, this kind of rejection can permanently stop a
+ * hashicorp/raft leader from sending entries (raft-wire §8.21).
  */
 export function mayBlockPipeline(request: RaftRequest, response: RaftResponse): boolean {
   if (request.type !== 'appendEntries' || response.type !== 'appendEntriesResponse') return false;

@@ -12,35 +12,32 @@ import { RequestParser } from './rpc-parser.ts';
 import { SnapshotBody } from './snapshot-stream.ts';
 
 export const limits = {
-  /** Requests of one connection that may wait for their responses. Above this, no more are read. */
+  /** Maximum requests awaiting a response per connection. Reading pauses at this limit. */
   unansweredMax: 128,
   /** A request must be complete within this time after its first byte. */
   requestMs: 30_000,
-  /** For a snapshot, the peer may take this time again for each portion of this size. */
+  /** A snapshot is allowed `requestMs` for every this many bytes. */
   bodyPortionBytes: 256 * 1024,
   /**
-   * If the core does not respond within one to two of these intervals, the connection is closed.
-   * The response to a snapshot waits until that is restored.
+   * The connection is closed if the core does not respond within one to two of these intervals. The interval is long
+   * because a snapshot's response waits for the restore.
    */
   answerMs: 300_000,
 } as const;
 
 export interface InboundOptions {
-  /**
-   * The node in the peer's certificate, if it names one. The peer may send requests only in the
-   * name of that node.
-   */
+  /** The node ID in the peer's certificate, if any. The peer may send requests only as that node. */
   readonly peerId: ServerId | undefined;
-  /** Returns a request id that is unique in this process, and the id and address of this node. */
+  /** Returns a process-unique request ID, along with this node's ID and address. */
   nextReceiver(): Receiver;
   onRequest(request: RaftRequest, connection: InboundConnection): void;
-  /** A part of a request or of a snapshot has arrived. */
+  /** Called when part of a request or snapshot arrives. */
   onPart(): void;
-  /** Whether the core will refuse this snapshot. If so, it must not be stored. */
+  /** Whether the core will reject this snapshot, in which case it must not be stored. */
   willRefuse(request: InstallSnapshot): boolean;
   /**
-   * Resolves when all `sizeBytes` are durable under the snapshot's name. May reject before it has
-   * read everything. The chunks throw when the connection breaks.
+   * Resolves once all `sizeBytes` are durable under the snapshot's final name. May reject before reading everything.
+   * Iterating `chunks` throws if the connection breaks.
    */
   receiveSnapshot(
     meta: SnapshotMeta,
@@ -58,17 +55,17 @@ export class InboundConnection {
   readonly #options: InboundOptions;
   readonly #parser = new RequestParser();
   readonly #answers = new ResponseQueue();
-  /** The first request without a response at the last check. */
+  /** The oldest pending request as of the last check. */
   #awaited: number | undefined;
   /**
-   * Set while a snapshot is received or too many requests wait. New bytes stay in the parser until
-   * then.
+   * Set while a snapshot is being received or too many requests are pending. New bytes stay in the parser until it
+   * resolves.
    */
   #busy: Promise<void> | undefined;
   /** Called when bytes have arrived or the connection has ended. */
   #bytesCame: (() => void) | undefined;
   #roomMade: (() => void) | undefined;
-  /** Runs while a part of a request has arrived. */
+  /** Runs while a request is partially received. */
   #requestTimer: NodeJS.Timeout | undefined;
   #sender: ServerId | undefined;
   #failure: Error | undefined;
@@ -78,7 +75,7 @@ export class InboundConnection {
     this.#options = options;
   }
 
-  /** Ids of the requests without a response. */
+  /** IDs of the requests awaiting a response. */
   get unanswered(): readonly number[] {
     return this.#answers.rpcIds;
   }
@@ -122,7 +119,7 @@ export class InboundConnection {
     }
   }
 
-  /** Handles all complete requests at once, until one of them takes longer. */
+  /** Handles complete requests synchronously, stopping at the first one that has to wait. */
   #handleRequests(): void {
     let isAny = false;
     try {
@@ -160,9 +157,7 @@ export class InboundConnection {
     this.#socket.destroy(this.#failure);
   }
 
-  /**
-   * Starts or stops the timer of the request that is arriving. Snapshots have timers of their own.
-   */
+  /** Starts or stops the timer for the partially received request. Snapshots use separate timers. */
   #timeRequest(isOneDone: boolean): void {
     const isInside = this.#busy === undefined && this.#parser.isInsideRequest;
     if (this.#requestTimer !== undefined && (isOneDone || !isInside)) {
@@ -174,7 +169,7 @@ export class InboundConnection {
     this.#requestTimer ??= setTimeout(() => this.destroy(tooSlow), limits.requestMs);
   }
 
-  /** Returns a promise if the request takes longer. */
+  /** Returns a promise if the request cannot be handled synchronously. */
   #handle(rpcId: number, decoded: DecodedRequest): Promise<void> | undefined {
     this.#answers.open(rpcId);
     if (decoded.type === 'refused') return this.#refuse(rpcId, decoded);
@@ -199,7 +194,7 @@ export class InboundConnection {
     if (peerId === undefined || from === peerId) return;
     throw new MokvError(
       'PERMISSION_DENIED',
-      `a request of ${quoted(from)} with the certificate of ${quoted(peerId)}`,
+      `request from ${quoted(from)} was sent with the certificate of ${quoted(peerId)}`,
     );
   }
 
@@ -253,8 +248,7 @@ export class InboundConnection {
   }
 
   /**
-   * Returns a promise while reading must stop: too many requests wait for a response, or the peer
-   * does not read its responses.
+   * Applies backpressure: returns a promise if too many requests are pending or the peer is not reading its responses.
    */
   #waitForRoom(): Promise<void> | undefined {
     if (this.#answers.length < limits.unansweredMax && !this.#socket.writableNeedDrain) {
@@ -287,13 +281,13 @@ export class InboundConnection {
   #checkAnswers(): void {
     const [next] = this.#answers.rpcIds;
     if (next !== undefined && next === this.#awaited) {
-      this.destroy('requests stayed without an answer');
+      this.destroy('timed out responding to requests');
     }
     this.#awaited = next;
   }
 }
 
-const tooSlow = 'the peer stopped in the middle of a request';
+const tooSlow = 'the peer stalled in the middle of a request';
 
 interface Slot {
   readonly rpcId: number;
@@ -304,12 +298,12 @@ interface Slot {
 export class ResponseQueue {
   readonly #slots: Slot[] = [];
 
-  /** Requests whose responses were not sent yet. */
+  /** The number of requests whose responses have not been sent. */
   get length(): number {
     return this.#slots.length;
   }
 
-  /** The ids of these requests. */
+  /** The IDs of the requests whose responses have not been sent. */
   get rpcIds(): readonly number[] {
     return this.#slots.map((slot) => slot.rpcId);
   }

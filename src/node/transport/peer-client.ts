@@ -26,14 +26,14 @@ export class PeerClient {
     this.#heartbeats = new PeerConnection({
       ...options,
       onResponse: (response) => {
-        // The acknowledgement of entries waits for the link and the peer's disk, however slow they are.
+        // Extend the deadlines while the peer is making progress, however slow its link or disk is.
         if (isBusy(response)) this.#log.prolong();
         options.onResponse(response);
       },
     });
   }
 
-  /** Whether nothing is under way and no connection is open. */
+  /** Whether nothing is in flight and no connection is open. */
   get isIdle(): boolean {
     return this.#heartbeats.isIdle && this.#log.isIdle && this.#transfer === undefined;
   }
@@ -82,7 +82,7 @@ export class PeerClient {
       (answer) => {
         if (!end()) return;
         if (answer.type === 'answered') this.#options.onResponse(answer.message);
-        else this.#transferFailed(request, `it answered ${quoted(answer.reason)}`);
+        else this.#transferFailed(request, `the peer returned an error: ${quoted(answer.reason)}`);
       },
       (error) => {
         if (error instanceof InvariantViolation) throw error;
@@ -98,9 +98,9 @@ export class PeerClient {
 }
 
 /**
- * Chooses the address at which to dial a peer: first the one in the gossip pool and, after that has
- * failed, the one in the configuration. Either may be outdated: the pool learns of a move from
- * other nodes, and the configuration from the leader.
+ * Chooses the address to dial for a peer: the gossip address first, falling back to the configuration's address if that
+ * fails. Either may be outdated, since gossip learns of a move from other nodes and the configuration learns of it from
+ * the leader.
  */
 export class PeerAddress {
   #failed: string | undefined;
@@ -110,7 +110,7 @@ export class PeerAddress {
     return address === this.#failed ? configured : address;
   }
 
-  /** No node, or the wrong one, answered at this address. */
+  /** Records that this address was unreachable or reached the wrong node. */
   failed(address: string): void {
     this.#failed = address;
   }

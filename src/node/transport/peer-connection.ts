@@ -11,19 +11,16 @@ import { decodeResponse } from './response-codec.ts';
 import { ResponseParser } from './rpc-parser.ts';
 
 export const limits = {
-  /** Requests of one connection that may wait for a response. The core sends far fewer. */
+  /** Maximum requests awaiting a response per connection. The core sends far fewer. */
   pendingMax: 64,
   pendingBytesMax: 64 * 1024 * 1024,
   /** An unused connection is closed after this time. The next request opens another one. */
   idleMs: 60_000,
-  /**
-   * After a timeout, responses that wait in the socket are read for this many turns of the event
-   * loop before the connection fails.
-   */
+  /** Event loop ticks to wait after a timeout, so that buffered responses are read before the connection is failed. */
   readTurns: 3,
   /**
-   * In request timeouts: a retired connection stays open for this time after its last use, while
-   * the next one is made. A follower takes the end of its leader's last connection for a crash.
+   * How long a retired connection stays open after its last use, in request timeouts. This gives its replacement time
+   * to connect, since a follower assumes that the leader crashed when its last connection closes.
    */
   lingerTimeouts: 1.5,
   redial: { initialMs: 10, maxMs: 1000 },
@@ -31,14 +28,14 @@ export const limits = {
 
 export interface PeerConnectionOptions {
   dial(signal: AbortSignal): Promise<Duplex>;
-  /** Read at each use, because it follows the cluster. */
+  /** Read on every use, because the timeout changes with the cluster's election timeout. */
   readonly settings: Pick<RaftSettings, 'rpcTimeoutMs'>;
   readonly random: Random;
   onResponse(response: RaftResponse): void;
   /** Called for each request that will get no response, but never from inside `send`. */
   onFailed(request: RaftRequest): void;
   onConnected(): void;
-  /** Called with the reason, for the log, when requests fail. */
+  /** Called with a reason to log when requests fail. */
   onBroken(reason: string): void;
 }
 
@@ -62,9 +59,9 @@ type State =
   | { readonly type: 'closed' };
 
 /**
- * A pipelined connection to a peer: requests leave at once and are answered in order. It connects
- * when there is something to send. Responses carry no id, so any error fails all requests. After a
- * failed attempt, requests fail for a while without a new attempt.
+ * A pipelined connection to a peer: requests are sent immediately and responses arrive in order. Connects on demand.
+ * Responses carry no ID, so any error fails all pending requests. After a failed attempt, requests fail fast until the
+ * backoff expires.
  */
 export class PeerConnection {
   readonly #options: PeerConnectionOptions;
@@ -72,7 +69,7 @@ export class PeerConnection {
   readonly #pending: PendingRequest[] = [];
   #pendingBytes = 0;
   #state: State = { type: 'idle' };
-  /** The last socket that was retired. It is left as soon as no request waits on it. */
+  /** The most recently retired socket. It is abandoned as soon as it has no pending requests. */
   #retired: Duplex | undefined;
   /** The deadline of the newest request. */
   #lastDeadline = 0;
@@ -107,14 +104,14 @@ export class PeerConnection {
     if (this.#timer === undefined) this.#setTimer(this.#options.settings.rpcTimeoutMs);
   }
 
-  /** Starts the time of the waiting requests again, because the peer is still at work on them. */
+  /** Resets the deadlines of pending requests because the peer is still processing them. */
   prolong(): void {
     if (this.#state.type !== 'open') return;
     const deadline = performance.now() + this.#options.settings.rpcTimeoutMs;
     for (const pending of this.#pending) pending.deadline = deadline;
   }
 
-  /** The peer was heard from, so the next request may connect at once. */
+  /** Lets the next request connect immediately. Called when a message arrives from the peer. */
   resetBackoff(): void {
     this.#delay.reset();
   }
@@ -165,8 +162,8 @@ export class PeerConnection {
     }
     const parser = new ResponseParser();
     this.#state = { type: 'open', socket, parser };
-    // In TLS 1.3 this is all that a node sees when the peer refuses its certificate.
-    let reason = 'the peer closed the connection before its first answer; its log may say why';
+    // With TLS 1.3, an early close is the only sign that the peer rejected this node's certificate.
+    let reason = "the peer closed the connection before responding; check the peer's log";
     socket.once('data', () => {
       reason = 'the peer closed the connection';
     });
@@ -205,7 +202,8 @@ export class PeerConnection {
 
   #answer(frame: Buffer): void {
     const head = this.#pending[0];
-    if (head === undefined) throw new MokvError('INVALID_ARGUMENT', 'an answer to no request');
+    if (head === undefined)
+      throw new MokvError('INVALID_ARGUMENT', 'received a response with no pending request');
     const decoded = decodeResponse(frame, head.request);
     this.#pending.shift();
     this.#pendingBytes -= head.bytes.length;
@@ -214,7 +212,7 @@ export class PeerConnection {
       this.#options.onResponse(decoded.message);
       return;
     }
-    this.#options.onBroken(`it answered ${quoted(decoded.reason)}`);
+    this.#options.onBroken(`the peer returned an error: ${quoted(decoded.reason)}`);
     this.#options.onFailed(head.request);
   }
 
@@ -239,17 +237,17 @@ export class PeerConnection {
   }
 
   /**
-   * Fails the connection unless a response is read first. After a pause of the process Node runs
-   * timers before it reads sockets, so the response may have been there for long.
+   * Fails the connection unless a response is read first. After a process pause, Node.js runs timers before reading
+   * sockets, so the response may already be buffered.
    */
   #expire(head: PendingRequest, turns: number): void {
     if (this.#pending[0] !== head || performance.now() < head.deadline) {
       if (this.#timer === undefined && this.#state.type !== 'closed') this.#checkTimes();
     } else if (turns > 0) setImmediate(() => this.#expire(head, turns - 1));
-    else this.#fail(`no answer within ${this.#options.settings.rpcTimeoutMs} ms`);
+    else this.#fail(`no response within ${this.#options.settings.rpcTimeoutMs} ms`);
   }
 
-  /** Ends the connection, or the attempt to make one. */
+  /** Closes the connection or aborts the dial. */
   #disconnect(type: 'idle' | 'closed'): void {
     const state = this.#state;
     this.#state = { type };

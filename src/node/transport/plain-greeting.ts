@@ -3,22 +3,21 @@ import type { ServerId } from '../raft/membership/configuration.ts';
 import { callsProtocol, mokvProtocol } from './transport-security.ts';
 
 /**
- * How two mokv nodes recognize each other without TLS. (With TLS they use an ALPN name and
- * certificates.) The dialling node sends this text. The other node sends it back, followed by the
- * length of its node id in one byte, and the id. A node of mökv takes the first byte for an unknown
- * request and closes the connection.
+ * Identifies mokv nodes to each other without TLS. (With TLS, they use ALPN and certificates.) The dialer sends this
+ * string, and the listener echoes it, followed by a one-byte length and its node ID. A mökv node treats the first byte
+ * as an unknown request and closes the connection.
  */
 const greeting = Buffer.from(mokvProtocol, 'latin1');
 
-/** What replaces it on connections for calls. Nodes of older versions close the connection. */
+/** The greeting for call-forwarding connections. Older versions respond by closing the connection. */
 const callsGreeting = Buffer.from(callsProtocol, 'latin1');
 
 /** The first byte of a TLS client hello. */
 const tlsFirstByte = 0x16;
 
 /**
- * Sends the greeting and waits for the reply. Returns undefined if the peer closes the connection
- * or sends something else, which means that it does not know the greeting.
+ * Sends the greeting and returns the peer's ID. Returns undefined if the peer does not recognize the greeting, that is,
+ * it closes the connection or sends something else.
  */
 export async function greet(
   socket: Socket,
@@ -33,10 +32,10 @@ export async function greet(
   return id.length < idBytes ? undefined : id.toString();
 }
 
-/** What a dialling peer sends first. The bytes of a request stay unread. */
+/** The kind of data that a dialing peer sends first. For `request`, the bytes are left unread. */
 export type Beginning = 'greeting' | 'callsGreeting' | 'request' | 'tls' | 'nothing';
 
-/** Reads how a peer begins, and replies to a greeting with the id of this node. */
+/** Classifies the peer's first bytes, and replies to a greeting with this node's ID. */
 export async function receiveGreeting(socket: Socket, id: ServerId): Promise<Beginning> {
   const first = await take(socket, 1);
   if (first.length === 0) return 'nothing';
@@ -53,7 +52,7 @@ export async function receiveGreeting(socket: Socket, id: ServerId): Promise<Beg
   return isForCalls ? 'callsGreeting' : 'greeting';
 }
 
-/** Returns the next `count` bytes, or none when the connection ends before. */
+/** Reads the next `count` bytes, or returns an empty buffer if the connection closes first. */
 function take(socket: Socket, count: number): Promise<Buffer> {
   return new Promise((resolve) => {
     const finish = (bytes: Buffer): void => {

@@ -13,21 +13,22 @@ import type { TransportSecurity } from './transport-security.ts';
 
 const limits = {
   /**
-   * Whatever listens at this node's address has so long to say who it is. A copy that gave up too early would vote beside
-   * its original, so this is the request timeout of the longest `election-timeout`, whatever the copy is told.
+   * How long the process listening at this node's address has to identify itself. A cloned node that gave up too early
+   * would vote alongside the original, so this is the request timeout for the largest allowed `election-timeout`,
+   * regardless of the clone's own setting.
    */
   ownerMs: 2 * electionTimeouts.msMax,
 } as const;
 
-/** What a server that may become a peer reports about itself. */
+/** Information reported by a prospective peer. */
 export interface ProbedPeer {
-  /** Whether it is a mokv node. If not, it is a node of mökv. */
+  /** True for a mokv node, false for a mökv node. */
   readonly speaksMokv: boolean;
-  /** The cluster of the server. Undefined if it knows none. */
+  /** The server's cluster ID, if it has one. */
   readonly clusterId: string | undefined;
-  /** The newest cluster version that its program can follow. */
+  /** The highest cluster version that the server supports. */
   readonly clusterVersion: number;
-  /** Where it gossips, as host:port, if its program tells. */
+  /** The server's gossip host:port, if its version reports one. */
   readonly gossipAddress?: string | undefined;
 }
 
@@ -40,9 +41,9 @@ interface ProbeOptions {
 }
 
 /**
- * Connects to a server, which must have the certificate of that node, and requests its cluster id
- * and version. The request is a pre-vote, which changes nothing on either side. Nodes of mökv could
- * not answer it, so they are not sent one.
+ * Connects to a server, verifies that its certificate matches `peer`, and requests its cluster ID and version. The
+ * request is a pre-vote, which changes no state on either side. It is not sent to mökv nodes, which could not provide
+ * the information.
  */
 export async function probePeer(
   peer: Peer,
@@ -71,9 +72,9 @@ function preVoteOf(from: Peer, to: Peer, term: number): PreVote {
 function sendPreVote(socket: Duplex, preVote: PreVote, signal: AbortSignal): Promise<RaftResponse> {
   return new Promise((resolve, reject) => {
     const fail = (reason: string): void => reject(new MokvError('UNAVAILABLE', reason));
-    signal.addEventListener('abort', () => fail('it does not answer'), { once: true });
+    signal.addEventListener('abort', () => fail('the peer did not respond'), { once: true });
     socket.on('error', (error) => fail(messageOf(error)));
-    socket.on('close', () => fail('it closed the connection'));
+    socket.on('close', () => fail('the peer closed the connection'));
     const parser = new ResponseParser();
     socket.on('data', (chunk: Buffer) => {
       try {
@@ -91,16 +92,12 @@ function sendPreVote(socket: Duplex, preVote: PreVote, signal: AbortSignal): Pro
   });
 }
 
-/**
- * Who answers at an address of this node: this process, another process with the same name, or
- * nobody.
- */
+/** The process found at one of this node's addresses: this process, another with the same node name, or none. */
 export type AddressOwner = 'itself' | 'other' | 'nobody';
 
 /**
- * Connects to an address of this node, to find out whether it leads to this process. The request is
- * a pre-vote, which promises nothing. Its last log index is a random number that only this process
- * knows.
+ * Checks whether one of this node's addresses reaches this process. Sends a pre-vote, which is non-binding, whose last
+ * log index is a random token known only to this process.
  */
 export class SelfProbe {
   readonly #self: Peer;
@@ -112,7 +109,7 @@ export class SelfProbe {
     this.#token = Math.floor(random() * 2 ** 48);
   }
 
-  /** Whether a received request is the probe of this process. It needs no response. */
+  /** Whether a received request is this process's own probe, which needs no response. */
   takes(request: RaftRequest): boolean {
     if (request.type !== 'preVote' || request.from !== this.#self.id) return false;
     if (request.lastLogIndex !== this.#token) return false;
@@ -120,7 +117,7 @@ export class SelfProbe {
     return true;
   }
 
-  /** `connectMs` limits only the first round trip, in which TCP connects. */
+  /** `connectMs` applies only to the TCP handshake. */
   async ownerOf(
     address: string,
     security: TransportSecurity | undefined,
@@ -136,7 +133,7 @@ export class SelfProbe {
       dialled = await dialPeer(peer, security, signal, () => clearTimeout(connecting));
       return dialled.speaksMokv ? await this.#probe(dialled, signal) : 'nobody';
     } catch {
-      // Whatever runs there is no node of this name that could vote.
+      // The probe failed, so no node with this name can be voting from that address.
       return 'nobody';
     } finally {
       clearTimeout(connecting);

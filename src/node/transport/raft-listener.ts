@@ -11,52 +11,49 @@ import { callsProtocol, mokvProtocol, type TransportSecurity } from './transport
 
 export const limits = {
   handshakeMs: 5000,
-  /**
-   * Connections that may be in their handshake at the same time. When there is one more, the oldest
-   * is closed.
-   */
+  /** Maximum concurrent handshakes. At the limit, the oldest is closed to admit a new one. */
   handshakesMax: 64,
   connectionsMax: 512,
   /**
-   * Connections with one certificate or, without TLS, from one address. A Go leader keeps a few in
-   * its pool, and a mokv node opens three.
+   * Maximum connections per certificate or, without TLS, per address. A Go leader pools a few, and a mokv node opens
+   * three.
    */
   connectionsPerPeerMax: 32,
 } as const;
 
-/** A connection of a peer. */
+/** An accepted connection from a peer. */
 export interface AdmittedConnection {
   readonly socket: Duplex;
   readonly remote: string;
-  /** The node in the peer's certificate, if it names one. */
+  /** The node ID in the peer's certificate, if any. */
   readonly peerId: ServerId | undefined;
-  /** Whether the peer is a mokv node. If not, it is a node of mökv. */
+  /** True for a mokv peer, false for a mökv peer. */
   readonly speaksMokv: boolean;
-  /** Whether it is for calls of clients. If not, it is for Raft. */
+  /** True if the connection carries forwarded client calls instead of Raft messages. */
   readonly isForCalls: boolean;
 }
 
 export interface RaftListenerOptions {
-  /** The id of this node. */
+  /** This node's ID. */
   readonly id: ServerId;
-  /** Undefined when the node was started without TLS (--insecure). Everybody may use Raft then. */
+  /** Undefined if the node runs without TLS (--insecure), in which case Raft connections are unauthenticated. */
   readonly security: TransportSecurity | undefined;
-  /** `tcp` is the socket below TLS or, without TLS, that of the connection. */
+  /** `tcp` is the underlying TCP socket. Without TLS, it is the same as `connection.socket`. */
   onAdmitted(connection: AdmittedConnection, tcp: Socket): void;
   onRefused(remote: string, reason: string): void;
 }
 
 /**
- * Turns sockets of the RPC port into connections of peers, and limits their number. After the TLS
- * handshake it checks that the owner of the client certificate may use Raft, before any request is
- * read. Without TLS, the greeting of mokv nodes or the first request replaces the handshake.
+ * Accepts peer connections on the RPC port and limits their number. After the TLS handshake, and before reading any
+ * request, checks that the client certificate is authorized for Raft. Without TLS, the mokv greeting or the first
+ * request replaces the handshake.
  */
 export class RaftListener {
   readonly #options: RaftListenerOptions;
   readonly #server: Server | undefined;
   #secureOptions: SecureContextOptions | undefined;
   readonly #handshakes = new Map<string, Socket>();
-  /** Admitted connections, each with the certificate or address that it counts for. */
+  /** Admitted connections, mapped to the certificate or address whose limit they count against. */
   readonly #admitted = new Map<Duplex, string>();
   #isClosed = false;
 
@@ -74,18 +71,18 @@ export class RaftListener {
       return;
     }
     if (this.#server === undefined || this.#options.security === undefined) {
-      this.#trackHandshake(socket, 'it ended before its first request');
+      this.#trackHandshake(socket, 'connection closed before the first request');
       void this.#receivePlain(socket);
       return;
     }
     const options = this.#options.security.listenerOptions();
     if (options !== this.#secureOptions) this.#server.setSecureContext(strict(options));
     this.#secureOptions = options;
-    this.#trackHandshake(socket, 'it ended in its TLS handshake');
+    this.#trackHandshake(socket, 'connection closed during the TLS handshake');
     this.#server.emit('connection', socket);
   }
 
-  /** Closes all connections, including those in their handshake. */
+  /** Closes all connections, including those still handshaking. */
   close(): void {
     this.#isClosed = true;
     for (const socket of [...this.#handshakes.values(), ...this.#admitted.keys()]) socket.destroy();
@@ -94,7 +91,7 @@ export class RaftListener {
   #createServer(security: TransportSecurity): Server {
     const server = createServer({
       ...strict(security.listenerOptions()),
-      // The first name that the peer offers, too, is chosen.
+      // In order of preference: the first protocol that the peer also offers is selected.
       ALPNProtocols: [callsProtocol, mokvProtocol],
       requestCert: true,
       // Checked in #handshakeDone, which can report the reason.
@@ -117,7 +114,7 @@ export class RaftListener {
     const timer = setTimeout(() => socket.destroy(), limits.handshakeMs).unref();
     const beginning = await receiveGreeting(socket, this.#options.id);
     clearTimeout(timer);
-    // The connection has ended, or was closed to make room, and this was reported already.
+    // The connection was closed or evicted, which has already been reported.
     if (beginning === 'nothing' || socket.destroyed) {
       socket.destroy();
       return;
@@ -125,7 +122,10 @@ export class RaftListener {
     this.#handshakes.delete(remote);
     if (beginning === 'tls') {
       socket.destroy();
-      this.#options.onRefused(remote, 'it speaks TLS, and this node runs without (--insecure)');
+      this.#options.onRefused(
+        remote,
+        'the peer uses TLS, but this node is running with --insecure',
+      );
       return;
     }
     const isForCalls = beginning === 'callsGreeting';
@@ -140,7 +140,7 @@ export class RaftListener {
     if (oldest !== undefined && this.#handshakes.size >= limits.handshakesMax) {
       this.#handshakes.delete(oldest[0]);
       oldest[1].destroy();
-      this.#options.onRefused(oldest[0], 'too many connections in their handshake');
+      this.#options.onRefused(oldest[0], 'too many concurrent handshakes');
     }
     this.#handshakes.set(remote, socket);
     socket.once('close', () => {
@@ -155,7 +155,7 @@ export class RaftListener {
     const tcp = this.#handshakes.get(remote);
     this.#handshakes.delete(remote);
     socket.on('error', () => {});
-    // The connection has ended, or was closed to make room, and this is reported elsewhere.
+    // The connection was closed or evicted, which is reported elsewhere.
     if (tcp === undefined) {
       socket.destroy();
       return;
@@ -164,14 +164,14 @@ export class RaftListener {
     const refusal = refusalOf(socket, certificate, security);
     if (certificate === undefined || refusal !== undefined) {
       socket.destroy();
-      this.#options.onRefused(remote, refusal ?? 'it showed no certificate');
+      this.#options.onRefused(remote, refusal ?? 'the peer presented no certificate');
       return;
     }
     const peerId = security.nodeIdOf(certificate);
     const isForCalls = socket.alpnProtocol === callsProtocol;
     if (isForCalls && peerId === undefined) {
       socket.destroy();
-      this.#options.onRefused(remote, 'it passes calls on, and its certificate names no node');
+      this.#options.onRefused(remote, 'forwarding calls requires a certificate with a node ID');
       return;
     }
     const speaksMokv = isForCalls || socket.alpnProtocol === mokvProtocol;
@@ -203,14 +203,11 @@ export class RaftListener {
   }
 }
 
-/**
- * Returns a readable reason. OpenSSL takes the request of a peer without TLS for a record of an
- * unknown version.
- */
+/** Returns a readable reason. OpenSSL reports a plaintext request as a record with a wrong version number. */
 function reasonOf(error: Error): string {
   const isPlain = 'code' in error && error.code === 'ERR_SSL_WRONG_VERSION_NUMBER';
   return isPlain
-    ? 'it speaks plain text, and this node requires TLS'
+    ? 'the peer uses plaintext, but this node requires TLS'
     : `TLS handshake: ${messageOf(error)}`;
 }
 
@@ -219,17 +216,14 @@ function refusalOf(
   certificate: X509Certificate | undefined,
   security: TransportSecurity,
 ): string | undefined {
-  if (certificate === undefined) return 'it showed no certificate';
+  if (certificate === undefined) return 'the peer presented no certificate';
   if (!socket.authorized) {
     return defectOf(certificate.toLegacyObject(), `${socket.authorizationError}`, Date.now());
   }
   return security.refusalOf(certificate) ?? security.revocationOf(socket);
 }
 
-/**
- * Without session tickets, a peer shows its certificate on every connection, so a revoked one is
- * noticed.
- */
+/** Disables session tickets, so that a peer presents its certificate on every connection and revocation is detected. */
 function strict(options: SecureContextOptions): SecureContextOptions {
   return {
     ...options,

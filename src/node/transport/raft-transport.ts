@@ -18,8 +18,8 @@ import type { TransportSecurity } from './transport-security.ts';
 
 const limits = {
   /**
-   * Snapshots that may be received at the same time. A new leader must not wait for the snapshot of
-   * an old one.
+   * Maximum concurrent incoming snapshots. More than one, so that a new leader need not wait for the old leader's
+   * transfer.
    */
   incomingSnapshotsMax: 2,
 } as const;
@@ -27,49 +27,48 @@ const limits = {
 export interface RaftTransportOptions
   extends Pick<InboundOptions, 'willRefuse' | 'receiveSnapshot'> {
   readonly id: ServerId;
-  /** The address of this node, exactly as the configuration has it. */
+  /** This node's address, exactly as listed in the configuration. */
   readonly address: string;
-  /** Where this node gossips, which it tells those who probe it. */
+  /** This node's gossip address, reported to peers that probe it. */
   readonly gossipAddress?: string;
   readonly settings: Pick<RaftSettings, 'rpcTimeoutMs'>;
   /** Undefined when the node was started without TLS (--insecure). */
   readonly security: TransportSecurity | undefined;
   readonly random: Random;
-  /** Returns the address that the gossip pool has for this peer. */
+  /** Returns the peer's address according to gossip. */
   lastSeen(id: ServerId): string | undefined;
   openSnapshot(meta: SnapshotMeta): Promise<OutgoingSnapshot>;
 
   onMessage(message: RaftMessage): void;
   /**
-   * A request of this node will get no response. This and onMessage are never called from inside
-   * `send`.
+   * Called when an outgoing request will get no response. Neither this nor onMessage is ever called from inside `send`.
    */
   onFailed(to: ServerId, rpcId: number): void;
-  /** Takes over a connection on which a peer passes calls of its clients on. */
+  /** Takes ownership of a connection on which a peer forwards client calls. */
   acceptCalls(connection: AdmittedConnection): void;
-  /** The last connection from this peer has closed, as all do when its process ends. */
+  /** Called when the last connection from this peer closes, as happens when its process exits. */
   onDisconnected(id: ServerId): void;
   log(event: TransportEvent): void;
 }
 
 type Respond = (response: RaftResponse) => void;
 
-/** Moves the messages of the Raft core over the wire of hashicorp/raft 1.7 (raft-wire §1). */
+/** Carries the Raft core's messages over the hashicorp/raft 1.7 wire protocol (raft-wire §1). */
 export class RaftTransport {
   readonly #options: RaftTransportOptions;
   readonly #listener: RaftListener;
   readonly #limiter = new EventLimiter();
   readonly #clients = new Map<string, PeerClient>();
-  /** Where the response goes, for each request that the core has not answered yet. */
+  /** Response callbacks for the requests that the core has not responded to yet. */
   readonly #routes = new Map<number, Respond>();
   readonly #serving = new Set<Promise<void>>();
   readonly #inbound = new Set<InboundConnection>();
-  /** Whether each peer was a mokv node at the last connection. If not, it was a node of mökv. */
+  /** Whether each peer was running mokv (true) or mökv (false) when it last connected. */
   readonly #speakMokv = new Map<ServerId, boolean>();
   readonly #selfCall: SelfProbe;
   #lastRpcId = 0;
   #incomingSnapshots = 0;
-  /** A part of a request has arrived since the last response to a heartbeat. */
+  /** Whether part of a request has arrived since the last heartbeat response. */
   #isReceiving = false;
   #isClosed = false;
 
@@ -85,8 +84,8 @@ export class RaftTransport {
   }
 
   /**
-   * Sends a request to its peer, or a response on the connection of its request. If that connection
-   * is gone, the response is dropped, because the peer has given up the request.
+   * Sends a request to its peer, or a response on the connection that carried the request. If that connection is
+   * closed, the peer has abandoned the request and the response is dropped.
    */
   send(message: RaftMessage): void {
     if (this.#isClosed) return;
@@ -114,15 +113,12 @@ export class RaftTransport {
     }
   }
 
-  /** Whether the peer was a mokv node at the last connection. If not, it was a node of mökv. */
+  /** Whether the peer was running mokv, as opposed to mökv, when it last connected. */
   speaksMokv(id: ServerId): boolean {
     return this.#speakMokv.get(id) === true;
   }
 
-  /**
-   * Requests the cluster id and version of a server that may become a peer. Rejects with the reason
-   * when it cannot be reached.
-   */
+  /** Requests a prospective peer's cluster ID and version. Rejects if the server is unreachable. */
   probe(peer: Peer, term: number): Promise<ProbedPeer> {
     const { id, address, settings, security } = this.#options;
     const self = { id, address };
@@ -130,8 +126,8 @@ export class RaftTransport {
   }
 
   /**
-   * Connects to a peer for the calls of clients. Resolves with undefined if its program does not
-   * take them.
+   * Opens a connection for forwarding client calls. Resolves with undefined if the peer's version does not support
+   * forwarding.
    */
   async dialForCalls({ id, address }: Peer, signal: AbortSignal): Promise<Duplex | undefined> {
     const { security, lastSeen } = this.#options;
@@ -144,7 +140,7 @@ export class RaftTransport {
     }
   }
 
-  /** Returns who answers at an address of this node. */
+  /** Determines which process is listening at one of this node's addresses. */
   ownerOf(address: string): Promise<AddressOwner> {
     const { settings, security } = this.#options;
     return this.#selfCall.ownerOf(address, security, settings.rpcTimeoutMs);
@@ -165,7 +161,7 @@ export class RaftTransport {
     await Promise.all(this.#serving);
   }
 
-  /** A node of mökv would close the connection on this unknown request and log an error. */
+  /** Fails locally for a mökv peer, which would log an error and close the connection on this unknown request. */
   #askReadIndex(request: ReadIndex): void {
     if (this.#speakMokv.get(request.to) !== false) this.#clientOf(request).send(request);
     else setImmediate(() => this.#failed(request));
@@ -190,7 +186,7 @@ export class RaftTransport {
     const key = clientKey(to, toAddress);
     const known = this.#clients.get(key);
     if (known !== undefined) return known;
-    // Removes the clients of peers that were removed or have moved.
+    // Evict idle clients, which cleans up after peers that were removed or have moved.
     for (const [other, client] of this.#clients) if (client.isIdle) this.#clients.delete(other);
     const client = this.#createClient(to, toAddress);
     this.#clients.set(key, client);
@@ -307,8 +303,8 @@ export class RaftTransport {
   #ended(connection: InboundConnection): void {
     this.#inbound.delete(connection);
     const { sender } = connection;
-    // A Go leader may close single connections of its pool at any time, such as one that carried a
-    // snapshot.
+    // Only the last connection counts: a Go leader may close individual pooled connections at any time, for example
+    // after a snapshot.
     const isGone = ![...this.#inbound].some((other) => other.sender === sender);
     if (sender !== undefined && isGone && !this.#isClosed) this.#options.onDisconnected(sender);
     for (const rpcId of connection.unanswered) this.#routes.delete(rpcId);
@@ -321,10 +317,7 @@ export class RaftTransport {
   }
 }
 
-/**
- * Whether a peer or the network caused the error. It is a MokvError then, or an error of Node with
- * a code.
- */
+/** Whether a peer or the network caused the error, that is, it is a MokvError or a Node.js error with a code. */
 function isConnectionError(error: unknown): boolean {
   return error instanceof MokvError || (error instanceof Error && 'code' in error);
 }

@@ -36,13 +36,13 @@ import {
 } from './rpc-records.ts';
 
 const limits = {
-  /** A state machine is in memory. A larger size is an error or an attack. */
+  /** The state machine must fit in memory, so a larger snapshot indicates a bug or an attack. */
   snapshotBytesMax: 64 * 1024 ** 3,
   /** The oldest protocol version that hashicorp/raft accepts (raft-wire §3). */
   protocolVersionMin: 2,
 } as const;
 
-/** The node that received a request, and the id that identifies the response. */
+/** The node that received a request, and the ID used to route the response. */
 export interface Receiver {
   readonly rpcId: number;
   readonly id: ServerId;
@@ -154,7 +154,7 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
       });
     }
     default:
-      throw refused(`a request of type ${frame[0]}`);
+      throw refused(`a request of unknown type ${frame[0]}`);
   }
 }
 
@@ -177,7 +177,7 @@ function headerOf(request: RaftRequest): Header {
 }
 
 /**
- * Includes the address of the voter, because a voter that has another address must not vote
+ * Includes the voter's address, because a node running at a different address must not vote
  * (raft/membership/relocation.ts).
  */
 function headerOfCandidate(request: RequestVote | PreVote) {
@@ -191,11 +191,11 @@ function encodeAppendEntries(request: AppendEntries): Buffer {
   invariant(problem === undefined, `about to send ${problem}`);
   invariant(
     leaderCommit <= prevLogIndex + entries.length,
-    'a commit index above what the request proves makes Go peers commit stale entries',
+    "a commit index beyond the request's last entry makes Go peers commit stale entries",
   );
   invariant(
     !heartbeat || (entries.length === 0 && prevLogIndex + prevLogTerm + leaderCommit === 0),
-    'a heartbeat carries nothing of the log',
+    'a heartbeat carries no log state',
   );
   return framed(rpcTypes.appendEntries, appendEntriesRecord, {
     ...headerOf(request),
@@ -265,10 +265,7 @@ function decodeAppendEntries(
   return checkedVersion(record, message);
 }
 
-/**
- * Returns the receiver with the address that the candidate's configuration has for it, if the
- * request names one.
- */
+/** Returns the receiver, using its address from the candidate's configuration if the request includes one. */
 function voterOf({ ToAddr }: { readonly ToAddr: string }, receiver: Receiver): Receiver {
   return ToAddr === '' ? receiver : { ...receiver, address: ToAddr };
 }
@@ -279,7 +276,7 @@ function decodeInstallSnapshot(
 ): DecodedRequest {
   const bodyBytes = record.Size;
   if (bodyBytes < 0 || bodyBytes > limits.snapshotBytesMax) {
-    throw refused(`a snapshot of ${bodyBytes} bytes`);
+    throw refused(`a snapshot with invalid size ${bodyBytes}`);
   }
   if (record.SnapshotVersion !== snapshotVersion) {
     const reason = `unsupported snapshot version ${record.SnapshotVersion}`;
@@ -302,7 +299,7 @@ function decodeInstallSnapshot(
   const { index, term, configurationIndex } = message.snapshot;
   if (index === 0 || term === 0 || term > message.term || configurationIndex > index) {
     throw refused(
-      `a snapshot at index ${index}, term ${term}, configuration ${configurationIndex}`,
+      `a snapshot with invalid metadata (index ${index}, term ${term}, configuration index ${configurationIndex})`,
     );
   }
   return { ...checkedVersion(record, message), bodyBytes };
@@ -327,7 +324,7 @@ function checkedVersion(record: Header, message: RaftRequest): DecodedRequest {
  */
 function envelopeOf(header: Header, oldAddress: string, receiver: Receiver) {
   const fromAddress = header.Addr === '' ? oldAddress : header.Addr;
-  if (fromAddress === '') throw refused('a request without its address');
+  if (fromAddress === '') throw refused('a request without a sender address');
   return {
     rpcId: receiver.rpcId,
     from: header.ID,

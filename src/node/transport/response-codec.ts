@@ -24,10 +24,7 @@ export type DecodedResponse =
    */
   | { readonly type: 'failed'; readonly reason: string };
 
-/**
- * Encodes a response: an empty error text, and a map with all fields (raft-wire §2 explains why
- * all).
- */
+/** Encodes a response as an empty error string followed by a map. Every field must be present (raft-wire §2). */
 export function encodeResponse(response: RaftResponse): Buffer {
   switch (response.type) {
     case 'appendEntriesResponse':
@@ -77,7 +74,7 @@ export function encodeResponse(response: RaftResponse): Buffer {
   }
 }
 
-/** Encodes an error without a body, as hashicorp/raft responds to an unsupported version. */
+/** Encodes an error with no body, matching hashicorp/raft's response to an unsupported version. */
 export function encodeErrorAnswer(reason: string): Buffer {
   const writer = new Writer();
   writer.text(errorText(reason));
@@ -160,7 +157,7 @@ function answered<T>(record: Codec<T>, value: T, error = ''): Buffer {
   return writer.finish();
 }
 
-/** The response to TimeoutNow has just the fields that all responses have. */
+/** A TimeoutNow response consists of only the common header fields. */
 type Header = typeof timeoutNowResponseRecord.zero;
 
 function headerOf(response: RaftResponse): Header {
@@ -176,13 +173,12 @@ function headerOf(response: RaftResponse): Header {
 }
 
 /**
- * hashicorp/raft leaves the header of some responses empty, so the sender is taken from the
- * request. A different ID in the header is an error: the entries of one node would count for
- * another.
+ * hashicorp/raft leaves some response headers empty, so the sender is taken from the request. A mismatched ID is an
+ * error, because one node's entries would be counted for another.
  */
 function envelopeOf(header: Header & { readonly Term?: number }, request: RaftRequest) {
   if (header.ID !== '' && header.ID !== request.to) {
-    throw refused(`an answer as ${quoted(header.ID)} at the address of ${request.to}`);
+    throw refused(`a response with ID ${quoted(header.ID)} from the address of ${request.to}`);
   }
   return {
     rpcId: request.rpcId,
@@ -198,7 +194,7 @@ function envelopeOf(header: Header & { readonly Term?: number }, request: RaftRe
   };
 }
 
-/** Versions of hashicorp/raft up to 1.7.3 use error texts as format strings (raft-wire §8.18). */
+/** Replaces "%" because hashicorp/raft up to 1.7.3 uses error messages as format strings (raft-wire §8.18). */
 function errorText(reason: string): string {
   return reason.replaceAll('%', ' percent').slice(0, limits.errorTextMax);
 }

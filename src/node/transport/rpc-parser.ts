@@ -3,23 +3,17 @@ import { ByteQueue } from './byte-queue.ts';
 import { refused, rpcTypes } from './rpc-records.ts';
 
 export const limits = {
-  /**
-   * Enough for 64 entries, the default of hashicorp/raft, with the largest value that mokv accepts.
-   */
+  /** Enough for 64 entries (hashicorp/raft's default batch), each with the largest value that mokv accepts. */
   requestBytesMax: 72 * 1024 * 1024,
-  /**
-   * 1024 entries of six fields have 13,000 values. The rest is for fields that later versions may
-   * add.
-   */
+  /** 1024 entries with six fields each need about 13,000 values. The rest is headroom for future fields. */
   requestValuesMax: 32_768,
   responseBytesMax: 64 * 1024,
   responseValuesMax: 256,
 } as const;
 
 /**
- * Cuts a stream into requests: a type byte and a msgpack map. An invalid request is refused as soon
- * as its first wrong byte arrives. The parser throws then and cannot be used any more, because
- * there is no way to find the next request (raft-wire §1).
+ * Splits a stream into requests, each a type byte and a msgpack map. Throws on the first invalid byte, after which the
+ * parser is unusable because it cannot find the start of the next request (raft-wire §1).
  */
 export class RequestParser {
   readonly #queue = new ByteQueue();
@@ -30,7 +24,7 @@ export class RequestParser {
     this.#queue.push(chunk);
   }
 
-  /** Whether a part of a request, or of the snapshot after it, has arrived. */
+  /** Whether part of a request, or of the snapshot that follows it, is buffered. */
   get isInsideRequest(): boolean {
     return this.#queue.length > 0;
   }
@@ -59,7 +53,7 @@ export class RequestParser {
   }
 }
 
-/** Cuts a stream into responses. Each has two msgpack values: the error text and a map. */
+/** Splits a stream into responses, each two msgpack values: an error string and a map. */
 export class ResponseParser {
   readonly #queue = new ByteQueue();
   readonly #scanner = new ValueScanner(limits.responseBytesMax, limits.responseValuesMax);
@@ -91,12 +85,13 @@ const knownTypes: ReadonlySet<number> = new Set(Object.values(rpcTypes));
 
 function checkTypeByte(bytes: Buffer): void {
   const type = bytes[0];
-  if (type === undefined || !knownTypes.has(type)) throw refused(`a request of type ${type}`);
+  if (type === undefined || !knownTypes.has(type))
+    throw refused(`a request of unknown type ${type}`);
 }
 
 function checkMapTag(bytes: Buffer): void {
   const tag = bytes[1];
   if (tag === undefined) return;
   const isMap = (tag >= 0x80 && tag <= 0x8f) || tag === 0xde || tag === 0xdf;
-  if (!isMap) throw refused('a request that is no map');
+  if (!isMap) throw refused('a request that is not a map');
 }

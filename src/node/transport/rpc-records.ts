@@ -41,7 +41,7 @@ const limits = {
   nameBytesMax: 1024,
 } as const;
 
-/** An id or an address. Go writes nil for an empty one. */
+/** An ID or address. Go encodes an empty value as nil. */
 const name: Codec<string> = {
   zero: '',
   write: (writer, value) => (value === '' ? writer.nil() : writer.text(value)),
@@ -52,7 +52,7 @@ const name: Codec<string> = {
   },
 };
 
-/** A []byte of Go, for which nil and empty are the same. */
+/** A Go []byte, where nil and empty are equivalent. */
 const blob: Codec<Uint8Array> = {
   zero: noBytes,
   write: (writer, value) => (value.length === 0 ? writer.nil() : writer.bytes(value)),
@@ -60,18 +60,18 @@ const blob: Codec<Uint8Array> = {
 };
 
 /**
- * Fields of every request, after those of Go: the id of the sender's cluster, if it has one. Other
- * programs and versions ignore unknown fields.
+ * mokv's extension to every request, encoded after Go's fields: the sender's cluster ID, if any. Other implementations
+ * and versions ignore unknown fields.
  */
 const ofRequest = { ClusterID: omitEmpty(name) } as const;
 
 /**
- * Fields of vote requests: the address that the candidate's configuration has for the voter. Absent
- * when there is no cluster id.
+ * Extension fields for vote requests. ToAddr is the voter's address in the candidate's configuration, omitted if there
+ * is no cluster ID.
  */
 const ofCandidate = { ...ofRequest, ToAddr: omitEmpty(name) } as const;
 
-/** Fields of every response. The version is the newest that the sender can follow. */
+/** Extension fields for every response. ClusterVersion is the highest version that the sender supports. */
 const ofAnswer = {
   ClusterVersion: omitEmpty(uint),
   ClusterID: omitEmpty(name),
@@ -99,7 +99,7 @@ export const appendEntriesRecord = struct({
   ProtocolVersion: int,
   Term: uint,
   ...ofRequest,
-  /** Only in heartbeats, by which a follower knows whether it is current. */
+  /** Heartbeats only. A follower uses these to determine whether it is up to date. */
   CommitBound: omitEmpty(uint),
   PaceMs: omitEmpty(uint),
   TimeoutMs: omitEmpty(uint),
@@ -114,7 +114,7 @@ export const appendEntriesResponseRecord = struct({
   Success: bool,
   Term: uint,
   ...ofAnswer,
-  /** Only to heartbeats, by which a leader knows why a follower lags. */
+  /** Heartbeat responses only. The leader uses these to determine why a follower lags. */
   WritingMs: omitEmpty(uint),
   LastWriteMs: omitEmpty(uint),
   Unapplied: omitEmpty(uint),
@@ -201,7 +201,7 @@ export const installSnapshotResponseRecord = struct({
   ...ofAnswer,
 });
 
-/** The map of TimeoutNow. */
+/** The TimeoutNow request, which consists of only the header. */
 export const headerRecord = struct({ Addr: name, ID: name, ProtocolVersion: int, ...ofRequest });
 
 export const timeoutNowResponseRecord = struct({
@@ -229,10 +229,7 @@ export const readIndexResponseRecord = struct({
   Time: omitEmpty(uint),
 });
 
-/**
- * An array of strings, such as the addresses in the field Peers, which peers older than snapshot
- * version 1 read.
- */
+/** An array of strings, such as the addresses in the Peers field (read by peers that predate snapshot version 1). */
 export const names = list(text, limits.entriesMax);
 
 /**

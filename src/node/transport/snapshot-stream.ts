@@ -8,9 +8,9 @@ import { type DecodedResponse, decodeResponse } from './response-codec.ts';
 import { ResponseParser } from './rpc-parser.ts';
 
 const limits = {
-  /** hashicorp/raft allows the RPC timeout once more for each portion of this size. */
+  /** As in hashicorp/raft, a transfer gets one RPC timeout for every this many bytes. */
   bytesPerTimeout: 256 * 1024,
-  /** The peer responds only after it has stored and restored everything. */
+  /** Generous because the peer responds only after it has stored and restored the whole snapshot. */
   timeoutMsMin: 30_000,
 } as const;
 
@@ -29,9 +29,8 @@ export interface SnapshotTransfer {
 }
 
 /**
- * Sends an InstallSnapshot and the file on a connection of its own, and waits for the response
- * (raft-wire §1). Rejects when the connection breaks, the file has the wrong length, or it takes
- * too long.
+ * Sends an InstallSnapshot request and the file on a dedicated connection, and waits for the response (raft-wire §1).
+ * Rejects if the connection breaks, the file has the wrong length, or the transfer times out.
  */
 export async function sendSnapshot(
   request: InstallSnapshot,
@@ -61,7 +60,7 @@ function snapshotTimeoutMs(sizeBytes: number, rpcTimeoutMs: number): number {
   return Math.max(limits.timeoutMsMin, rpcTimeoutMs * portions);
 }
 
-/** Node 20 collects a timeout that only `AbortSignal.any` knows, unless it has a listener. */
+/** Node 20 garbage-collects a timeout signal referenced only by `AbortSignal.any`, unless it has a listener. */
 function timeoutOf(ms: number): AbortSignal {
   const signal = AbortSignal.timeout(ms);
   signal.addEventListener('abort', () => undefined, { once: true });
@@ -70,7 +69,7 @@ function timeoutOf(ms: number): AbortSignal {
 
 function closeOf(socket: Duplex): AbortSignal {
   const closed = new AbortController();
-  const abort = () => closed.abort(new MokvError('UNAVAILABLE', 'the connection broke'));
+  const abort = () => closed.abort(new MokvError('UNAVAILABLE', 'the connection was lost'));
   if (socket.destroyed) abort();
   else socket.once('close', abort);
   return closed.signal;
@@ -89,7 +88,8 @@ async function writeFile(
     if (left < 0) break;
     if (!socket.write(chunk)) await once(socket, 'drain', { signal });
   }
-  // After too few bytes the peer sees a broken stream. It would read further bytes as a request.
+  // The size must be exact: the peer would see a short file as a broken stream, and would parse extra bytes as a
+  // request.
   if (left !== 0) throw new MokvError('CORRUPT', `the snapshot is not ${sizeBytes} bytes long`);
 }
 
@@ -147,7 +147,8 @@ export class SnapshotBody implements AsyncIterable<Uint8Array> {
     if (this.#failure !== undefined) throw this.#failure;
     try {
       const chunk = await this.#read(this.#left);
-      if (chunk === undefined) throw new MokvError('UNAVAILABLE', 'the snapshot broke off');
+      if (chunk === undefined)
+        throw new MokvError('UNAVAILABLE', 'the snapshot transfer was interrupted');
       this.#left -= chunk.length;
       return chunk;
     } catch (error) {

@@ -1,4 +1,4 @@
-/** Events for the operator's log. `suppressed` counts equal events that were left out before. */
+/** Events to log. `suppressed` is the number of preceding events of the same kind that were not logged. */
 export type TransportEvent =
   | { readonly type: 'peerConnected'; readonly peer: string; readonly address: string }
   | {
@@ -9,8 +9,8 @@ export type TransportEvent =
       readonly suppressed: number;
     }
   /**
-   * Refused: the sender may not use Raft, or there are too many connections. Broken: a peer sent something invalid, or
-   * its connection ended in the middle of a request.
+   * `connectionRefused`: the sender is not authorized for Raft, or there are too many connections. `connectionBroken`:
+   * a peer sent invalid data or disconnected mid-request.
    */
   | {
       readonly type: 'connectionRefused' | 'connectionBroken';
@@ -22,13 +22,13 @@ export type TransportEvent =
   | { readonly type: 'snapshotLost'; readonly index: number; readonly reason: string };
 const limits = { intervalMs: 10_000, keysMax: 256 } as const;
 
-/** Lets one event of a kind through in ten seconds, so that no peer can flood the log. */
+/** Allows one event per key every ten seconds, so that a peer cannot flood the log. */
 export class EventLimiter {
   readonly #events = new Map<string, { readonly since: number; suppressed: number }>();
 
   /**
-   * Returns how many equal events were left out before this one, or undefined when this one must be
-   * left out, too.
+   * Returns how many events with this key were suppressed since the last one admitted, or undefined if this event must
+   * be suppressed too.
    */
   admit(key: string, now: number): number | undefined {
     const last = this.#events.get(key);

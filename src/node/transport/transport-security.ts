@@ -11,33 +11,27 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 
-/** Decides who may use Raft with this node, and provides the node's own certificate. */
+/** Authorizes Raft peers and provides this node's certificate. */
 export interface TransportSecurity {
   /**
-   * Returns the certificate, key, CA and TLS settings of this node. Called for each connection. A
-   * reload returns another object, which counts from then on.
+   * Returns this node's certificate, key, CA and TLS settings. Called for each connection. After a reload it returns a
+   * new object, which applies from then on.
    */
   options(): SecureContextOptions;
-  /** The same for connections that peers have dialled. */
+  /** Like `options`, but for inbound connections. */
   listenerOptions(): SecureContextOptions;
-  /**
-   * Returns the node that a certificate names. Undefined for a certificate without mokv's peer
-   * name, which belongs to a Go node.
-   */
+  /** Returns the node ID in a certificate, or undefined if it has no mokv peer name, as with Go nodes. */
   nodeIdOf(certificate: X509Certificate): ServerId | undefined;
-  /**
-   * Returns why the owner of this client certificate, which the CA has signed, must not use Raft;
-   * or undefined.
-   */
+  /** Returns why this CA-signed client certificate is not authorized for Raft, or undefined if it is. */
   refusalOf(certificate: X509Certificate): string | undefined;
   /**
-   * Returns why the certificate of the peer is revoked, or undefined. This is checked whoever has
-   * dialled. If the certificate is revoked later, the connection is closed.
+   * Returns why the peer's certificate is revoked, or undefined. Checked on both inbound and outbound connections. If
+   * the certificate is revoked later, the connection is closed.
    */
   revocationOf(socket: TLSSocket): string | undefined;
   /**
-   * Told of each connection that is used, with the certificate of the peer. The connection is
-   * retired and closed when that expires or its CA is dropped.
+   * Called for each established connection with the peer's certificate. The connection is retired and closed when the
+   * certificate expires or its CA is removed.
    */
   opened(socket: TLSSocket, certificate: X509Certificate, direction: 'dialled' | 'accepted'): void;
 }
@@ -49,14 +43,14 @@ export interface TransportSecurity {
 export const mokvProtocol = 'mokv-raft';
 
 /**
- * The ALPN name of connections that carry calls of clients. Nodes of older versions choose
- * `mokvProtocol` when both are offered.
+ * The ALPN name for connections that carry forwarded client calls. Older versions select `mokvProtocol` when both are
+ * offered.
  */
 export const callsProtocol = 'mokv-call';
 
 const contexts = new WeakMap<SecureContextOptions, SecureContext>();
 
-/** Returns the TLS context for these options, which is created once. */
+/** Returns the cached TLS context for these options, creating it on first use. */
 export function secureContextOf(options: SecureContextOptions): SecureContext {
   const known = contexts.get(options);
   if (known !== undefined) return known;
@@ -66,8 +60,8 @@ export function secureContextOf(options: SecureContextOptions): SecureContext {
 }
 
 /**
- * Checks that the certificate of a dialled server, already verified against the CA, belongs to the
- * right peer. The node id in it decides or, in a certificate without one, the host name.
+ * Checks that a dialed server's certificate, already verified against the CA, belongs to the expected peer. Matches on
+ * the node ID, or on the host name if the certificate has no node ID.
  */
 export function checkPeerIdentity(
   { id, host }: { readonly id: ServerId; readonly host: string },

@@ -5,51 +5,48 @@ import { type Configuration, isVoter, type ServerId, votersOf } from './configur
 import { displacedFrom } from './relocation.ts';
 
 /**
- * Whether this node is blank: it started with an empty disk and was not told to bootstrap a
- * cluster. It may be a voter that has lost its disk, and with it the votes and entries that it had
- * promised to keep. A blank node
+ * Whether this node is "blank": it started with an empty disk and was not asked to bootstrap a cluster. It may be a
+ * voter that lost its disk, along with the votes and entries it had promised to retain. A blank node therefore:
  *
- * - grants no vote and no pre-vote, and does not campaign;
- * - acknowledges only entries that are committed already, and no heartbeat. So nothing is committed
- *   and no read is answered because of it. The leader may be one that this node had promised not to
- *   follow.
+ * - grants no votes or pre-votes, and does not campaign;
+ * - acknowledges only entries that are already committed, and never heartbeats, so that no commit or
+ *   read depends on it. It may previously have promised not to follow this leader.
  *
- * A node stays blank, across restarts, until one of these is true:
+ * A node stays blank, across restarts, until one of these conditions holds:
  *
- * - It is no voter in the configuration that its leader has committed. None of its votes counts
- *   then, and whoever promotes it later relies only on what it holds from then on.
- * - It is one of two voters, and the leader is the other one. Nobody could have won or committed
- *   anything without that leader, so the leader knows everything that this node can have promised.
- * - Its leader, of a cluster without an id, has just made it a voter, and no command was committed
- *   since. The node is new.
- * - Its log equalled the leader's log, and a later entry was committed. That entry is newer than
- *   every promise and is on a quorum without this node. A candidate that this node may have voted for
- *   lacks the entry, and cannot win a term in which this node could vote again.
+ * - It is not a voter in the leader's committed configuration. None of its votes count then, and a
+ *   leader that later promotes it relies only on its state from that point on.
+ * - It is one of two voters, and the other is the leader. No election or commit was possible without
+ *   that leader, so the leader's state covers everything this node could have promised.
+ * - The cluster has no ID, the leader has just made this node a voter, and no command has been
+ *   committed since. The node is new.
+ * - Its log matched the leader's entire log, and a later entry was then committed. That entry is newer
+ *   than every promise and is stored on a quorum that excludes this node. Any candidate this node may
+ *   have voted for is missing the entry, so it cannot win a term in which this node could vote again.
  *
- * The last three cases are for clusters that do not demote and promote the node: a leader of
- * hashicorp/raft adds a node as a voter at once. Such a leader may mistake a node that has lost its
- * disk for a new one. Clusters with an id have no such leaders, and the third case does not apply
- * to them.
+ * The last three cases cover clusters that do not demote and re-promote the node: a hashicorp/raft leader adds a node
+ * directly as a voter, and may mistake a node that lost its disk for a new one. Clusters with an ID have no
+ * hashicorp/raft leaders, so the third case does not apply to them.
  */
 export function isBlank({ persistence }: RaftState): boolean {
   return persistence.hardState.blank === true;
 }
 
-/** Whether this node may vote: its vote counts, and it cannot have voted twice in one term. */
+/** Whether this node may vote: its vote counts, and there is no risk of it voting twice in one term. */
 export function mayVote(state: RaftState): boolean {
   return !isBlank(state) && displacedFrom(state) === undefined;
 }
 
 /**
- * Whether a blank or displaced node must not answer this request with success, because the leader
- * could count it.
+ * Whether a node that started with an empty disk or was relocated must reject this request, because the leader could
+ * count a success toward a quorum.
  */
 export function withholdsSuccess(state: RaftState, request: AppendEntries): boolean {
   if (mayVote(state)) return false;
   return request.heartbeat || lastIndexOf(request) > request.leaderCommit;
 }
 
-/** Ends blankness if an accepted request shows that one of the conditions of `isBlank` is true. */
+/** Clears the `blank` flag if an accepted request proves one of the conditions listed at `isBlank`. */
 export function endBlankness(state: RaftState, request: AppendEntries): void {
   if (!isBlank(state) || request.heartbeat) return;
   const known = committedConfiguration(state, request);
@@ -65,11 +62,10 @@ export function endBlankness(state: RaftState, request: AppendEntries): void {
 }
 
 /**
- * Returns the committed configuration in force, if this request proves which one that is. The log
- * holds older configurations, too. Only the one at the leader's own commit index counts, and only
- * if an entry of the leader's term is committed there: before that, the leader does not know what
- * is committed (Raft paper §8). A late request proves only an older configuration, which a snapshot
- * may have replaced.
+ * Returns the active committed configuration, if this request proves which one it is. Of the configurations in the log,
+ * only the one at the leader's actual commit index counts, and only if the entry at that index is from the leader's
+ * term: until then, the leader's commit index may be out of date (Raft paper §8). A delayed request proves only an
+ * older configuration, which a snapshot may have replaced.
  */
 function committedConfiguration(
   { log, membership, commitIndex }: RaftState,
@@ -81,25 +77,19 @@ function committedConfiguration(
   return membership.at(leaderCommit).configuration;
 }
 
-/**
- * Whether the leader and this node are the only voters, and no other configuration is being
- * committed.
- */
+/** Whether the leader and this node are the only voters, with no configuration change pending. */
 function isPair({ id, membership }: RaftState, known: Configuration, leader: ServerId): boolean {
   const isSettled = membership.configuration === known;
   return isSettled && votersOf(known).length === 2 && isVoter(known, id) && isVoter(known, leader);
 }
 
-/**
- * Whether the request carries the leader's real commit index, which is otherwise cut to the last
- * entry of the request.
- */
+/** Whether `leaderCommit` is the leader's actual commit index, and was not clamped to the request's last entry. */
 function isExact(request: AppendEntries): boolean {
   const { entries, leaderCommit } = request;
   return leaderCommit < lastIndexOf(request) || entries.length === 0;
 }
 
-/** Whether this leader has made the node a voter, and no command was committed since. */
+/** Whether this leader made the node a voter and no command has been committed since. */
 function isNewcomer({ id, log, membership }: RaftState, request: AppendEntries): boolean {
   const { leaderCommit, term, clusterId } = request;
   const since = membership.voterSince(id, leaderCommit);
@@ -111,9 +101,10 @@ function isNewcomer({ id, log, membership }: RaftState, request: AppendEntries):
 }
 
 /**
- * A request with room for more entries shows where the leader's log ends. The first one may show an
- * end from before the disk was lost: hashicorp/raft looks at its log, and then waits up to ten
- * seconds for a peer that has failed. It looks again only after that request, so the second counts.
+ * Whether an entry was committed after this node caught up with the leader's log. A request that is not full reveals
+ * where that log ends. The first one may reflect the log from before the disk was lost, because hashicorp/raft reads
+ * its last index and then backs off for up to ten seconds if the peer has failed. It rereads the index only after that
+ * request, so only the second request is trusted.
  */
 function hasLaterCommit(state: RaftState, request: AppendEntries): boolean {
   const { term, entries, entriesMax = 1 } = request;

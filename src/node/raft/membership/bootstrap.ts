@@ -11,34 +11,30 @@ import type { RaftState } from '../state.ts';
 import { type Configuration, encodeConfiguration, faultOfConfiguration } from './configuration.ts';
 
 /**
- * Bootstraps a cluster of these servers, of which this node is one. Returns false, and does
- * nothing, if this node holds data or has heard of a candidate or leader.
+ * Bootstraps a cluster from a configuration that includes this node. Does nothing and returns false if this node has
+ * data or has been contacted by a candidate or leader.
  *
- * With several founders each node does this by itself, and the nodes may know different addresses
- * of each other. Therefore
+ * With several founding members, each bootstraps independently, and they may have different addresses for each other.
+ * Therefore:
  *
- * - every founder is a voter in each of these configurations, so that any two majorities share a
- *   node;
- * - each founder writes its entries in a term of its own, and elections start after those terms.
- *   The winner of the first election replaces the entries of the others, as Raft replaces any
- *   uncommitted entry.
+ * - every founding member is a voter in each of these configurations, so any two majorities overlap;
+ * - each founding member writes its entries in a distinct term, and elections start after those terms.
+ *   The first leader overwrites the others' entries, like any other uncommitted entries in Raft.
  *
- * A second entry holds the identity of the cluster: all programs that know of founders know cluster
- * ids.
+ * A second entry holds the cluster identity, since every version that supports `founders` also supports cluster IDs.
  *
- * A single founder writes the same entry as hashicorp/raft, in term 1 (raft-wire §4). It chooses
- * the cluster's id at once, before the log holds one, because another cluster may be looking for
- * this node.
+ * A sole founding member writes the same entry as hashicorp/raft, in term 1 (raft-wire §4). It picks the cluster ID
+ * immediately, before the log contains one, because another cluster may be trying to contact this node.
  */
 export function bootstrap(state: RaftState, configuration: Configuration): boolean {
   const { persistence, log, role } = state;
   if (persistence.term > 0 || log.lastIndex > 0 || role.type !== 'follower') return false;
-  // The founders may list the servers in different orders.
+  // Sort the IDs, because founding members may list the servers in different orders.
   const position = configuration.servers
     .map(({ id }) => id)
     .toSorted()
     .indexOf(state.id);
-  invariant(position >= 0, `${state.id} bootstraps a cluster without itself`);
+  invariant(position >= 0, `${state.id} is missing from its own bootstrap configuration`);
   const first = bootstrapEntry(configuration, position + 1);
   const id = newClusterId(state.random);
   if (configuration.servers.length > 1) {
@@ -60,7 +56,7 @@ function clusterEntry(cluster: ClusterIdentity, { index, term }: Entry): Entry {
 
 export function bootstrapEntry(configuration: Configuration, term: number): Entry {
   const fault = faultOfConfiguration(configuration);
-  invariant(fault === undefined, `no cluster can start with this configuration: ${fault}`);
+  invariant(fault === undefined, `invalid bootstrap configuration: ${fault}`);
   return {
     index: 1,
     term,

@@ -18,15 +18,17 @@ import type { Progress } from '../progress.ts';
 import { knownCluster, type Leadership, type RaftState } from '../state.ts';
 
 const limits = {
-  /** Reported clusters to remember. When there are more, all of them may be reported once again. */
+  /**
+   * How many reported foreign clusters are remembered. On overflow the set is cleared, so each may be reported again.
+   */
   metMax: 64,
 } as const;
 
 /**
- * Whether a message comes from another cluster. Nodes of two clusters exchange no entries and no
- * votes: where their logs have the same terms, each would take the other's entries for its own. A
- * node that does not know its cluster accepts messages from everybody. A node that does requires
- * the id of every request, and refuses senders whose log lacks the entry with the id.
+ * Whether a message comes from another cluster. Two clusters must never exchange entries or votes: wherever their terms
+ * coincide, each would mistake the other's entries for its own. A node without a cluster ID accepts messages from any
+ * sender. A node with an ID requires it on every request, and so rejects senders whose log is missing the identity
+ * entry.
  */
 export function isForeign(state: RaftState, message: RaftMessage): boolean {
   const cluster = knownCluster(state);
@@ -34,17 +36,14 @@ export function isForeign(state: RaftState, message: RaftMessage): boolean {
   return message.clusterId !== undefined || isRequest(message);
 }
 
-/**
- * Reports each other cluster once, and once again when that cluster turns out to have this node as
- * a member.
- */
+/** Reports each foreign cluster once, and again if that cluster turns out to list this node as a member. */
 export function reportForeign(state: RaftState, message: RaftMessage): void {
   const cluster = knownCluster(state);
   const { from, fromAddress, clusterId } = message;
   const { servers } = state.membership.configuration;
   const isClaimed = isOfLeader(message) && servers.every(({ id }) => id === state.id);
   const met = `${from} ${fromAddress} ${clusterId} ${isClaimed}`;
-  // A sender without an id may be a member that was away when the cluster got its id.
+  // A sender without an ID may be a member that was offline when the cluster ID was assigned.
   if (clusterId === undefined && !isOfLeader(message)) return;
   if (cluster === undefined || state.reportedClusters.has(met)) return;
   if (state.reportedClusters.size >= limits.metMax) state.reportedClusters.clear();
@@ -59,8 +58,8 @@ export function reportForeign(state: RaftState, message: RaftMessage): void {
 }
 
 /**
- * Returns the identity that the log gives the cluster, committed or not. The log of a new leader
- * holds everything that was committed.
+ * Returns the cluster identity according to the log, committed or not. A new leader's log contains every committed
+ * entry.
  */
 export function clusterInLog({ persistence, log }: RaftState): ClusterIdentity | undefined {
   let { cluster } = persistence.hardState;
@@ -71,7 +70,7 @@ export function clusterInLog({ persistence, log }: RaftState): ClusterIdentity |
   return cluster;
 }
 
-/** Stores the identity of the cluster when a committed entry changes it. */
+/** Persists the cluster identity when a committed entry changes it. */
 export function adoptCluster({ persistence }: RaftState, committed: readonly Entry[]): void {
   for (const { type, data } of committed) {
     if (type !== entryTypes.cluster) continue;
@@ -86,9 +85,8 @@ function isOfLeader(message: RaftMessage): message is AppendEntries | InstallSna
 }
 
 /**
- * Switches to the next cluster version once every server can follow it. A leader that is alone
- * waits for the first command: until then nodes of hashicorp/raft, which follow only the first
- * version, can join.
+ * Upgrades to the next cluster version once every server supports it. A single-node leader waits for the first command,
+ * so that until then hashicorp/raft nodes, which support only the first version, can still join.
  */
 export function raiseClusterVersion(state: RaftState, leadership: Leadership): void {
   const version = leadership.cluster?.version ?? clusterVersions.first;
@@ -98,8 +96,8 @@ export function raiseClusterVersion(state: RaftState, leadership: Leadership): v
   const { configuration, latest } = state.membership;
   const { servers } = configuration;
   if (servers.length === 1 && !leadership.hasCommands) return;
-  // A peer that lacks the latest configuration may be a copy of a member's disk that runs a newer
-  // program than the member.
+  // Also require the latest configuration: a peer without it may be a clone of a member's disk running a newer version
+  // than the real member.
   const canFollow = ({ clusterVersion = 0, matchIndex }: Progress): boolean =>
     clusterVersion >= next && matchIndex >= latest.configurationIndex;
   const others = servers.filter(({ id }) => id !== state.id);
@@ -120,8 +118,8 @@ export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leader
 }
 
 /**
- * Whether the program of a peer is too old for the log. A displaced node may report a lower version
- * than it can follow (`responses.ts`), so only a peer that accepts heartbeats is believed.
+ * Whether a peer's version is too old for the log. A relocated node may report a lower version than it supports
+ * (`responses.ts`), so only peers that accept heartbeats are checked.
  */
 export function isOutdated({ cluster }: Leadership, peer: Progress): boolean {
   const { acceptsHeartbeats, clusterVersion = clusterVersions.first } = peer;

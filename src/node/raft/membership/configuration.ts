@@ -3,7 +3,7 @@ import { decode, encode, int, list, struct, text } from '../../../shared/msgpack
 
 const limits = { serversMax: 1024 } as const;
 
-/** The permanent name of a node. hashicorp/raft has the same word. */
+/** A node's permanent name, equivalent to hashicorp/raft's ServerID. */
 export type ServerId = string;
 
 /** A non-voter receives the log, but does not count for elections or commits. */
@@ -12,8 +12,8 @@ export type Suffrage = 'voter' | 'nonvoter';
 export interface Server {
   readonly id: ServerId;
   /**
-   * host:port of the RPC port. All nodes must write it alike, because peers compare the text
-   * (raft-wire §8.11).
+   * The RPC host:port. All nodes must spell it identically, because peers compare addresses as strings (raft-wire
+   * §8.11).
    */
   readonly address: string;
   readonly suffrage: Suffrage;
@@ -49,17 +49,17 @@ export function isOnlyVoter(configuration: Configuration, id: ServerId): boolean
  */
 export function faultOfConfiguration(configuration: Configuration): string | undefined {
   const { servers } = configuration;
-  if (servers.some((server) => server.id === '')) return 'a server has no id';
+  if (servers.some((server) => server.id === '')) return 'a server has no ID';
   const withoutAddress = servers.find((server) => server.address === '');
   if (withoutAddress !== undefined) return `server ${withoutAddress.id} has no address`;
   const ids = new Set(servers.map((server) => server.id));
-  if (ids.size < servers.length) return 'two servers have one id';
+  if (ids.size < servers.length) return 'duplicate server ID';
   const addresses = new Set(servers.map((server) => server.address));
-  if (addresses.size < servers.length) return 'two servers have one address';
+  if (addresses.size < servers.length) return 'duplicate server address';
   return votersOf(configuration).length === 0 ? 'no voter would remain' : undefined;
 }
 
-/** The bytes of a configuration entry, exactly as hashicorp/raft writes them (raft-wire §4). */
+/** Encodes a configuration entry byte for byte as hashicorp/raft does (raft-wire §4). */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   return encode(wireConfiguration, {
     Servers: configuration.servers.map((server) => ({
@@ -70,7 +70,7 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
   });
 }
 
-/** Throws CORRUPT for bytes that are no configuration, and for an invalid configuration. */
+/** Throws CORRUPT if the bytes cannot be decoded or the configuration is invalid. */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
   const configuration = {
     servers: (decode(wireConfiguration, bytes).Servers ?? []).map(serverFrom),
@@ -83,7 +83,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
 function serverFrom(server: (typeof wireServer)['zero']): Server {
   const { Address, ID, Suffrage } = server;
   if (Suffrage < suffrages.voter || Suffrage > suffrages.staging) {
-    throw new MokvError('CORRUPT', `malformed configuration: suffrage ${Suffrage}`);
+    throw new MokvError('CORRUPT', `malformed configuration: unknown suffrage ${Suffrage}`);
   }
   // hashicorp/raft treats a staging server as a non-voter.
   return {

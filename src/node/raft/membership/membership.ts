@@ -11,34 +11,34 @@ import {
   serverOf,
 } from './configuration.ts';
 
-/** A configuration and the index of the entry that brought it. */
+/** A configuration and the index of its log entry. */
 export interface IndexedConfiguration {
   readonly configuration: Configuration;
   readonly configurationIndex: number;
 }
 
-/** The configuration of a node that belongs to no cluster yet. */
+/** The configuration of a node that has not joined a cluster yet. */
 export const noConfiguration: IndexedConfiguration = {
   configuration: { servers: [] },
   configurationIndex: 0,
 };
 
 /**
- * The configurations of the log. The latest one is in force from the moment its entry is appended,
- * committed or not. When that entry is truncated, the one before is in force again (Raft paper §6).
+ * Tracks the configurations in the log. The latest takes effect as soon as its entry is appended, committed or not. If
+ * that entry is truncated, the previous configuration takes effect again (Raft paper §6).
  */
 export class Membership {
-  /** In the order of the log. The first one comes from a snapshot, or is empty. */
+  /** In log order. The first configuration comes from a snapshot, or is empty. */
   #history: IndexedConfiguration[];
 
-  /** Takes only the configuration from `base`, which may be a whole snapshot. */
+  /** Copies only the configuration fields, since the argument may be a snapshot's full metadata. */
   constructor({ configuration, configurationIndex }: IndexedConfiguration) {
     this.#history = [{ configuration, configurationIndex }];
   }
 
   get latest(): IndexedConfiguration {
     const latest = this.#history.at(-1);
-    invariant(latest !== undefined, 'there is always a configuration, be it an empty one');
+    invariant(latest !== undefined, 'the configuration history is never empty');
     return latest;
   }
 
@@ -46,12 +46,12 @@ export class Membership {
     return this.latest.configuration;
   }
 
-  /** The configuration before the latest. It is in force again if the latest one is truncated. */
+  /** The previous configuration, which takes effect again if the latest is truncated. */
   get previous(): Configuration {
     return (this.#history.at(-2) ?? this.latest).configuration;
   }
 
-  /** Returns the configuration in force once the log up to this index is applied. */
+  /** Returns the configuration in effect at this index. */
   at(index: number): IndexedConfiguration {
     const found = this.#history.findLast((known) => known.configurationIndex <= index);
     invariant(found !== undefined, `the configuration at ${index} is no longer known`);
@@ -59,8 +59,8 @@ export class Membership {
   }
 
   /**
-   * Returns the index since which this server has been a voter in every configuration up to
-   * `index`. Undefined when it is no voter there, or was one before the log begins.
+   * Returns the index from which this server has continuously been a voter, up to `index`. Returns undefined if it is
+   * not a voter at `index`, or was already a voter before the log begins.
    */
   voterSince(id: ServerId, index: number): number | undefined {
     const known = this.#history.filter(({ configurationIndex }) => configurationIndex <= index);
@@ -68,12 +68,15 @@ export class Membership {
     return other < 0 ? undefined : known[other + 1]?.configurationIndex;
   }
 
-  /** Adds the configurations among these entries, which were just appended. */
+  /** Records any configurations among the newly appended entries. */
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
       if (entry.type !== entryTypes.configuration) continue;
       const configuration = decodeConfiguration(entry.data);
-      invariant(entry.index > this.latest.configurationIndex, 'configurations follow the log');
+      invariant(
+        entry.index > this.latest.configurationIndex,
+        'configurations are appended in log order',
+      );
       this.#history.push({ configuration, configurationIndex: entry.index });
     }
   }
@@ -123,7 +126,7 @@ function checked(
   return fault === undefined ? { type: 'changed', configuration } : invalid(fault);
 }
 
-/** Changes several addresses at once, because two servers may have exchanged theirs. */
+/** Changes several addresses atomically, because two servers may have swapped addresses. */
 function moved({ servers }: Configuration, addresses: ReadonlyMap<string, string>): Configuration {
   return {
     servers: servers.map((server) => ({
@@ -139,7 +142,7 @@ function serverAfter(server: Server | undefined, change: ServerChange): Server |
     case 'addVoter':
       return { id, address: change.address, suffrage: 'voter' };
     case 'addNonvoter':
-      // Only demoteVoter takes the vote of a voter away.
+      // An existing voter stays a voter; only demoteVoter demotes it.
       return { id, address: change.address, suffrage: server?.suffrage ?? 'nonvoter' };
     case 'demoteVoter':
       return server && { ...server, suffrage: 'nonvoter' };
@@ -169,8 +172,8 @@ function invalid(reason: string): Refusal {
 }
 
 /**
- * A change of one server, because the quorums before and after must overlap. Addresses do not
- * affect quorums, so any number of them can change at once.
+ * Membership changes one server at a time, so that the old and new quorums overlap. Addresses do not affect quorums, so
+ * any number of them can change together.
  */
 export type ConfigurationChange =
   | ServerChange
@@ -183,6 +186,6 @@ export type ServerChange =
   | {
       readonly type: 'removeServer';
       readonly id: ServerId;
-      /** An operator removed the server, so it may not join again by itself. */
+      /** Set if an operator removed the server, which then may not rejoin automatically. */
       readonly isExpulsion?: boolean;
     };

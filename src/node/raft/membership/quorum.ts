@@ -28,13 +28,13 @@ export function quorumIndex(
     if (server.suffrage === 'voter') insert(indices, indexOf(server.id));
   }
   const index = indices[majorityOf(indices.length) - 1];
-  invariant(index !== undefined, 'an index needs voters to agree on it');
+  invariant(index !== undefined, 'a quorum index requires at least one voter');
   return index;
 }
 
 /**
- * Inserts into an array in descending order. This runs in every turn of a leader, and there are few
- * voters.
+ * Inserts into an array sorted in descending order. Insertion sort is used because this runs on every leader loop
+ * iteration and there are few voters.
  */
 function insert(indices: number[], index: number): void {
   let position = indices.length;

@@ -3,28 +3,26 @@ import { type Configuration, isOnlyVoter, serverOf } from './configuration.ts';
 
 const limits = {
   /**
-   * In election timeouts: nobody must have answered at the old address for this long, and no leader
-   * must have been heard.
+   * A relocated node takes over its old address after this many election timeouts with no response there and no leader
+   * contact.
    */
   unansweredTimeouts: 2,
   /**
-   * In election timeouts: the same limit when there is a leader that cannot commit the new address,
-   * because it lacks the vote of this node.
+   * Like `unansweredTimeouts`, but for when a leader exists and cannot commit the new address without this node's vote.
    */
   uncommittedTimeouts: 5,
 } as const;
 
 /**
- * Returns the address at which the configuration has this node, if that is not one of its own.
- * Undefined otherwise.
+ * Returns this node's address in the configuration if that is not one of its own addresses, and undefined otherwise.
  *
- * A copied data directory has the name, the certificate and the votes of the original node. The
- * configuration decides between the two: the node at another address is displaced. It does not vote
- * or campaign, and acknowledges only what is committed without it. A new address counts once it is
- * committed, because the other nodes may use the old one until then.
+ * A copied data directory has the original node's name, certificate and votes. The configuration breaks the tie: the
+ * node running at a different address is considered relocated. It does not vote or campaign, and acknowledges only
+ * entries that were committed without it. A new address counts only once it is committed, because other nodes may use
+ * the old address until then.
  *
- * A leader commits the new address of a node that has moved. Without a leader, the node takes its
- * old address for its own once nobody has answered there for a while (`onAddressProbed`).
+ * The leader commits the new address of a node that has moved. Without a leader, the node treats its old address as its
+ * own once probes to it have gone unanswered for a while (`onAddressProbed`).
  */
 export function displacedFrom({
   id,
@@ -44,8 +42,8 @@ export function displacedFrom({
 }
 
 /**
- * Returns an address where another node of this name may run: this node's configuration, or that of
- * a candidate, has this node there.
+ * Returns an address where another node with this name may be running, because the local configuration or a candidate's
+ * lists this node there.
  */
 export function addressToProbe(state: RaftState): string | undefined {
   const { ownAddresses, addressInRequest } = state;
@@ -54,14 +52,15 @@ export function addressToProbe(state: RaftState): string | undefined {
 }
 
 /**
- * Who answered at the address from `addressToProbe`: `underWay` before the result is known,
- * `itself` if the address leads to this process, `nobody` if no node of this name is there.
+ * The result of probing `addressToProbe`: `underWay` while the probe is pending, `itself` if the address reaches this
+ * process, and `nobody` if no node with this name is there.
  */
 export type ProbeResult = 'underWay' | 'itself' | 'nobody';
 
 export function onAddressProbed(state: RaftState, address: string, answer: ProbeResult): void {
   const { now, settings, leaderContactAt = Number.NEGATIVE_INFINITY } = state;
-  // The log of a node that has moved often may name several old addresses, one after the other.
+  // Keep one start time across addresses: the log of a node that has moved repeatedly may list several old ones in
+  // turn.
   state.probingSince ??= now;
   if (answer === 'underWay') return;
   const since = state.probingSince;
@@ -69,7 +68,7 @@ export function onAddressProbed(state: RaftState, address: string, answer: Probe
   const isForgotten =
     now - Math.max(since, leaderContactAt) >= limits.unansweredTimeouts * electionTimeoutMs ||
     now - since >= limits.uncommittedTimeouts * electionTimeoutMs;
-  // The only voter has no leader that could commit its new address.
+  // A sole voter does not wait, since no other node could become leader and commit its new address.
   if (answer === 'itself' || isOnlyVoter(state.membership.configuration, state.id) || isForgotten)
     state.ownAddresses.add(address);
 }

@@ -8,21 +8,20 @@ const limits = {
   /** How many removed members are remembered; the oldest are forgotten first. */
   rememberedMax: 1000,
   /**
-   * In election timeouts: when no member was heard for this long, requests of removed members are
-   * accepted again.
+   * Requests from removed members are accepted again after this many election timeouts without contact from any member.
    */
   silentTimeouts: 5,
 } as const;
 
 /**
- * Extension of the log entry with which an operator removes a server. That server joins again only
- * when an operator adds it. One that left or failed may join again by itself.
+ * Log entry extension that marks a removal by an operator. The server can then rejoin only if an operator adds it,
+ * whereas a server that left or failed may rejoin automatically.
  */
 export const expulsion: Uint8Array = Buffer.from('expelled');
 
 /**
- * Returns the members that were removed before this snapshot, each with the snapshot's
- * configuration index: the removal is not newer than that.
+ * Returns the members removed before this snapshot. Each maps to the snapshot's configuration index, an upper bound on
+ * the index of its removal.
  */
 export function removedMembersOf(
   snapshot: SnapshotMeta | undefined,
@@ -76,20 +75,19 @@ export function removedMembersAt(
   };
 }
 
-/** Called for every message: a leader receives only responses, and a follower only requests. */
+/** Called for both requests and responses, since a leader receives only responses and a follower only requests. */
 export function noteMemberContact(state: RaftState, { from }: RaftMessage): void {
   const isMember = serverOf(state.membership.configuration, from) !== undefined;
   if (isMember) state.memberContactAt = state.now;
 }
 
 /**
- * Whether a request comes from a removed member and must be refused. The certificate of such a node
- * stays valid, so it could lead or win votes.
+ * Whether a request comes from a removed member and must be rejected. A removed node's certificate stays valid, so it
+ * could otherwise act as leader or win votes.
  *
- * Only a committed removal counts: a server that this node does not know may have been added by an
- * entry that this node lacks. A removed member may have been added again in the same way. Then a
- * voter reports it as the leader or as a possible one (`onReportedLeader`), or no other member that
- * could lead is left.
+ * Only committed removals count, because an unknown server may have been added by an entry that this node is missing. A
+ * removed member may have been re-added the same way. In that case, either a voter reports it as the leader or a
+ * potential leader (`onReportedLeader`), or no other member that could lead remains.
  */
 export function isFromRemovedMember(state: RaftState, { from }: RaftMessage): boolean {
   const { removedMembers, membership, now, settings } = state;
@@ -103,9 +101,7 @@ export function isFromRemovedMember(state: RaftState, { from }: RaftMessage): bo
   );
 }
 
-/**
- * A leader ignores the notice, because it knows the configuration better than a member that lags.
- */
+/** A leader ignores the notice, because its configuration is more recent than a lagging member's. */
 export function onRemovalNotice(state: RaftState, { from }: RaftMessage): void {
   if (state.role.type === 'leader' || state.isReportedRemoved) return;
   state.isReportedRemoved = true;
@@ -113,8 +109,8 @@ export function onRemovalNotice(state: RaftState, { from }: RaftMessage): void {
 }
 
 /**
- * A voter that was asked for its vote reports a leader or the candidate that it prefers. That node
- * is a member again if the voter's configuration is newer than the removal.
+ * Handles the leader or preferred candidate reported in a pre-vote response. If the voter's configuration is newer than
+ * that node's removal, the node has been re-added.
  */
 export function onReportedLeader({ removedMembers }: RaftState, { leader }: PreVoteResponse): void {
   if (leader === undefined) return;
