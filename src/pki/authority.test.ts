@@ -46,7 +46,7 @@ const localNames = [
 ];
 
 describe('createAuthority', () => {
-  it('makes a CA of ten years that may sign leaf certificates', () => {
+  it('creates a CA of ten years that may sign leaf certificates', () => {
     const certificate = new X509Certificate(ca.certificatePem);
     expect(factsOf(ca.certificatePem)).toEqual({
       kind: 'ca',
@@ -63,7 +63,7 @@ describe('createAuthority', () => {
 });
 
 describe('issueIdentity', () => {
-  it('gives a server its hosts, the name of all servers and the purpose of one', async () => {
+  it('gives a server its hosts, the shared server name and serverAuth', async () => {
     const { certificatePem } = await issue({ type: 'server', hosts: ['10.0.0.1', 'localhost'] });
     expect(factsOf(certificatePem)).toEqual({
       kind: 'server',
@@ -128,7 +128,7 @@ describe('issueIdentity', () => {
   });
 
   it.each(['', '../root', 'a b', 'root\n', 'é', 'x'.repeat(65)])(
-    'refuses the user %j',
+    'rejects the user %j',
     async (user) => {
       const issued = (async () => issue({ type: 'client', user }))();
       await expect(issued).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });

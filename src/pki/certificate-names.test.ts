@@ -72,7 +72,7 @@ describe('parseSubjectAltNames', () => {
     ]);
   });
 
-  it('finds nothing in nothing', () => {
+  it('returns no names for empty input', () => {
     expect(parseSubjectAltNames('')).toEqual([]);
   });
 });

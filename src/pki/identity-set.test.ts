@@ -46,7 +46,7 @@ describe('makeIdentitySet', () => {
 
   const read = (name: string): Promise<string> => readFile(join(set.directory, name), 'utf8');
 
-  it('makes everything that a first node needs, keys for their owner alone', async () => {
+  it('creates all files for a first node, with owner-only keys', async () => {
     const { made, kept } = await makeIdentitySet(set);
     expect(kept).toEqual([]);
     expect([...made].sort()).toEqual(allFiles.map((name) => join(set.directory, name)));
@@ -59,7 +59,7 @@ describe('makeIdentitySet', () => {
     expect(Buffer.from(await read('gossip.key'), 'base64')).toHaveLength(32);
   });
 
-  it('makes certificates of one CA that name the node, its hosts and the two users', async () => {
+  it('creates certificates of one CA that name the node, its hosts and the two users', async () => {
     await makeIdentitySet(set);
     const ca = new X509Certificate(await read('ca.pem'));
     const names = ['server.pem', 'peer.pem', 'root-client.pem', 'nobody-client.pem'];
@@ -77,7 +77,7 @@ describe('makeIdentitySet', () => {
     expect(certificates[1]?.checkIP('10.0.0.1')).toBe('10.0.0.1');
   });
 
-  it('touches nothing that is there', async () => {
+  it('leaves existing files unchanged', async () => {
     await makeIdentitySet(set);
     const before = await Promise.all(allFiles.map(read));
     const { made, kept } = await makeIdentitySet(set);
@@ -86,7 +86,7 @@ describe('makeIdentitySet', () => {
     expect(await Promise.all(allFiles.map(read))).toEqual(before);
   });
 
-  it('adds what is missing under the CA that is there', async () => {
+  it('issues missing certificates with the existing CA', async () => {
     await makeIdentitySet(set);
     await rm(join(set.directory, 'peer.pem'));
     await rm(join(set.directory, 'peer-key.pem'));
@@ -109,7 +109,7 @@ describe('planIdentitySet', () => {
     });
   });
 
-  it('issues nothing for the folder of a node, which has no users', () => {
+  it('issues no client certificates in a node directory', () => {
     const users = ['root', 'nobody'].flatMap((user) => [
       `${user}-client.pem`,
       `${user}-client-key.pem`,
@@ -126,7 +126,7 @@ describe('planIdentitySet', () => {
     [['server-key.pem'], 'server.pem is there but server-key.pem is missing'],
     [['root-client.pem'], 'root-client-key.pem is there but root-client.pem is missing'],
     [['ca.pem', 'ca-key.pem'], 'ca.pem and ca-key.pem are missing beside certificates of theirs'],
-  ])('refuses a set without %j', (missing, message) => {
+  ])('rejects a set without %j', (missing, message) => {
     expect(() => planIdentitySet(allFilesBut(...missing))).toThrow(
       expect.objectContaining({ code: 'CONFIG', message }),
     );

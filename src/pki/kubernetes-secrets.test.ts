@@ -22,7 +22,7 @@ beforeEach(() => {
   secrets = new Map();
 });
 
-it('makes all that a cluster needs, and keeps it', async () => {
+it('creates all Secrets once', async () => {
   expect(await made(0)).toEqual(['kv-gossip', 'kv-ca', ...leaves]);
   expect(nodeIdOfCertificate(certificateOf('kv-peer-1'))).toBe('kv-1');
   expect(certificateOf('kv-user-root').subject).toBe('CN=root');
@@ -37,14 +37,14 @@ it('renews certificates in the last third of their life, and after it', async ()
   expect(certificateOf('kv-server').validToDate).toEqual(new Date(start + 490 * dayMs));
 });
 
-it('replaces only what has other names, is damaged or is missing', async () => {
+it('replaces only certificates that are missing, corrupt or have different names', async () => {
   await made(0);
   secrets.set('kv-peer-0', { data: {} });
   const changed = { hosts: ['kv.example.com'], users: ['root', 'app'] };
   expect(await made(1, changed)).toEqual(['kv-server', 'kv-peer-0', 'kv-user-app']);
 });
 
-it('changes the CA in steps: trusts both, signs with the new one, trusts only that', async () => {
+it('rotates the CA: trusts both, signs with the new one, then drops the old one', async () => {
   await made(0);
   const [oldCa, oldKey] = [textOf('kv-ca', 'tls.crt'), textOf('kv-ca', 'tls.key')];
   const next = await createAuthority(builtInProfiles.ca, new Date(start));
@@ -63,14 +63,14 @@ it('changes the CA in steps: trusts both, signs with the new one, trusts only th
   expect(await step(next.certificatePem, next.keyPem)).toBe(second);
 });
 
-it('makes no new CA beside the certificates of a lost one', async () => {
+it('does not create a CA if certificates from a lost one remain', async () => {
   await made(0);
   secrets.delete('kv-ca');
   await expect(made(1)).rejects.toThrow('the Secret kv-ca is missing, and kv-server comes from it');
   expect(secrets.has('kv-ca')).toBe(false);
 });
 
-it('makes only the gossip key when somebody else issues the certificates', async () => {
+it('creates only the gossip key if certificates are issued externally', async () => {
   await makeSecrets(api, { name: 'kv', certificates: undefined, now: new Date(start) });
   expect([...secrets.keys()]).toEqual(['kv-gossip']);
   expect(Buffer.from(textOf('kv-gossip', 'gossip.key'), 'base64')).toHaveLength(32);

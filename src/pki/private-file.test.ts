@@ -17,7 +17,7 @@ async function modeOf(path: string): Promise<string> {
 }
 
 describe('writeNewFile', () => {
-  it('makes a private file that only its owner may use and leaves nothing beside it', async () => {
+  it('creates an owner-only file and leaves no temporary file', async () => {
     const path = join(directory, 'key.pem');
     await writeNewFile({ path, text: 'secret', access: 'private', ifPresent: 'refuse' });
     expect(await modeOf(path)).toBe('600');
@@ -25,7 +25,7 @@ describe('writeNewFile', () => {
     expect(await readFile(path, 'utf8')).toBe('secret');
   });
 
-  it('leaves a file that is there as it is', async () => {
+  it('leaves an existing file unchanged', async () => {
     const path = join(directory, 'key.pem');
     await writeFile(path, 'old');
     const written = writeNewFile({ path, text: 'new', access: 'private', ifPresent: 'refuse' });
@@ -45,7 +45,7 @@ describe('writeNewFile', () => {
     expect(await readFile(path, 'utf8')).toBe('new');
   });
 
-  it('makes one of two writers of the same file fail', async () => {
+  it('fails one of two concurrent writers', async () => {
     const path = join(directory, 'key.pem');
     const write = (text: string) =>
       writeNewFile({ path, text, access: 'private', ifPresent: 'refuse' });
@@ -53,7 +53,7 @@ describe('writeNewFile', () => {
     expect(results.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
   });
 
-  it('names the directory that is not there', async () => {
+  it('reports the missing directory', async () => {
     const path = join(directory, 'absent', 'key.pem');
     const written = writeNewFile({ path, text: '', access: 'private', ifPresent: 'refuse' });
     await expect(written).rejects.toMatchObject({ code: 'CONFIG' });
@@ -61,7 +61,7 @@ describe('writeNewFile', () => {
 });
 
 describe('makePrivateDirectory', () => {
-  it('makes a directory for its owner alone and accepts one that is there', async () => {
+  it('creates an owner-only directory and accepts an existing one', async () => {
     const path = join(directory, 'a', 'b');
     await makePrivateDirectory(path);
     await makePrivateDirectory(path);
@@ -72,7 +72,7 @@ describe('makePrivateDirectory', () => {
     await expect(makePrivateDirectory('/proc/self/a/b')).rejects.toMatchObject({ code: 'CONFIG' });
   });
 
-  it('refuses when a file is in the way', async () => {
+  it('rejects when a file is in the way', async () => {
     await writeFile(join(directory, 'a'), '');
     await expect(makePrivateDirectory(join(directory, 'a', 'b'))).rejects.toMatchObject({
       code: 'CONFIG',

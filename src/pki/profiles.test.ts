@@ -26,7 +26,7 @@ describe('readProfiles', () => {
     expect(await readProfiles(certs)).toEqual(builtInProfiles);
   });
 
-  it('takes subject, hosts and expiry from files of cfssl', async () => {
+  it('reads subject, hosts and expiry from cfssl files', async () => {
     await writeFile(
       join(directory, 'ca-config.json'),
       JSON.stringify({
@@ -84,7 +84,7 @@ describe('readProfiles', () => {
     });
   });
 
-  it('names the file that is missing', async () => {
+  it('reports the file that is missing', async () => {
     await rm(join(directory, 'peer-csr.json'));
     await expect(readProfiles(directory)).rejects.toMatchObject({
       code: 'CONFIG',

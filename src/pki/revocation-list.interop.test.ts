@@ -72,7 +72,7 @@ describe('readRevocationFile', () => {
     await expect(read(der)).rejects.toThrow('signed by none of the CAs');
   });
 
-  it('takes what a list has released for not revoked', async () => {
+  it('treats removeFromCRL entries as not revoked', async () => {
     const released = await authority.crl([
       { serial: '01', reason: 'removeFromCRL' },
       { serial: '02', reason: 'certificateHold' },
@@ -84,7 +84,7 @@ describe('readRevocationFile', () => {
   it.each([
     ['2.5.29.27 = critical, DER:02:01:01', 'a delta CRL'],
     ['1.2.3.4 = critical, DER:05:00', 'not known (1.2.3.4)'],
-  ])('refuses a list with the extension %s', async (extension, reason) => {
+  ])('rejects a list with the extension %s', async (extension, reason) => {
     const refused = await authority.crl([], { extension });
     await expect(read(refused)).rejects.toMatchObject({
       code: 'CONFIG',
@@ -92,14 +92,14 @@ describe('readRevocationFile', () => {
     });
   });
 
-  it('refuses the list of a CA that is not trusted, and names its place', async () => {
+  it('rejects a CRL from an untrusted CA and reports its position', async () => {
     await expect(read(list + list, [])).rejects.toMatchObject({
       code: 'CONFIG',
       message: expect.stringMatching(/read\.pem, list 1: it is signed by none of the CAs/),
     });
   });
 
-  it('refuses a certificate', async () => {
+  it('rejects a certificate', async () => {
     await expect(read(certificate.toString())).rejects.toMatchObject({
       code: 'CONFIG',
       message: expect.stringContaining('holds no revocation list'),
@@ -107,7 +107,7 @@ describe('readRevocationFile', () => {
     await expect(read(certificate.raw)).rejects.toMatchObject({ code: 'CONFIG' });
   });
 
-  it('refuses whatever is damaged, wherever that is', async () => {
+  it('rejects corruption at any offset', async () => {
     const der = derOf(list);
     for (let at = 0; at < der.length; at += 1) {
       const flipped = Buffer.from(der);

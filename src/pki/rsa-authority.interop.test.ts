@@ -85,7 +85,7 @@ describe('certificates with RSA keys', () => {
     expect(new X509Certificate(issued.certificatePem).raw.includes(subject)).toBe(true);
   });
 
-  it('are refused as CA when the key is another one', async () => {
+  it('are rejected as a CA if the key does not match', async () => {
     const pair = { certificatePem: await read('ca.pem'), keyPem: await read('leaf-key.pem') };
     await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
@@ -93,7 +93,7 @@ describe('certificates with RSA keys', () => {
     });
   });
 
-  it('are refused as CA when they are none', async () => {
+  it('are rejected as a CA if they are leaf certificates', async () => {
     const pair = { certificatePem: await read('leaf.pem'), keyPem: await read('leaf-key.pem') };
     await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
@@ -101,7 +101,7 @@ describe('certificates with RSA keys', () => {
     });
   });
 
-  it('are refused as CA when they are no PEM', async () => {
+  it('are rejected as a CA if they are not PEM', async () => {
     const pair = { certificatePem: await read('ca.pem'), keyPem: 'not a key' };
     await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
@@ -114,7 +114,7 @@ function load({ certificatePem, keyPem }: KeyedCertificate) {
   return loadAuthority({ name: 'cert', content: certificatePem }, { name: 'key', content: keyPem });
 }
 
-/** Returns the bytes of the CN in the certificate, which show the type of its string. */
+/** Returns the encoded CN, including its ASN.1 string type. */
 function nameBytes(certificate: X509Certificate): Buffer {
   const commonName = Buffer.from('mö CA', 'utf8');
   const at = certificate.raw.indexOf(commonName);

@@ -35,7 +35,7 @@ it.each([
   [key(0, 0, 0o644), root, 'chmod 600 key.pem'],
   [key(0, 998, 0o660), service, 'as root: chmod 640 key.pem'],
   [key(0, 0, 0o644), service, 'as root: chgrp 998 key.pem && chmod 640 key.pem'],
-])('refuses %o with advice that leaves it readable', (file, reader, hint) => {
+])('rejects %o with advice that leaves it readable', (file, reader, hint) => {
   expect(() => refuseOpenKey(file, reader)).toThrow(expect.objectContaining({ hint }));
 });
 
@@ -43,7 +43,7 @@ it.each([
   [key(0, 0, 0o600), 'as root: chgrp 998 key.pem && chmod 640 key.pem'],
   [key(0, 110, 0o640), expect.stringContaining('add user 999 to group 110')],
   [{ ...key(0, 0, 0o440), isOfKubernetes: true }, expect.stringContaining('fsGroup')],
-])('says how to get at %o', (file, hint) => {
+])('suggests how to get read access to %o', (file, hint) => {
   expect(denialHint(file, service)).toEqual(hint);
 });
 
@@ -60,7 +60,7 @@ it('does not advise chmod for a mounted Secret', async () => {
   });
 });
 
-it('accepts what the kubelet makes of a key on a volume with fsGroup, and only there', async () => {
+it('accepts group write access only on an fsGroup volume', async () => {
   const volume = await mkdtemp(join(tmpdir(), 'mokv-volume-'));
   onTestFinished(() => rm(volume, { recursive: true }));
   const path = join(volume, 'gossip.key');

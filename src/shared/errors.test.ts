@@ -44,8 +44,8 @@ it('messageOf takes anything that can be thrown', () => {
   ]);
 });
 
-it('a MokvError is one of another copy of the class, too, and not of a class below', async () => {
-  // Because of the query, Node loads the file once more.
+it('instanceof matches another copy of MokvError, but not a subclass', async () => {
+  // The query string forces a second copy of the module.
   const copy: typeof import('./errors.ts') = await import('./errors.ts?again' as './errors.ts');
   class Narrower extends MokvError {}
   const error = new copy.MokvError('CANCELLED', 'of the copy');
@@ -63,7 +63,7 @@ it('a MokvError is one of another copy of the class, too, and not of a class bel
   );
 });
 
-it('makes an error without a stack, and leaves other errors theirs', () => {
+it('creates an error without a stack and does not affect other errors', () => {
   const error = withoutStack('NOT_FOUND', 'no such key', { hint: 'set it' });
   expect(error).toMatchObject({ code: 'NOT_FOUND', message: 'no such key', hint: 'set it' });
   expect(error.stack).not.toContain('\n');

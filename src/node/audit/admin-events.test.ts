@@ -25,7 +25,7 @@ const run = async (texts: readonly string[]): Promise<readonly string[]> => {
   return journal.after(0).map(({ cursor, text }) => `${cursor} ${text}`);
 };
 
-it('keeps administration for the next start, in front of what is new', async () => {
+it('persists admin events across restarts, ahead of new events', async () => {
   await run(['a', 'b']);
   expect(await run(['c'])).toEqual(['1 a', '2 b', '3 n1 stops', '4 c']);
   expect(await run([])).toEqual(['1 a', '2 b', '3 c', '4 n1 stops']);
@@ -40,7 +40,7 @@ it('keeps the newest thousand in a file that stays small', async () => {
   expect(lines.length).toBeLessThanOrEqual(2001);
 });
 
-it('passes over what a crash has cut off', async () => {
+it('skips a line truncated by a crash', async () => {
   await run(['a']);
   await appendFile(join(directory, 'admin-events'), '{"timeMs":1,"ty');
   await run(['b']);

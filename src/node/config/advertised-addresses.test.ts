@@ -18,15 +18,15 @@ const valuesOf = (bound: string, port: number, written: Record<string, string> =
   );
 };
 
-it('tells the others where the node listens', () => {
+it('advertises the bind address by default', () => {
   expect(valuesOf('n1.lan', 8401)).toEqual(['n1.lan 8401', 'n1.lan 8400', 'n1.lan 8400']);
 });
 
-it.each(['0.0.0.0', '::'])('tells an address of this machine in place of %s', (bound) => {
+it.each(['0.0.0.0', '::'])('advertises a local address instead of %s', (bound) => {
   expect(valuesOf(bound, 8401)).toEqual(['10.0.0.5 8401', '10.0.0.5 8400', '10.0.0.5 8400']);
 });
 
-it('takes what is not written from what is', () => {
+it('derives unset addresses from the configured ones', () => {
   expect(valuesOf('0.0.0.0', 8401, { gossip: 'n1.lan' })).toEqual([
     'n1.lan 8401',
     'n1.lan 8400',
@@ -44,7 +44,7 @@ it('takes what is not written from what is', () => {
   ]);
 });
 
-it('refuses every address on a machine that has none, and names the key to set', () => {
+it('rejects a wildcard on a machine without an address, and suggests advertise-addr', () => {
   const values = {
     'bind-addr': { host: '::', port: 8401 },
     'rpc-port': 8400,
@@ -64,7 +64,7 @@ it('refuses every address on a machine that has none, and names the key to set',
 });
 
 it.each(['0.0.0.0', '[::]:8401', '::', '::ffff:0.0.0.0', 'n1:0', 'n1:', ':8401', '[n1]', 'a b'])(
-  'refuses %s, which nobody can reach',
+  'rejects the unreachable address %s',
   async (text) => {
     const flags = { 'advertise-client-addr': text };
     const load = loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' });
@@ -98,18 +98,18 @@ const ipv6 = `${zero} 00 ${zero} 00 ${zero} 00000001 00000001 00000000 00200200 
 ${zero} 00 ${zero} 00 fe800000000000000000000000000001 00000400 00000001 00000000 00000003     eth0
 `;
 
-it('takes the address of the interface that the cheapest default route leaves by', () => {
+it('prefers the interface with the lowest-metric default route', () => {
   expect(chooseAddress(interfaces, { ipv4, ipv6: '' }, '0.0.0.0')).toBe('192.0.2.2');
   expect(chooseAddress(interfaces, { ipv4, ipv6 }, '::')).toBe('192.0.2.2');
   expect(chooseAddress(interfaces, { ipv4: '', ipv6 }, '::')).toBe('fd00::2');
 });
 
-it('takes the first one that others can reach when no route is known', () => {
+it('picks the first reachable address if there is no default route', () => {
   expect(chooseAddress(interfaces, none, '0.0.0.0')).toBe('172.17.0.1');
   expect(chooseAddress({ lo, eth1: interfaces.eth1 }, none, '0.0.0.0')).toBe('198.51.100.9');
 });
 
-it('falls back to the loopback, and to nothing without one', () => {
+it('falls back to loopback, then to undefined', () => {
   expect(chooseAddress({ lo, eth0: outside('fe80::1', 'fd00::2') }, none, '0.0.0.0')).toBe(
     '127.0.0.1',
   );

@@ -3,7 +3,7 @@ import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { checkAddresses } from './check-addresses.ts';
 import { loadConfig } from './load-config.ts';
 
-/** Checks a node at 0.0.0.0 whose machine has no address but that of loopback. */
+/** Checks a node bound to 0.0.0.0 on a machine with only a loopback address. */
 async function checkBeforeNetwork(flags: Record<string, string>): Promise<void> {
   const loaded = await loadConfig({
     flags: { 'bind-addr': '0.0.0.0:8401', ...flags },
@@ -16,7 +16,7 @@ async function checkBeforeNetwork(flags: Record<string, string>): Promise<void> 
   await checkAddresses({ ...loaded, config: { ...loaded.config, advertised } }, new CapturedLog());
 }
 
-it('refuses a node that would tell other machines an address of loopback', async () => {
+it('rejects a node that would advertise a loopback address to other machines', async () => {
   await expect(checkBeforeNetwork({ 'start-join-addrs': 'n2:8401' })).rejects.toMatchObject({
     code: 'UNAVAILABLE',
   });

@@ -57,7 +57,7 @@ function issueFor(...purposes: readonly KeyPurpose[]): Promise<KeyedCertificate>
   });
 }
 
-/** Issues a server certificate like a release that did not add the name of all servers. */
+/** Issues a server certificate without the shared server name, as older releases did. */
 function issueOldServer(): Promise<KeyedCertificate> {
   const names = ['localhost', '127.0.0.1', '::1', 'node1.example.com'].map(subjectAltNameOf);
   return issueCertificate(ca.authority, {
@@ -107,7 +107,7 @@ async function check(
 }
 
 describe('checkTlsFiles', () => {
-  it('has nothing to say about files that fit together', async () => {
+  it('returns no warnings for matching files', async () => {
     expect(await check()).toEqual([]);
   });
 
@@ -118,12 +118,12 @@ describe('checkTlsFiles', () => {
     },
   );
 
-  it('accepts one for all servers wherever the node is', async () => {
+  it('accepts a certificate with the shared server name on any host', async () => {
     expect(await check('10.0.0.1:8401')).toEqual([]);
     expect(await check('0.0.0.0:1', now, 'kv.example.com:443')).toEqual([]);
   });
 
-  it('warns of an old one that does not name the host that clients are told', async () => {
+  it('warns if a legacy certificate does not cover the advertised client host', async () => {
     await installPair('server', await issueOldServer());
     expect(await check('0.0.0.0:1', now, 'localhost')).toEqual([]);
     expect(await check('0.0.0.0:1', now, '203.0.113.1:443')).toEqual([
@@ -132,7 +132,7 @@ describe('checkTlsFiles', () => {
   });
 
   it.each(['node2.example.com', '10.0.0.1'])(
-    'refuses an old one that does not name %s',
+    'rejects a legacy certificate that does not cover %s',
     async (host) => {
       await installPair('server', await issueOldServer());
       await expect(check(`${host}:8401`)).rejects.toMatchObject({
@@ -143,7 +143,7 @@ describe('checkTlsFiles', () => {
     },
   );
 
-  it('refuses an expired certificate and gives both dates', async () => {
+  it('rejects an expired certificate and gives both dates', async () => {
     await expect(check(undefined, new Date('2027-06-02T00:00:00Z'))).rejects.toMatchObject({
       code: 'CONFIG',
       message: `${path('server.pem')} expired on 2027-06-01T00:00:00.000Z, and now is 2027-06-02T00:00:00.000Z`,
@@ -151,14 +151,14 @@ describe('checkTlsFiles', () => {
     });
   });
 
-  it('does not advise to make what somebody else issues', async () => {
+  it('does not suggest mokv cert for externally issued certificates', async () => {
     await installPair('server', await issueFor('clientAuth'));
     await expect(check(undefined, later)).rejects.toMatchObject({
       hint: 'have its CA make a new one for 127.0.0.1, and put it in its place',
     });
   });
 
-  it('refuses one that is not valid yet and gives both dates', async () => {
+  it('rejects a certificate that is not valid yet and reports both dates', async () => {
     await expect(check(undefined, new Date('2026-05-01T00:00:00Z'))).rejects.toMatchObject({
       code: 'CONFIG',
       message: `${path('server.pem')} is not valid before 2026-05-31T23:55:00.000Z, and now is 2026-05-01T00:00:00.000Z`,
@@ -172,7 +172,7 @@ describe('checkTlsFiles', () => {
     ]);
   });
 
-  it('does not warn of a certificate that lives three days before its last fifth', async () => {
+  it('does not warn about a three-day certificate until the last fifth of its lifetime', async () => {
     const profile = { ...builtInProfiles.server, validityMs: 3 * day };
     await installPair(
       'server',
@@ -182,7 +182,7 @@ describe('checkTlsFiles', () => {
     expect(await check(undefined, new Date(now.getTime() + 2.5 * day))).toHaveLength(1);
   });
 
-  it('warns of a certificate from another CA', async () => {
+  it('warns about a certificate from another CA', async () => {
     const other = await createAuthority(builtInProfiles.ca, now);
     await install('ca.pem', other.certificatePem);
     expect(await check()).toEqual([
@@ -191,7 +191,7 @@ describe('checkTlsFiles', () => {
     ]);
   });
 
-  it('refuses the certificate of another node', async () => {
+  it('rejects the certificate of another node', async () => {
     await installPair('peer', await issue({ type: 'peer', nodeId: 'n2', hosts: [] }));
     await expect(check()).rejects.toMatchObject({
       hint: expect.stringMatching(/^set node-name to n2 /),
@@ -204,14 +204,14 @@ describe('checkTlsFiles', () => {
     });
   });
 
-  it("warns of a peer certificate without a node, such as mökv's", async () => {
+  it("warns about a peer certificate without a node, such as mökv's", async () => {
     await installPair('peer', await issue({ type: 'client', user: 'root' }));
     expect(await check()).toEqual([
       `${path('peer.pem')} names no node: the policy must allow its user the action peer on cluster`,
     ]);
   });
 
-  it('refuses certificates that are for something else', async () => {
+  it('rejects certificates with the wrong key usage', async () => {
     await installPair('server', await issueFor('clientAuth'));
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
@@ -239,7 +239,7 @@ describe('checkTlsFiles', () => {
   });
 });
 
-describe('checkTlsFiles with damaged files', () => {
+describe('checkTlsFiles with corrupt files', () => {
   const certificate = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
 
   it.each([
@@ -266,7 +266,7 @@ describe('checkTlsFiles with damaged files', () => {
     });
   });
 
-  it.each(['pkcs8', 'sec1'] as const)('refuses an encrypted key in the form %s', async (type) => {
+  it.each(['pkcs8', 'sec1'] as const)('rejects an encrypted key in the form %s', async (type) => {
     const encrypted = generateKeyPairSync('ec', {
       namedCurve: 'prime256v1',
       publicKeyEncoding: { type: 'spki', format: 'pem' },
@@ -284,7 +284,7 @@ describe('checkTlsFiles with damaged files', () => {
     [0o660, '0660'],
     [0o604, '0604'],
     [0o666, '0666'],
-  ])('refuses a key of mode %o', async (mode, shown) => {
+  ])('rejects a key of mode %o', async (mode, shown) => {
     await install('peer-key.pem', peer.keyPem, mode);
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
@@ -293,13 +293,13 @@ describe('checkTlsFiles with damaged files', () => {
     });
   });
 
-  it('accepts a key that not even its owner may write', async () => {
+  it('accepts a read-only key', async () => {
     await install('peer-key.pem', peer.keyPem, 0o400);
     expect(await check()).toEqual([]);
   });
 
   it.each(['server.pem', 'server-key.pem', 'ca.pem', 'peer.pem', 'peer-key.pem'])(
-    'names %s when it is missing',
+    'reports %s when it is missing',
     async (name) => {
       await rm(path(name));
       await expect(check()).rejects.toMatchObject({
@@ -309,7 +309,7 @@ describe('checkTlsFiles with damaged files', () => {
     },
   );
 
-  it('refuses a key that may not be read', async () => {
+  it('rejects an unreadable key', async () => {
     await install('server-key.pem', server.keyPem, 0o000);
     await expect(asOwnerOf(home, check)).rejects.toMatchObject({ code: 'FILE_PERMISSION' });
   });

@@ -26,21 +26,21 @@ describe('readConfigFile', () => {
     expect(await readConfigFile(path)).toEqual([{ key: 'rpc-port', value: '8400', line: 1 }]);
   });
 
-  it('refuses a directory', async () => {
+  it('rejects a directory', async () => {
     await expect(readConfigFile(directory)).rejects.toMatchObject({
       code: 'CONFIG',
       message: `${directory} is not a file`,
     });
   });
 
-  it('refuses a file that is not there', async () => {
+  it('rejects a missing file', async () => {
     await expect(readConfigFile(path)).rejects.toMatchObject({
       code: 'CONFIG',
       message: `cannot read ${path}: no such file or directory`,
     });
   });
 
-  it('refuses a loop of symbolic links', async () => {
+  it('rejects a loop of symbolic links', async () => {
     await symlink(path, path);
     await expect(readConfigFile(path)).rejects.toMatchObject({
       code: 'CONFIG',
@@ -48,7 +48,7 @@ describe('readConfigFile', () => {
     });
   });
 
-  it('refuses a file that may not be read', async () => {
+  it('rejects an unreadable file', async () => {
     await writeFile(path, '');
     await chmod(path, 0);
     await expect(asOwnerOf(directory, () => readConfigFile(path))).rejects.toMatchObject({
@@ -57,7 +57,7 @@ describe('readConfigFile', () => {
     });
   });
 
-  it('refuses a file of 10 MiB without parsing it', async () => {
+  it('rejects a file of 10 MiB without parsing it', async () => {
     await writeFile(path, `a: ${'x'.repeat(10 * 1024 * 1024)}`);
     await expect(readConfigFile(path)).rejects.toMatchObject({
       code: 'CONFIG',
@@ -65,7 +65,7 @@ describe('readConfigFile', () => {
     });
   });
 
-  it('takes a file of exactly the greatest size', async () => {
+  it('accepts a file of exactly the maximum size', async () => {
     await writeFile(path, `a: ${'x'.repeat(65_536 - 3)}`);
     expect(await readConfigFile(path)).toHaveLength(1);
   });
@@ -75,7 +75,7 @@ describe('readConfigFile', () => {
     expect(await readConfigFile(path)).toEqual([{ key: 'rpc-port', value: '9999', line: 2 }]);
   });
 
-  it('refuses bytes that are no UTF-8', async () => {
+  it('rejects invalid UTF-8', async () => {
     await writeFile(path, Buffer.from([0x61, 0x3a, 0x20, 0xff, 0xfe]));
     await expect(readConfigFile(path)).rejects.toMatchObject({
       code: 'CONFIG',
@@ -117,7 +117,7 @@ describe('parseConfigText', () => {
     ]);
   });
 
-  it('takes a byte order mark, carriage returns, tabs before a value and flow style', () => {
+  it('accepts a byte order mark, carriage returns, tabs before a value and flow style', () => {
     expect(parseConfigText('\uFEFFa:\t1\r\nb: [x, y]\r\n', 'f')).toEqual([
       { key: 'a', value: '1', line: 1 },
       { key: 'b', value: ['x', 'y'], line: 2 },
@@ -153,7 +153,7 @@ describe('parseConfigText', () => {
     );
   });
 
-  it('refuses an alias bomb before it grows', () => {
+  it('rejects an alias bomb before it grows', () => {
     const levels = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'];
     const lines = levels.map((name, at) => {
       const item = at === 0 ? 'lol' : `*${levels[at - 1]}`;
@@ -164,7 +164,7 @@ describe('parseConfigText', () => {
     );
   });
 
-  it('refuses brackets nested to any depth', () => {
+  it('rejects brackets nested to any depth', () => {
     expect(() => parseConfigText('['.repeat(60_000), 'f')).toThrow(
       expect.objectContaining({ code: 'CONFIG' }),
     );
@@ -172,7 +172,7 @@ describe('parseConfigText', () => {
 });
 
 describe('the parser of the configuration file', () => {
-  it('gives back every text that was quoted, on its line', () => {
+  it('round-trips quoted strings with their line numbers', () => {
     const keys = fc.uniqueArray(fc.stringMatching(/^[a-z][a-z-]{0,12}$/), { maxLength: 8 });
     const texts = fc.array(fc.string({ maxLength: 20 }), { minLength: 8, maxLength: 8 });
     fc.assert(
@@ -186,7 +186,7 @@ describe('the parser of the configuration file', () => {
     );
   });
 
-  it('answers any text with entries or with CONFIG', () => {
+  it('returns entries or throws CONFIG for any input', () => {
     const part = fc.constantFrom(
       'a',
       ': ',

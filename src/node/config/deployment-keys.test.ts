@@ -14,7 +14,7 @@ const load = (input: Partial<ConfigInput>) => loadConfig({ ...nothing, ...input 
 const loadFlags = (flags: ConfigInput['flags']) => load({ flags });
 
 describe('cert-dir', () => {
-  it('looks for every file in cert-dir, and makes them there, unless a key names one', async () => {
+  it('defaults every file to cert-dir and generates it there, unless one is configured', async () => {
     const moved = await loadFlags({ 'cert-dir': 'tls' });
     expect(JSON.stringify({ ...moved.config, dataDir: '', audit: '' })).not.toContain('.mokv');
     expect(moved.config.gossipKeyFile).toBe('/work/tls/gossip.key');
@@ -47,7 +47,7 @@ describe('backup-dir', () => {
     ['backup-every', '1h'],
     ['backup-keep', '3'],
     ['backup-command', 'true'],
-  ])('refuses %s without backup-dir', async (key, text) => {
+  ])('rejects %s without backup-dir', async (key, text) => {
     await expect(loadFlags({ [key]: text })).rejects.toMatchObject({
       code: 'USAGE',
       message: `--${key}: without backup-dir there are no backups`,
@@ -56,7 +56,7 @@ describe('backup-dir', () => {
 });
 
 describe('statefulset', () => {
-  it('makes the node one of several, which founds nothing alone and makes no files', async () => {
+  it('disables automatic bootstrap and file generation', async () => {
     expect(await loadFlags({ statefulset: 'mokv' })).toMatchObject({
       config: { statefulSet: 'mokv', bootstrap: false },
       provisionDirectory: undefined,
@@ -67,7 +67,7 @@ describe('statefulset', () => {
     ['bootstrap', 'true'],
     ['founders', 'a,b'],
     ['leave-on-terminate', 'true'],
-  ])('is refused beside %s', async (key, text) => {
+  ])('conflicts with %s', async (key, text) => {
     await expect(loadFlags({ statefulset: 'mokv', [key]: text })).rejects.toThrow(
       `statefulset and ${key} contradict each other`,
     );

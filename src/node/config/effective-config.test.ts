@@ -70,7 +70,7 @@ it('shows every key with its value and its source', async () => {
   ]);
 });
 
-it('gives programs values of their own types', async () => {
+it('returns typed values for machine-readable output', async () => {
   expect(effectiveConfig(await loadConfig(input))).toMatchObject({
     'rpc-port': { value: 8400, source: 'default' },
     'start-join-addrs': { value: ['a:1', '[::1]:2'], source: 'flag --start-join-addrs' },

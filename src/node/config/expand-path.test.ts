@@ -32,14 +32,14 @@ describe('expandPath', () => {
     expect(expandPath(text, context)).toEqual({ type: 'refused', reason });
   });
 
-  it('does not take characters of HOME for a replacement pattern', () => {
+  it('does not interpret HOME as a replacement pattern', () => {
     expect(expandPath('~/a', { home: "/h$&$'", base: undefined })).toEqual({
       type: 'path',
       path: "/h$&$'/a",
     });
   });
 
-  it('needs HOME only where it stands', () => {
+  it('needs HOME only for paths that reference it', () => {
     const homeless = { home: undefined, base: '/etc' };
     const texts = ['~/x', '$HOME', 'x', '/a$/b'];
     expect(texts.map((text) => expandPath(text, homeless))).toEqual([

@@ -31,10 +31,10 @@ it.each([
   });
 });
 
-it.each(['512', '1G', '-1GiB', 'GiB', '', '1e9'])('refuses the memory "%s"', async (size) => {
+it.each(['512', '1G', '-1GiB', 'GiB', '', '1e9'])('rejects the memory "%s"', async (size) => {
   await expect(load({ 'memory-max': size })).rejects.toThrow('a size such as 512MiB or 2GB');
 });
 
-it('does not believe in more memory than there is', async () => {
+it('caps memory-max at the available memory', async () => {
   expect((await load({ 'memory-max': '64TiB' })).memory).toEqual((await load({})).memory);
 });

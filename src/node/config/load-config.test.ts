@@ -70,7 +70,7 @@ describe('loadConfig without a file', () => {
     expect(provisionDirectory).toBe('/home/anna/.mokv');
   });
 
-  it('without TLS has no certificates, no users, nothing to make and, unless a key is given, plain gossip', async () => {
+  it('without TLS has no certificates, users or generated files, and encrypts gossip only if a key is set', async () => {
     const { config, provisionDirectory } = await loadFlags({ insecure: true });
     expect([config.security, config.gossipKeyFile, provisionDirectory]).toEqual([
       undefined,
@@ -92,7 +92,7 @@ describe('loadConfig without a file', () => {
     'peer-tls-cert-file',
     'peer-tls-key-file',
     'peer-tls-ca-file',
-  ])('refuses insecure beside %s', async (key) => {
+  ])('rejects insecure combined with %s', async (key) => {
     await expect(
       load({ flags: { [key]: '/etc/file' }, env: { MOKV_INSECURE: 'true' } }),
     ).rejects.toMatchObject({
@@ -111,7 +111,7 @@ describe('loadConfig without a file', () => {
     expect(config.removeDeadAfterMs).toBe(removeDeadAfterMs);
   });
 
-  it('takes flags before the environment', async () => {
+  it('prefers flags over the environment', async () => {
     const { values, sources } = await load({
       flags: { 'rpc-port': '9000', reflection: true, 'start-join-addrs': ['a:1', '[::1]:2'] },
       env: { MOKV_RPC_PORT: '9001', MOKV_LOG_LEVEL: 'debug', MOKV_NODE_NAME: '' },
@@ -133,7 +133,7 @@ describe('loadConfig without a file', () => {
     ]);
   });
 
-  it('neither founds a cluster nor makes certificates when there is one to join', async () => {
+  it('neither bootstraps nor generates certificates when joining a cluster', async () => {
     const { config, provisionDirectory } = await load({
       env: { MOKV_START_JOIN_ADDRS: '10.0.0.1:8401, 10.0.0.2:8401' },
     });
@@ -144,7 +144,7 @@ describe('loadConfig without a file', () => {
     expect([config.bootstrap, provisionDirectory]).toEqual([false, undefined]);
   });
 
-  it('makes no certificates when any of them was put elsewhere', async () => {
+  it('generates no certificates if any path is customized', async () => {
     const { provisionDirectory } = await loadFlags({ 'server-tls-ca-file': '/etc/ca.pem' });
     expect(provisionDirectory).toBeUndefined();
   });
@@ -180,7 +180,7 @@ describe('loadConfig without a file', () => {
     expect(config.dataDir).toBe('/etc/mokv/data-dir');
   });
 
-  it('works in a directory that is gone as long as paths are absolute', async () => {
+  it('works in a deleted directory if all paths are absolute', async () => {
     expect((await load({ cwd: undefined })).config.dataDir).toBe('/home/anna/.mokv/data');
     const relative = load({ cwd: undefined, flags: { 'data-dir': 'data' } });
     await expect(relative).rejects.toMatchObject({
@@ -233,7 +233,7 @@ describe('loadConfig with wrong values', () => {
     ['data-dir', 'a\u0000b', 'a path'],
   ];
 
-  it.each(wrong)('refuses the flag --%s %j', async (key, text, expected) => {
+  it.each(wrong)('rejects the flag --%s %j', async (key, text, expected) => {
     await expect(loadFlags({ [key]: text })).rejects.toMatchObject({
       code: 'USAGE',
       message: `--${key}: expected ${expected}, got ${JSON.stringify(text)}`,
@@ -241,19 +241,19 @@ describe('loadConfig with wrong values', () => {
     });
   });
 
-  it('names the variable of a wrong value in the environment', async () => {
+  it('reports the variable of a wrong value in the environment', async () => {
     await expect(load({ env: { MOKV_RPC_PORT: '84a' } })).rejects.toMatchObject({
       code: 'CONFIG',
       message: `MOKV_RPC_PORT: expected ${aPort}, got "84a"`,
     });
   });
 
-  it('refuses a wrong value that something else overrides', async () => {
+  it('rejects a wrong value that something else overrides', async () => {
     const loaded = load({ flags: { 'rpc-port': '1' }, env: { MOKV_RPC_PORT: '84a' } });
     await expect(loaded).rejects.toMatchObject({ code: 'CONFIG' });
   });
 
-  it('refuses variables other than HOME in a path', async () => {
+  it('rejects variables other than HOME in a path', async () => {
     await expect(loadFlags({ 'data-dir': '$DATA/x' })).rejects.toMatchObject({
       code: 'USAGE',
       message: '--data-dir: "$DATA/x": only $HOME and ~ are expanded, not $DATA',
@@ -262,7 +262,7 @@ describe('loadConfig with wrong values', () => {
 });
 
 describe('loadConfig with contradictions', () => {
-  it('takes several founders for a cluster that they found together', async () => {
+  it('accepts several founding members', async () => {
     const { config } = await loadFlags({ founders: 'n1, n2,n3' });
     expect(config).toMatchObject({ founders: ['n1', 'n2', 'n3'], bootstrap: false });
     await expect(loadFlags({ founders: 'n1,n1' })).rejects.toMatchObject({ code: 'USAGE' });
@@ -271,7 +271,7 @@ describe('loadConfig with contradictions', () => {
     });
   });
 
-  it('refuses to found a cluster and to join one', async () => {
+  it('rejects bootstrap combined with start-join-addrs', async () => {
     const both = { bootstrap: true, 'start-join-addrs': 'a:1' };
     await expect(loadFlags(both)).rejects.toMatchObject({
       code: 'USAGE',
@@ -282,7 +282,7 @@ describe('loadConfig with contradictions', () => {
     await expect(mixed).rejects.toMatchObject({ code: 'CONFIG' });
   });
 
-  it('refuses a non-voter that founds a cluster', async () => {
+  it('rejects bootstrap on a non-voter', async () => {
     await expect(loadFlags({ 'non-voter': true })).rejects.toMatchObject({
       code: 'CONFIG',
       message: 'bootstrap founds a cluster, and a non-voter cannot be its only node',
@@ -299,7 +299,7 @@ describe('loadConfig with contradictions', () => {
       { 'bind-addr': '10.0.0.1:4000', 'metrics-addr': '0.0.0.0' },
       'bind-addr and metrics-port both take port 4000',
     ],
-  ])('refuses two listeners on one port: %j', async (flags, message) => {
+  ])('rejects two listeners on one port: %j', async (flags, message) => {
     await expect(loadFlags(flags)).rejects.toMatchObject({ code: 'CONFIG', message });
   });
 
@@ -343,7 +343,7 @@ describe('loadConfig with a file', () => {
     return load({ ...input, flags: { 'config-file': path, ...input.flags } });
   }
 
-  it('takes the environment and flags before the file, and remembers each line', async () => {
+  it('prefers the environment and flags over the file, and records line numbers', async () => {
     const { values, sources } = await loadFile('node-name: n1\nrpc-port: 1\nmetrics-port: 2\n', {
       env: { MOKV_RPC_PORT: '3' },
       flags: { 'metrics-port': '4' },
@@ -356,7 +356,7 @@ describe('loadConfig with a file', () => {
     ]);
   });
 
-  it('lets relative paths start from the directory of the file, others from the working one', async () => {
+  it('resolves paths in the file against its directory, and others against the working directory', async () => {
     const { config } = await loadFile('data-dir: ../data\nacl-model-file: $HOME/m.conf\n', {
       flags: { 'acl-policy-file': 'policy.csv' },
     });
@@ -366,7 +366,7 @@ describe('loadConfig with a file', () => {
     ]);
   });
 
-  it('founds no cluster and makes no certificates unless the file says so', async () => {
+  it('does not bootstrap or generate certificates by default', async () => {
     const { config, provisionDirectory } = await loadFile('node-name: n1\n');
     expect([config.bootstrap, provisionDirectory]).toEqual([false, undefined]);
   });

@@ -17,7 +17,7 @@ afterEach(() => rm(home, { recursive: true, force: true }));
 const load = (flags = {}) => loadConfig({ flags, env: {}, home, cwd: home, hostname: 'web-1' });
 
 describe('provision', () => {
-  it('makes files on the first start that the node can start with, and none on the second', async () => {
+  it('generates usable files on the first start only', async () => {
     const loaded = await load({ 'bind-addr': 'node1.example.com:8401', 'node-name': 'n1' });
     const made = await provision(loaded, new Date());
     expect(made).toHaveLength(13);
@@ -28,19 +28,19 @@ describe('provision', () => {
     expect(await provision(loaded, new Date())).toEqual([]);
   });
 
-  it('makes certificates for a node that listens on every address', async () => {
+  it('creates certificates for a node that listens on every address', async () => {
     const loaded = await load({ 'bind-addr': '0.0.0.0:8401' });
     expect(await provision(loaded, new Date())).toHaveLength(13);
     expect(await checkTlsFiles(loaded.config, new Date())).toEqual([]);
   });
 
-  it('makes nothing when there is a cluster to join', async () => {
+  it('creates nothing when there is a cluster to join', async () => {
     const loaded = await load({ 'start-join-addrs': '10.0.0.1:8401' });
     expect(await provision(loaded, new Date())).toEqual([]);
     expect(await readdir(home)).toEqual([]);
   });
 
-  it('refuses to complete half a set', async () => {
+  it('rejects an incomplete set of files', async () => {
     const loaded = await load();
     await provision(loaded, new Date());
     await rm(join(home, '.mokv', 'server-key.pem'));
@@ -50,7 +50,7 @@ describe('provision', () => {
     });
   });
 
-  it('says so when a file stands where the directory should be', async () => {
+  it('reports a file in place of the directory', async () => {
     await writeFile(join(home, '.mokv'), '');
     await expect(provision(await load(), new Date())).rejects.toMatchObject({
       code: 'ALREADY_EXISTS',

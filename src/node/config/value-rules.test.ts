@@ -13,7 +13,7 @@ async function tlsWith(flags: Flags) {
 }
 
 describe('tls-crl-file', () => {
-  it('contradicts insecure, and keeps no first start from making certificates', async () => {
+  it('conflicts with insecure, and does not prevent certificate generation', async () => {
     const flags = { 'tls-crl-file': 'crl.pem' };
     const loaded = await load(flags);
     expect(loaded.config.security?.crlFile).toBe('/w/crl.pem');
@@ -42,12 +42,12 @@ describe('tls-ciphers', () => {
   it.each([
     'ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384',
     'ecdhe-ecdsa-aes256-gcm-sha384, ecdhe-rsa-aes256-gcm-sha384',
-  ])('leaves TLS 1.3 as it is beside %s', async (text) => {
+  ])('keeps the default TLS 1.3 ciphers with %s', async (text) => {
     const ciphers = (await tlsWith({ 'tls-ciphers': text }))?.ciphers ?? '';
     expect(ciphers).toMatch(/^TLS_.*:ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384$/);
   });
 
-  it('takes those of TLS 1.3 for all that there are', async () => {
+  it('uses only the listed TLS 1.3 ciphers', async () => {
     const ciphers = 'TLS_AES_256_GCM_SHA384';
     expect(await tlsWith({ 'tls-ciphers': ciphers })).toMatchObject({ ciphers });
   });
@@ -57,7 +57,7 @@ describe('tls-ciphers', () => {
     ['ECDHE-RSA-AES256-GCM-SHA384,,AES256-SHA', ''],
     ['!aNULL', '!ANULL'],
     ['PSK-AES256-GCM-SHA384', 'PSK-AES256-GCM-SHA384'],
-  ])('refuses %s by the name that is wrong', async (text, name) => {
+  ])('rejects %s and reports the invalid name', async (text, name) => {
     await expect(tlsWith({ 'tls-ciphers': text })).rejects.toMatchObject({
       code: 'USAGE',
       message: expect.stringMatching(/^--tls-ciphers: expected .*, got /),
@@ -65,7 +65,7 @@ describe('tls-ciphers', () => {
     await expect(tlsWith({ 'tls-ciphers': text })).rejects.toThrow(`got "${name}"`);
   });
 
-  it('refuses a list that tls-min-version leaves no use for', async () => {
+  it('rejects ciphers that tls-min-version rules out', async () => {
     const flags = { 'tls-min-version': '1.3', 'tls-ciphers': 'ECDHE-RSA-AES256-GCM-SHA384' };
     await expect(tlsWith(flags)).rejects.toMatchObject({
       code: 'CONFIG',

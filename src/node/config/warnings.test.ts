@@ -20,7 +20,7 @@ it.each([
     '127.example:1',
     ['insecure: 127.example:8400 (and gossip on 127.example:1) is open to other machines'],
   ],
-])('a node without TLS at %s says what that means, and who can reach it', async (address, more) => {
+])('a node without TLS at %s warns about its exposure', async (address, more) => {
   const { config } = await loadConfig({
     flags: { insecure: true, 'bind-addr': address },
     env: {},
@@ -54,7 +54,7 @@ it.each([
       'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 384.0 MiB: leave it out, or raise memory-max',
     ],
   ],
-])('warns of what the memory cannot hold with %o', async (flags, warnings) => {
+])('warns about limits that exceed memory with %o', async (flags, warnings) => {
   const { config } = await loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' });
   expect(memoryWarnings(config)).toEqual(warnings);
 });

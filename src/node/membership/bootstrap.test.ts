@@ -28,13 +28,13 @@ describe('startBootstrap', () => {
     vi.useRealTimers();
   });
 
-  it('founds a cluster of one at once where nobody can know the node', async () => {
+  it('bootstraps immediately if the node has a new identity', async () => {
     start({ bootstrap: true, isUnknown: true });
     await vi.advanceTimersByTimeAsync(0);
     expect(bootstrapped).toEqual([['n1', '10.0.0.1:8400']]);
   });
 
-  it('first hears whether a cluster counts on the node', async () => {
+  it('first waits for contact from an existing cluster', async () => {
     start({ bootstrap: true });
     await vi.advanceTimersByTimeAsync(1000);
     expect(bootstrapped).toBeUndefined();
@@ -51,14 +51,14 @@ describe('startBootstrap', () => {
     expect(bootstrapped).toBeDefined();
   });
 
-  it('founds nothing on a node that has data', async () => {
+  it('does not bootstrap a node that has data', async () => {
     term = 1;
     start({ bootstrap: true, isUnknown: true });
     await vi.advanceTimersByTimeAsync(10_000);
     expect(bootstrapped).toBeUndefined();
   });
 
-  it('waits for a majority of the founders, and counts the rest in under their names', async () => {
+  it('waits for a majority of founding members, and adds the rest by name', async () => {
     start({ founders });
     await vi.advanceTimersByTimeAsync(60_000);
     expect(bootstrapped).toBeUndefined();
@@ -71,14 +71,14 @@ describe('startBootstrap', () => {
     ]);
   });
 
-  it('founds a cluster at once when all founders are there', async () => {
+  it('bootstraps immediately once all founding members are present', async () => {
     members = [memberNamed('n2', { founding }), memberNamed('n3', { founding })];
     start({ founders });
     await vi.advanceTimersByTimeAsync(200);
     expect(bootstrapped).toHaveLength(3);
   });
 
-  it('founds nothing when a founder with a cluster answers a second after an empty one', async () => {
+  it('does not bootstrap if a founding member with data responds a second after an empty one', async () => {
     members = [memberNamed('n2', { founding })];
     start({ founders });
     await vi.advanceTimersByTimeAsync(1000);
@@ -94,14 +94,14 @@ describe('startBootstrap', () => {
       { ...memberNamed('n3', {}), status: 'failed' as const },
     ],
     ['a member of mökv', { ...memberNamed('n3', {}), tags: new Map() }],
-  ])('founds nothing beside %s', async (_, other) => {
+  ])('does not bootstrap alongside %s', async (_, other) => {
     members = [memberNamed('n2', { founding }), other];
     start({ founders });
     await vi.advanceTimersByTimeAsync(60_000);
     expect(bootstrapped).toBeUndefined();
   });
 
-  it('founds nothing with nodes that name other founders, and says so once', async () => {
+  it('does not bootstrap with nodes whose founders differ, and warns once', async () => {
     members = [memberNamed('n2', { founding: foundersTag(['n1', 'n2']) })];
     start({ founders });
     await vi.advanceTimersByTimeAsync(60_000);
@@ -109,7 +109,7 @@ describe('startBootstrap', () => {
     expect(log.lines.filter(({ facts }) => facts.member === 'n2')).toHaveLength(1);
   });
 
-  it('says for whom it waits, whenever that changes', async () => {
+  it('logs the missing founding members whenever they change', async () => {
     const five = [...founders, 'n4', 'n5'];
     start({ founders: five });
     await vi.advanceTimersByTimeAsync(1000);
@@ -121,7 +121,7 @@ describe('startBootstrap', () => {
     ]);
   });
 
-  it('is left to the founders', async () => {
+  it('leaves bootstrapping to the founding members', async () => {
     members = [memberNamed('n2', { founding }), memberNamed('n3', { founding })];
     start({ founders: ['n2', 'n3'] });
     await vi.advanceTimersByTimeAsync(60_000);
@@ -139,7 +139,7 @@ describe('startBootstrap', () => {
     expect(log.lines).toMatchObject([{ level: 'warn', facts: { reason } }]);
   });
 
-  it('says why no cluster adds the node whenever that changes, until a leader calls', async () => {
+  it('logs each new reason for not being added, until a leader makes contact', async () => {
     members = [memberNamed('n2', { founding })];
     start({});
     await vi.advanceTimersByTimeAsync(60_000);

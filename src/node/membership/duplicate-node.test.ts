@@ -4,7 +4,7 @@ import type { RaftStatus } from '../raft/status.ts';
 import type { AddressOwner } from '../transport/probe-peer.ts';
 import { watchForDuplicate } from './duplicate-node.ts';
 
-describe('a node that the cluster knows at another address', () => {
+describe('a node registered at a different address', () => {
   const log = new CapturedLog();
   let end: () => void;
   let asked: string[];
@@ -23,12 +23,12 @@ describe('a node that the cluster knows at another address', () => {
     vi.useRealTimers();
   });
 
-  it('tells Raft that this is another name of its own', async () => {
+  it('reports to Raft that the address is an alias', async () => {
     await watch('itself');
     expect({ told, failures }).toEqual({ told: ['old:8400 itself'], failures: [] });
   });
 
-  it('stops when another node has its name and data there', async () => {
+  it('stops if a duplicate is running at that address', async () => {
     await watch('other');
     expect(told).toEqual([]);
     expect(failures[0]?.message).toBe(
@@ -36,14 +36,14 @@ describe('a node that the cluster knows at another address', () => {
     );
   });
 
-  it('says once that it has moved, and goes on looking', async () => {
+  it('logs the relocation once and keeps probing', async () => {
     await watch('nobody', 2000);
     expect(asked.length).toBeGreaterThan(1);
     expect(new Set(told)).toEqual(new Set(['old:8400 nobody']));
     expect({ failures, lines: log.lines.length }).toEqual({ failures: [], lines: 1 });
   });
 
-  it('asks nobody while it is where it should be', async () => {
+  it('does not probe if the addresses match', async () => {
     await watch('other', 2000, false);
     expect({ asked, failures }).toEqual({ asked: [], failures: [] });
   });

@@ -83,7 +83,7 @@ describe('GossipAccess', () => {
     });
   });
 
-  it('names a member that does not answer a key query', async () => {
+  it('reports a member that does not answer a key query', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'mokv-access-'));
     const keyFile = join(directory, 'gossip.key');
     const key = Buffer.alloc(16, 1);
@@ -113,7 +113,7 @@ describe('GossipAccess', () => {
     await rm(directory, { recursive: true });
   });
 
-  it('leaves once, however often it is asked, and then ends the process', async () => {
+  it('leaves only once, then shuts down', async () => {
     const steps: string[] = [];
     const left = Promise.withResolvers<void>();
     const access = new GossipAccess('n1', () => {

@@ -6,7 +6,7 @@ import { MemberChanges } from './member-changes.ts';
 
 const other = 'fedcba9876543210';
 
-describe('the leader of a cluster with an id', () => {
+describe('the leader of a cluster with an ID', () => {
   let harness: ReplicaHarness;
 
   beforeEach(() => {
@@ -39,7 +39,7 @@ describe('the leader of a cluster with an id', () => {
       { speaksMokv: false, clusterId: undefined, clusterVersion: 1 },
       'n2 is a node of mökv and cannot read this log',
     ],
-  ])('takes in no node %s', async (_, found, message) => {
+  ])('rejects a node %s', async (_, found, message) => {
     const added = membershipThatFinds(found).add(newMember);
     await expect(added).rejects.toMatchObject({
       code: 'CONDITION_FAILED',
@@ -48,7 +48,7 @@ describe('the leader of a cluster with an id', () => {
     expect(members()).toEqual(['n1']);
   });
 
-  it('takes in one that belongs to none, and one that comes back', async () => {
+  it('admits a node without a cluster, and a returning member', async () => {
     for (const clusterId of [undefined, harness.replica.clusterId]) {
       const found = { speaksMokv: true, clusterId, clusterVersion: 2 };
       const proved = await membershipThatFinds(found).prove(newMember);
@@ -56,7 +56,7 @@ describe('the leader of a cluster with an id', () => {
     }
   });
 
-  it('says after the time that it is given that nobody is at the address', async () => {
+  it('fails after the timeout if nothing responds at the address', async () => {
     const membership = new MemberChanges(harness.replica, () =>
       Promise.reject(new Error('refused')),
     );
@@ -104,7 +104,7 @@ it('a leader rejects an older node while a higher cluster version is being commi
   expect(replica.isMember('n2')).toBe(false);
 });
 
-it('a leader keeps a voter whose place in the quorum only a blank one could take', async () => {
+it('a leader keeps a voter if the quorum would otherwise depend on an empty node', async () => {
   const harness = new ReplicaHarness(['n1', 'n2', 'n3']);
   harness.lead();
   harness.tick(100);

@@ -14,7 +14,7 @@ const MiB = 1024 * 1024;
 
 afterEach(() => void vi.useRealTimers());
 
-/** The leader `n0` of members with these flags; undefined is a member that tells nothing. */
+/** Creates leader `n0` and members with these flags. Undefined means a member without a memory tag. */
 async function leaderOf(...all: (Record<string, string> | undefined)[]) {
   const members = await Promise.all(
     all.map(async (flags, place) => {
@@ -72,7 +72,7 @@ it.each([
   expect((await leaderOf(...flags)).settled()).toEqual(limits);
 });
 
-it('leaves sessions their default until they outgrow the room of a small member', async () => {
+it('keeps the default session limit until sessions outgrow a small member', async () => {
   const { store, settled } = await leaderOf({}, { 'memory-max': '512MiB' });
   expect(settled()).toEqual([64, 128]);
   const set = {

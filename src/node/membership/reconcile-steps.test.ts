@@ -10,10 +10,10 @@ const others: readonly Server[] = [
 ];
 const address = voter.address;
 
-describe('moves that are written down together', () => {
+describe('batched moves', () => {
   const servers = [...others, voter];
 
-  it('let two servers change places', () => {
+  it('let two servers swap addresses', () => {
     const moves = new Map([
       ['n1', '10.0.0.2:8400'],
       ['n2', '10.0.0.1:8400'],
@@ -21,7 +21,7 @@ describe('moves that are written down together', () => {
     expect(movesTogether(moves, { servers })).toEqual(moves);
   });
 
-  it('leave out whoever is where another server still is, and those after it', () => {
+  it('exclude moves to an occupied address, and moves that depend on them', () => {
     const moves = new Map([
       ['n1', '10.0.0.2:8400'],
       ['n2', '10.0.0.3:8400'],
@@ -30,7 +30,7 @@ describe('moves that are written down together', () => {
   });
 });
 
-describe('the next step of a leader, about one other node', () => {
+describe('the next reconciliation step', () => {
   it.each<[what: string, member: Member, server: Server | undefined, step: Step | undefined]>([
     ['adds one that asks to join', node({ join: 't' }), undefined, add()],
     [
@@ -74,7 +74,7 @@ describe('the next step of a leader, about one other node', () => {
     expect(nextStep([member], 'n1', { servers }, () => true)).toEqual(step);
   });
 
-  it('believes any member that the wish is fulfilled', () => {
+  it('accepts a join acknowledgment from any member', () => {
     const members = [
       node({ join: 't2' }),
       node({ rpc_addr: '10.0.0.3:8400', joined: 't1,t2' }, 'alive', 'n3'),
@@ -90,7 +90,7 @@ describe('the next step of a leader, about one other node', () => {
     });
   });
 
-  it('is about the leader itself only when that has moved', () => {
+  it('applies to the leader only if it has moved', () => {
     const leader = (tags: Readonly<Record<string, string>>) =>
       nextStep([node(tags)], 'n2', { servers: [voter] }, () => true);
     expect([leader({ join: 't' }), leader({ rpc_addr: 'a:1' })]).toEqual([
@@ -99,7 +99,7 @@ describe('the next step of a leader, about one other node', () => {
     ]);
   });
 
-  it('passes over what is not due', () => {
+  it('skips steps that are not due', () => {
     const members = [node({ join: 't2' }), node({ join: 't4' }, 'alive', 'n4')];
     const step = nextStep(members, 'n1', { servers: others }, ({ id }) => id !== 'n2');
     expect(step).toEqual({ ...add(), id: 'n4' });

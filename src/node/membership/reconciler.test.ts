@@ -8,7 +8,7 @@ import type { RaftStatus } from '../raft/status.ts';
 import type { AuditObject } from '../server/audit.ts';
 import { MembershipReconciler, tagsOf } from './reconciler.ts';
 
-/** A gossip pool and a Raft in memory, where every change by the leader takes effect at once. */
+/** In-memory gossip pool and Raft, in which membership changes apply immediately. */
 class World {
   readonly log = new CapturedLog();
   readonly changes: string[] = [];
@@ -18,7 +18,7 @@ class World {
   role: RaftStatus['role'] = 'leader';
   refusals = 0;
   readonly blank = new Set<string>();
-  /** Members that accept a connection and never answer. */
+  /** Members that accept connections but never respond. */
   readonly hanging = new Set<string>();
   readonly #running: MembershipReconciler[] = [];
 
@@ -83,7 +83,7 @@ describe('MembershipReconciler', () => {
 
   afterEach(() => world.close());
 
-  it('makes a node that asks a voter, once; then both take their tags back', async () => {
+  it('promotes a joining node once, then both nodes clear their tags', async () => {
     world = new World();
     world.run('n1');
     world.run('n2', 'token');
@@ -94,7 +94,7 @@ describe('MembershipReconciler', () => {
     expect(world.deeds).toEqual(['AddMember n2']);
   });
 
-  it('follows those that have moved, itself too, at once when they have changed places', async () => {
+  it('updates relocated servers, including itself, and swaps addresses in one change', async () => {
     world = new World();
     world.servers = [
       { ...server('n1'), address: 'n2:8400' },
@@ -138,7 +138,7 @@ describe('MembershipReconciler', () => {
     expect(world.changes).toEqual(['add n2']);
   });
 
-  it('leaves a voter alone that asked to join and votes again before that', async () => {
+  it('skips a voter that requested to join but has resumed voting', async () => {
     world = new World();
     world.servers = [server('n1'), server('n2')];
     world.run('n1');
@@ -147,7 +147,7 @@ describe('MembershipReconciler', () => {
     expect(world.changes).toEqual([]);
   });
 
-  it('takes back the request of a non-voter that was added while it was alone in the pool', async () => {
+  it('withdraws the join request of a non-voter that was added while alone in the pool', async () => {
     world = new World();
     world.servers = [server('n1'), { ...server('n2'), suffrage: 'nonvoter' }];
     world.run('n2', 'token');
@@ -155,7 +155,7 @@ describe('MembershipReconciler', () => {
     await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
   });
 
-  it('makes others voters while it waits for the proof of one that hangs', async () => {
+  it('promotes other nodes while one identity check hangs', async () => {
     world = new World();
     world.hanging.add('n2');
     world.run('n1');
@@ -164,7 +164,7 @@ describe('MembershipReconciler', () => {
     expect(world.changes).toEqual(['add n3', 'add n4']);
   });
 
-  it('tries again what did not work, and says why', async () => {
+  it('retries a failed step and logs why', async () => {
     world = new World();
     world.refusals = 1;
     world.run('n1');

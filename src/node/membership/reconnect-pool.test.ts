@@ -53,18 +53,18 @@ describe('reconnectPool', () => {
     expect(await triedWithin(1000, { id, raft: () => raft, pool })).toEqual(expected);
   });
 
-  it('leaves a member alone that Raft has not heard since it failed', async () => {
+  it('skips a member with no Raft contact since it failed', async () => {
     const stoppedAt = performance.now();
     const raft = () => leading(performance.now() - stoppedAt);
     expect(await triedWithin(60_000, { id: 'n1', raft, pool: { n2: 'failed' } })).toEqual([]);
   });
 
-  it('tries less and less often', async () => {
+  it('backs off between attempts', async () => {
     const tried = await triedWithin(120_000, { id: 'n1', raft: leading, pool: { n2: 'failed' } });
     expect(tried.length).toBe(7);
   });
 
-  it('tries a node that does not tell its address where the pool last saw it', async () => {
+  it('falls back to the last known gossip address', async () => {
     const scene = { id: 'n1', raft: leading, tells: false };
     expect(await triedWithin(1000, { ...scene, pool: { n2: 'failed' } })).toEqual(['10.0.0.9:2']);
     expect(await triedWithin(1000, { ...scene, pool: {} })).toEqual([]);

@@ -38,7 +38,7 @@ describe('a node that is about to stop', () => {
     });
   }
 
-  it('goes on answering when it is the only voter, and is not ready', async () => {
+  it('keeps serving but reports not ready if it is the only voter', async () => {
     harness = new ReplicaHarness(['n1']);
     harness.tick();
     harness.settle();
@@ -54,7 +54,7 @@ describe('a node that is about to stop', () => {
     });
   });
 
-  it('that leads and finds no successor closes its connections, and leaves nobody waiting', async () => {
+  it('closes its connections and fails pending calls if the leadership transfer fails', async () => {
     harness = new ReplicaHarness(['n1', 'n2', 'n3']);
     harness.lead();
     set('under way');
@@ -102,7 +102,7 @@ describe('a node that is about to stop', () => {
     const leading = harness.replica.status();
     const reachable = { lastContactMs: 0, acceptsHeartbeats: true };
     const peers = leading.peers.map((peer) => (row.isAlone ? peer : { ...peer, ...reachable }));
-    // The stop reads the status once for its term and once as the leader. Each further poll takes 200 ms.
+    // `retire` reads the status twice up front. Each later poll advances the clock by 200 ms.
     let polls = -2;
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => Math.max(polls, 0) * 200);
     onTestFinished(() => clock.mockRestore());
@@ -115,7 +115,7 @@ describe('a node that is about to stop', () => {
     expect({ waitedMs: (polls - 2) * 200, closed }).toEqual({ waitedMs: row.limitMs, closed: 1 });
   });
 
-  it('does not wait for anybody when it follows', async () => {
+  it('does not wait if it is a follower', async () => {
     harness = new ReplicaHarness(['n1', 'n2', 'n3']);
     await retired();
     for (let ticks = 0; ticks < 300; ticks += 1) harness.tick();

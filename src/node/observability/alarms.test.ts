@@ -11,7 +11,7 @@ function setUp() {
   return { log, journal, alarms: new Alarms(log, journal) };
 }
 
-it('tells once that an alarm is raised and once that it ends, and shows its newest message', () => {
+it('logs raising and clearing once each, and shows the latest message', () => {
   const { log, journal, alarms } = setUp();
   alarms.raise({ kind, message: 'for 1 s', remedy: 'wait' });
   const [first] = alarms.raised;

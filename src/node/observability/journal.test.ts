@@ -29,7 +29,7 @@ describe('a journal', () => {
     expect(journal.after(2)).toEqual([]);
   });
 
-  it('tells followers until they have enough', () => {
+  it('notifies listeners until they unsubscribe', () => {
     const journal = new Journal(() => 1);
     const seen: JournalEvent[] = [];
     const stop = journal.follow((event) => seen.push(event));

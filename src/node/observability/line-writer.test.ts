@@ -63,7 +63,7 @@ it('appends to a private file, after a line that a crash has cut off', async () 
   expect(await readFile(file, 'utf8')).toBe('a\nb\nc\n');
 });
 
-it('goes on in a new file after a rename, and at the start of one that was truncated', async () => {
+it('reopens a renamed file, and writes from the start of a truncated one', async () => {
   writer.write('a\n');
   await written(file, 'a\n');
   await rename(file, `${file}.1`);
@@ -76,7 +76,7 @@ it('goes on in a new file after a rename, and at the start of one that was trunc
   expect(told).toEqual([]);
 });
 
-it('says once that its directory is gone, and writes everything when that is back', async () => {
+it('reports a missing directory once, and flushes when it reappears', async () => {
   writer.write('a\n');
   await written(file, 'a\n');
   await rm(directory, { recursive: true });
@@ -90,7 +90,7 @@ it('says once that its directory is gone, and writes everything when that is bac
   expect([told, writer.failure]).toEqual([['ENOENT', 'works again'], undefined]);
 });
 
-it('keeps what a full disk does not take up to a limit, and then counts what is lost', async () => {
+it('buffers up to a limit on a full disk, then counts dropped lines', async () => {
   writer = writerTo('/dev/full');
   const line = `${'x'.repeat(1024 * 1024 - 1)}\n`;
   writer.write(line);
@@ -101,7 +101,7 @@ it('keeps what a full disk does not take up to a limit, and then counts what is 
   expect(await writer.close()).toBe(19);
 });
 
-it('tells in the file how many are missing there', async () => {
+it('records the number of dropped lines in the file', async () => {
   await rm(directory, { recursive: true });
   const line = `${'x'.repeat(8 * 1024 * 1024 - 1)}\n`;
   for (let lines = 0; lines < 5; lines += 1) writer.write(line);
@@ -113,7 +113,7 @@ it('tells in the file how many are missing there', async () => {
   expect(last).toBe('\nlost 3\n');
 });
 
-it('keeps the lines of two writers of one pipe apart', async () => {
+it('does not interleave lines from two writers on one pipe', async () => {
   execFileSync('mkfifo', [file]);
   const pipe = await open(file, constants.O_RDWR | constants.O_NONBLOCK);
   await using reader = await open(file);

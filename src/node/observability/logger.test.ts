@@ -6,7 +6,7 @@ import { until } from '../../../test/support/poll.ts';
 import { Reserve } from '../storage/reserve.ts';
 import { createLogger } from './logger.ts';
 
-/** A logger whose file shares a disk without room with the data directory. */
+/** Creates a logger whose file shares a full disk with the data directory. */
 async function loggerWithoutRoom({ onTestFinished }: TestContext) {
   const directory = await mkdtemp(join(tmpdir(), 'mokv-log-'));
   const path = join(directory, 'log');
@@ -26,7 +26,7 @@ async function loggerWithoutRoom({ onTestFinished }: TestContext) {
   return { logger, reserve, messages };
 }
 
-it('says why it is silent, and later how many lines it has dropped', async (context) => {
+it('logs why output is paused, and later how many lines were dropped', async (context) => {
   const { logger, reserve, messages } = await loggerWithoutRoom(context);
   logger.print('x'.repeat(17 * 1024 * 1024));
   context.expect(logger.droppedLines).toBe(1);
@@ -37,7 +37,7 @@ it('says why it is silent, and later how many lines it has dropped', async (cont
   context.expect(await messages()).toEqual(expected);
 });
 
-it('tells why the node ends, also without room', async (context) => {
+it('writes the exit reason even when disk space is low', async (context) => {
   const { logger, messages } = await loggerWithoutRoom(context);
   await logger.close('mokv: no space\n');
   context.expect(await messages()).toEqual(['the log is held back', 'mokv: no space', '']);

@@ -100,7 +100,7 @@ describe('the metrics server', () => {
     expect((await get(path, method)).code).toBe(code);
   });
 
-  it('collects once for the requests that a connection sends together', async () => {
+  it('coalesces pipelined scrapes', async () => {
     const read = vi.spyOn(node, 'status');
     await get('/metrics');
     const callsOfOne = read.mock.calls.length;
@@ -113,7 +113,7 @@ describe('the metrics server', () => {
 
   it('closes a connection that never sends a request', async () => {
     const socket = connect(server.port, '127.0.0.1');
-    socket.on('error', () => {}); // being reset is one way to be closed
+    socket.on('error', () => {}); // a reset also counts as closed
     socket.write('GET /livez HTTP/1.1\r\nHost: x\r\n');
     socket.resume();
     await once(socket, 'close');

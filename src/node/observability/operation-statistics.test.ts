@@ -21,7 +21,7 @@ describe('statistics', () => {
     );
   }
 
-  it('tell for each kind how many there were, how many failed, and how long they took', async () => {
+  it('report count, errors and latency per kind', async () => {
     for (let count = 1; count <= 100; count += 1)
       statistics.operationEnded('get', count, undefined);
     statistics.operationEnded('set', 2, { code: 'OUTCOME_UNKNOWN' });
@@ -78,7 +78,7 @@ describe('statistics', () => {
     ['a full store', exhausted('store-full'), ['set failed']],
     ['overload', errorOfRefusal({ type: 'overloaded' }), ['set failed']],
     ['a bug', new TypeError('undefined is no function'), ['set failed']],
-  ])('count as an error only what is the fault of the cluster: %s', (_what, error, counted) => {
+  ])('count only cluster failures as errors: %s', (_what, error, counted) => {
     expect(countedAs('/api.KV/Set', error)).toEqual(counted);
   });
 
@@ -94,7 +94,7 @@ describe('statistics', () => {
     expect(countedAs(method, undefined, statusCodes[code])).toEqual(counted);
   });
 
-  it('tell followers of each second when it is over', async () => {
+  it('notify listeners of each completed second', async () => {
     const seen: StatisticsBucket[] = [];
     const stop = statistics.follow((bucket) => seen.push(bucket));
     await until('a second', () => seen.length > 0 || undefined);

@@ -8,7 +8,7 @@ import { diagnose } from './progress-alarms.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it('logs a cause that comes and goes once, and leaves other alarms alone', () => {
+it('logs a flapping alarm once, and leaves other alarms alone', () => {
   const log = new CapturedLog();
   const alarms = new Alarms(log, new Journal(Date.now));
   alarms.raise({ kind: 'damaged-file', message: 'damaged', remedy: 'mend it' });

@@ -4,7 +4,7 @@ import { until } from '../../../test/support/poll.ts';
 import { logCatchUp } from './readiness.ts';
 
 describe('the log of a node that catches up', () => {
-  it('tells how far it is while it gets further, and nothing once it is there', async () => {
+  it('reports progress until the node has caught up', async () => {
     const log = new CapturedLog();
     const looks = [5, 5, 20, 20, 90, 100];
     let look = 0;

@@ -19,8 +19,8 @@ function configured(index: number, ...servers: Configuration['servers']): RaftEv
   return { type: 'configurationChanged', configuration: { servers }, index };
 }
 
-describe('the journal of the consensus', () => {
-  it('says who stands, who leads, and why', () => {
+describe('Raft events in the journal', () => {
+  it('records candidates, leaders and causes', () => {
     const cause = 'no heartbeat for 1200 ms';
     const leader = { id: 'n1', address: 'host:1' };
     expect(
@@ -41,7 +41,7 @@ describe('the journal of the consensus', () => {
     ]);
   });
 
-  it('says how long a lost leader had been silent', () => {
+  it('reports how long a lost leader had been silent', () => {
     const journal = new Journal(() => 1);
     raftReporter(
       'n1',
@@ -76,7 +76,7 @@ describe('the journal of the consensus', () => {
     ]);
   });
 
-  it('says what changed in the configuration', () => {
+  it('reports what changed in the configuration', () => {
     const moved = { ...n1, address: 'host:9' };
     const promoted = { ...n2, suffrage: 'voter' } as const;
     expect(

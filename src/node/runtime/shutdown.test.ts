@@ -4,7 +4,7 @@ import { Shutdown } from './shutdown.ts';
 const never = () => new Promise<void>(() => undefined);
 const deadline = { ms: 10, dataDir: '/data' };
 
-it('stops the other parts while one writes, and waits for that one at the end', async () => {
+it('stops other components while a writer flushes, and waits for the writer last', async () => {
   const shutdown = new Shutdown();
   const stopped: string[] = [];
   const first = Promise.withResolvers<void>();
@@ -27,7 +27,7 @@ it('blames the disk for a write that does not return', async () => {
   });
 });
 
-it('does not blame it for another part that hangs, and still tells the rest to stop', async () => {
+it('does not blame the disk for another hung component, and still stops the rest', async () => {
   const shutdown = new Shutdown();
   let isClosed = false;
   shutdown.addWriter(() => {

@@ -7,7 +7,7 @@ import {
   withConfigurationFile,
 } from './spare-threads.ts';
 
-it('gives configuration files that hang one thread, the log one, and all others one more', async () => {
+it('gives one thread each to hung config files, the log, and all other files', async () => {
   const mount = Promise.withResolvers<void>();
   const begun: string[] = [];
   const hanging = (name: string) => () => {

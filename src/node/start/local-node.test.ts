@@ -5,7 +5,7 @@ import { noSpools } from '../../../test/support/server/spools.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { ChangeFeed, localNodeOf } from './local-node.ts';
 
-it('an outvoted leader proposes nothing, because the outcome would come from its store', async () => {
+it('a diverged leader rejects proposals, because outcomes would come from its store', async () => {
   const harness = new ReplicaHarness(['n1']);
   harness.lead();
   let isOutvoted = true;

@@ -10,7 +10,7 @@ it('writes an urgent snapshot in fewer pieces, with the same bytes', async () =>
   const sizes = [100, 100, 300, 300, 300, 300, 2000, 100, 600, 100].map(
     (kibibytes) => kibibytes * 1024,
   );
-  // Like the encoder, it reuses the memory of a chunk.
+  // Reuses one buffer for all chunks, as the encoder does.
   function* chunks() {
     const buffer = Buffer.alloc(Math.max(...sizes));
     for (const [at, size] of sizes.entries()) yield buffer.fill(at).subarray(0, size);

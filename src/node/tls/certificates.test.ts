@@ -96,7 +96,7 @@ it('does not drop the CA of its own certificate', async () => {
   await expect(server.reload()).rejects.toThrow('comes from none of the CAs');
 });
 
-it('takes a certificate that came too early when its time has come', async () => {
+it('activates a not-yet-valid certificate once it becomes valid', async () => {
   vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
   await install('peer', await issue(n1));
   const { peer } = await follow();
@@ -109,7 +109,7 @@ it('takes a certificate that came too early when its time has come', async () =>
   expect(`${peer.content.certificate}`).toBe(early.certificatePem);
 });
 
-it('says in its log that its certificate ends, and at once that it has ended', async () => {
+it('warns before its certificate expires, and logs the expiry immediately', async () => {
   vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
   const log = new CapturedLog();
   const { peer } = await follow(log);
@@ -122,7 +122,7 @@ it('says in its log that its certificate ends, and at once that it has ended', a
   expect(levels()).toEqual(['warn', 'error']);
 });
 
-it('ceases to trust an issuing CA when that ends', async () => {
+it('stops trusting an issuing CA when it expires', async () => {
   vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
   const office = await issued('office', await issued('company'), { isCa: true, days: 1 });
   await writeFile(join(home, 'ca.pem'), ca.certificatePem + office.pem);
@@ -135,7 +135,7 @@ it('ceases to trust an issuing CA when that ends', async () => {
   expect(changes).toEqual([true, false]);
 });
 
-it('reports of a bundle the CA that its certificates come from', async () => {
+it('reports the issuing CA from a bundle', async () => {
   const stale = await createAuthority({ ...builtInProfiles.ca, validityMs: dayMs }, inDays(-5));
   await writeFile(
     join(home, 'ca.pem'),
@@ -145,7 +145,7 @@ it('reports of a bundle the CA that its certificates come from', async () => {
   expect(reported?.expiryMs).toBe(Math.floor(ca.authority.notAfter.getTime() / 1000) * 1000);
 });
 
-it("takes cert-manager's files: RSA in PKCS #1, and an intermediate CA after the certificate", async () => {
+it("accepts cert-manager's files: RSA in PKCS #1, and an intermediate CA after the certificate", async () => {
   const root = await issued('company');
   const office = await issued('office', root, { isCa: true });
   const leaf = await issued('n1', office, { isRsa: true });
@@ -156,7 +156,7 @@ it("takes cert-manager's files: RSA in PKCS #1, and an intermediate CA after the
   expect(server.content.trustedChain.map(({ subject }) => subject)).toEqual(['CN=company']);
 });
 
-it('ends the connection of a client when an intermediate CA that it has sent expires', async () => {
+it('closes a client connection when its intermediate CA expires', async () => {
   vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
   const company = await issued('company');
   const office = await issued('office', company, { isCa: true, days: 1 });

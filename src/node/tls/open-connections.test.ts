@@ -19,7 +19,7 @@ beforeAll(async () => {
   alice = new X509Certificate((await authority.client('alice')).cert);
 });
 
-/** Opens a connection of alice. `look` says what has become of it. */
+/** Opens a connection as alice, and returns a way to poll its state. */
 function open(authorities: readonly X509Certificate[], nowMs = Date.now(), certificate = alice) {
   const connections = new OpenConnections(() => undefined);
   const socket = new PassThrough();
@@ -34,7 +34,7 @@ function open(authorities: readonly X509Certificate[], nowMs = Date.now(), certi
   };
 }
 
-it('retires a connection shortly before its certificate expires, and closes it then', () => {
+it('drains a connection shortly before its certificate expires, then closes it', () => {
   const expiryMs = alice.validToDate.getTime();
   const look = open([ca]);
   expect(look([ca], expiryMs - 6000)).toBe('open');
@@ -43,7 +43,7 @@ it('retires a connection shortly before its certificate expires, and closes it t
   expect(open([ca], expiryMs - 3000)([ca], expiryMs - 1000)).toBe('open');
 });
 
-it('ends a connection when a CA above its certificate expires, unless that was renewed', async () => {
+it('closes a connection when a CA in its chain expires without renewal', async () => {
   const root = await issued('root', undefined, { days: 1 });
   const issuing = await issued('issuing', root, { isCa: true });
   const renewed = await issued('root', undefined, { keys: root.keys });
@@ -57,7 +57,7 @@ it('ends a connection when a CA above its certificate expires, unless that was r
   expect(open(before, Date.now(), bob)(after, expiryMs)).toBe('open');
 });
 
-it('ends a connection whose CA is dropped, and no other', () => {
+it('closes only the connections whose CA is removed', () => {
   const nowMs = Date.now();
   const look = open([ca, other]);
   expect(look([ca], nowMs)).toBe('open');
@@ -65,7 +65,7 @@ it('ends a connection whose CA is dropped, and no other', () => {
   expect(look([other], nowMs + 5000)).toBe('closed');
 });
 
-it('ends a connection whose CA it does not know when any is dropped', () => {
+it('closes a connection with an unknown issuer when any CA is removed', () => {
   const look = open([other]);
   expect(look([other, third], Date.now())).toBe('open');
   expect(look([third], Date.now())).toBe('the CA of "alice" may be trusted no longer');

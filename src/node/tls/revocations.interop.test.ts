@@ -57,7 +57,7 @@ async function revoke(name: string): Promise<void> {
   await write('crl', await authority.crl([{ serial: serialNumber }]));
 }
 
-it('closes the connections of those whose CA is revoked, and takes no new ones', async () => {
+it('closes and rejects connections whose CA is revoked', async () => {
   const sockets = [await dial(), await dial()];
   for (const socket of sockets) expect(revocations.refusalOf(socket)).toBeUndefined();
   await revoke('office');
@@ -70,7 +70,7 @@ it('closes the connections of those whose CA is revoked, and takes no new ones',
   late.destroy();
 });
 
-it('goes on with the list that it has when the next one is broken', async () => {
+it('keeps the current CRL if the new one is invalid', async () => {
   const socket = await dial();
   await revoke('office');
   await revocations.load();
@@ -80,7 +80,7 @@ it('goes on with the list that it has when the next one is broken', async () => 
   socket.destroy();
 });
 
-it('keeps the list of a CA for as long as that is trusted', async () => {
+it('keeps a CRL while its CA is trusted', async () => {
   const next = await OpensslAuthority.create('ec', '-pkeyopt', 'ec_paramgen_curve:P-256');
   onTestFinished(() => next.remove());
   await write('trusted', `${await read('ca')}${await next.certificate()}`);
@@ -93,7 +93,7 @@ it('keeps the list of a CA for as long as that is trusted', async () => {
   expect(revocations.size).toBe(0);
 });
 
-it('refuses whose CA it does not know, since that may be revoked', async () => {
+it('rejects a certificate from an unknown intermediate, which may be revoked', async () => {
   await write('trusted', await read('ca'));
   await revocations.load();
   const socket = await dial();
@@ -101,7 +101,7 @@ it('refuses whose CA it does not know, since that may be revoked', async () => {
   socket.destroy();
 });
 
-it('needs no root above a trusted CA, whose own list counts', async () => {
+it('applies the CRL of a trusted CA without its root', async () => {
   await write('trusted', await read('office'));
   await write('crl', await authority.crl([], { signing: signedByOffice() }));
   await revocations.load();
@@ -115,7 +115,7 @@ it('needs no root above a trusted CA, whose own list counts', async () => {
 
 const signedByOffice = () => ['-cert', path('office'), '-keyfile', path('office-key')];
 
-it('never takes a root for revoked', async () => {
+it('never treats a root as revoked', async () => {
   await revoke('ca');
   await revocations.load();
   const socket = await dial();

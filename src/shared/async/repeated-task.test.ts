@@ -9,7 +9,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it('runs at once when there is a reason, and then not before its pause is over', async () => {
+it('runs immediately when triggered, then waits for the pause', async () => {
   const run = vi.fn(async () => 30_000);
   const task = new RepeatedTask(run, 200);
   for (let failures = 0; failures < 5; failures += 1) task.soon();
@@ -24,7 +24,7 @@ it('runs at once when there is a reason, and then not before its pause is over',
   expect(run).toHaveBeenCalledTimes(3);
 });
 
-it('never runs twice at the same time, and runs again for a reason that came meanwhile', async () => {
+it('never overlaps runs, and reruns if triggered during one', async () => {
   let end = (_nextMs: number): void => undefined;
   const run = vi.fn(() => new Promise<number>((resolve) => (end = resolve)));
   const task = new RepeatedTask(run, 200);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { serialQueue } from './serial-queue.ts';
 
-it('lets what was asked for last take effect last, whatever became of the others', async () => {
+it('runs tasks in order even if some fail', async () => {
   const done: string[] = [];
   const ends: (() => void)[] = [];
   let calls = 0;

@@ -14,7 +14,7 @@ const identity = fc.record({
 });
 
 describe('a cluster identity', () => {
-  it('leaves the log as it went in', () => {
+  it('round-trips through its log encoding', () => {
     fc.assert(
       fc.property(identity, (one) => {
         expect(decodeClusterIdentity(encodeClusterIdentity(one))).toEqual(one);
@@ -22,7 +22,7 @@ describe('a cluster identity', () => {
     );
   });
 
-  it('keeps its first id, and its version never goes back', () => {
+  it('keeps its first ID, and its version never goes back', () => {
     fc.assert(
       fc.property(fc.array(identity, { minLength: 1 }), (proposed) => {
         const [first] = proposed;
@@ -39,7 +39,7 @@ describe('a cluster identity', () => {
     ['no id', { id: '', version: 2 }],
     ['an id that is none', { id: '../../etc/passwd', version: 2 }],
     ['a version that has none', { id: '0123456789abcdef', version: 1 }],
-  ])('is refused with %s', (_, wrong) => {
+  ])('is rejected with %s', (_, wrong) => {
     expect(() => decodeClusterIdentity(encodeClusterIdentity(wrong))).toThrow('malformed');
   });
 

@@ -36,7 +36,7 @@ it('replaces none of several files if one cannot be written, and names that one'
   expect(await readdir(directory)).toEqual(['model']);
 });
 
-it('takes over the temporary file that a crash has left', async () => {
+it('reuses a temporary file left by a crash', async () => {
   const path = join(directory, 'node.json');
   await writeFile(`${path}.tmp`, 'half of something longer');
 
@@ -46,7 +46,7 @@ it('takes over the temporary file that a crash has left', async () => {
   expect(await readdir(directory)).toEqual(['node.json']);
 });
 
-it('makes a file private before its first byte', async () => {
+it('restricts permissions before writing', async () => {
   expect.assertions(1);
   await replaceFiles({
     path: join(directory, 'key'),

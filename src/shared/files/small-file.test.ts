@@ -16,7 +16,7 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
 describe('readSmallFile', () => {
-  it('refuses a device that never ends', async () => {
+  it('rejects a device that never ends', async () => {
     const error = { code: 'CONFIG', message: '/dev/zero is larger than 16777216 bytes' };
     await expect(readSmallFile('/dev/zero')).rejects.toMatchObject(error);
     expect(() => readSmallFileSync('/dev/zero')).toThrow(expect.objectContaining(error));
@@ -33,7 +33,7 @@ describe('readSmallFile', () => {
     expect(bytes.equals(sent)).toBe(true);
   });
 
-  it('reads every file of src/ but those of storage, the package and the kernel', () => {
+  it('is used for all file reads in src/ except storage, package and kernel files', () => {
     const others = globSync('src/**/*.ts').filter(
       (file) =>
         !file.endsWith('.test.ts') &&
@@ -54,7 +54,7 @@ describe('readSmallFile', () => {
 });
 
 describe('readPemFile', () => {
-  it('refuses a directory, a file that is not there, a loop of links and a huge file', async () => {
+  it('rejects a directory, a file that is not there, a loop of links and a huge file', async () => {
     const path = (name: string): string => join(directory, name);
     await symlink(path('loop'), path('loop'));
     await writeFile(path('huge'), Buffer.alloc(1024 * 1024 + 1));

@@ -79,7 +79,7 @@ describe('certificates', () => {
     ['f:1: the CERTIFICATE block has no end', `-----BEGIN CERTIFICATE-----\n${chain}`],
     ['f:3: the CERTIFICATE block has no beginning', block.slice(1) + chain],
     ['f:1: other text stands before BEGIN CERTIFICATE on its line', chain.replace(/^/gm, '// ')],
-  ])('are refused with: %s', (message, content) => {
+  ])('are rejected with: %s', (message, content) => {
     expect(() => pemsIn(content)).toThrow(expect.objectContaining({ code: 'CONFIG', message }));
   });
 });
@@ -92,6 +92,6 @@ it.each([
   ['f holds no private key in PEM: it is binary', key.export({ type: 'pkcs8', format: 'der' })],
   ['f holds no private key, only CERTIFICATE', chain],
   ['f:1: the private key is damaged', user.keyPem.replace(/\n.{8}/, '\n')],
-])('a key is refused with: %s', (message, content) => {
+])('a key is rejected with: %s', (message, content) => {
   expect(() => privateKeyIn(file(content))).toThrow(message);
 });

@@ -21,7 +21,7 @@ async function linesOf(chunks: readonly Buffer[], found: string[] = []): Promise
   return found;
 }
 
-it.each(Object.entries(encodings))('reads %s, wherever it is cut', async (_, encode) => {
+it.each(Object.entries(encodings))('reads %s with any chunk boundaries', async (_, encode) => {
   const lines = ['# é\r', 'a: 😀\uFFFD\r\n', '\n', 'b\r', '\r', 'c'];
   const bytes = encode(lines.join(''));
   expect(decodeText(bytes, 'f')).toBe('# é\na: 😀\uFFFD\r\n\nb\n\nc');
@@ -36,7 +36,7 @@ it.each(Object.entries(encodings))('reads %s, wherever it is cut', async (_, enc
   );
 });
 
-it('drops the marks of files that were joined, and takes the shortest files', () => {
+it('strips BOMs from concatenated files, and accepts very short files', () => {
   expect(decodeText(Buffer.from('\uFEFFa\n\uFEFFb\r'), 'f')).toBe('a\nb\n');
   expect(['', 'a'].map((text) => decodeText(Buffer.from(text), 'f'))).toEqual(['', 'a']);
 });
@@ -56,13 +56,13 @@ it.each([
     'f:2: the line has zero bytes, and is no text in UTF-8',
   ],
   ['UTF-32', utf16('\uFEFF\0a\0b\0'), 'f:1: the line has zero bytes, and is no text in UTF-16'],
-])('refuses %s with its line', (_, bytes, message) => {
+])('rejects %s with its line', (_, bytes, message) => {
   expect(() => decodeText(bytes, 'f')).toThrow(
     expect.objectContaining({ code: 'CONFIG', message }),
   );
 });
 
-it('takes a comment in any encoding, unless it may be part of a value', async () => {
+it('accepts a comment in any encoding, unless it may be part of a value', async () => {
   const bytes = latin1('a\n # café\nb\n');
   expect(decodeText(bytes, 'f')).toBe('a\n # caf\uFFFD\nb\n');
   const before: string[] = [];
@@ -70,7 +70,7 @@ it('takes a comment in any encoding, unless it may be part of a value', async ()
   expect(before).toEqual(['a\n']);
 });
 
-it('names the limit of a line', async () => {
+it('reports the limit of a line', async () => {
   await expect(linesOf([Buffer.from('a\n'), Buffer.alloc(33 * 2 ** 20, 'x')])).rejects.toThrow(
     'f:2: the line is longer than 33554432 characters',
   );

@@ -31,12 +31,12 @@ describe('compilePattern', () => {
     expect([...matching, ...others].filter(compilePattern(pattern))).toEqual(matching);
   });
 
-  it('takes letters in either case when asked to', () => {
+  it('supports case-insensitive matching', () => {
     const matches = compilePattern('*ÄΣ[a-c]', { ignoreCase: true });
     expect(['xäσB', 'Äςa', 'aσb'].filter(matches)).toEqual(['xäσB', 'Äςa']);
   });
 
-  it('agrees with a regular expression that tries every way', () => {
+  it('agrees with a backtracking regular expression', () => {
     fc.assert(
       fc.property(textOf('a', 'b', '*', '*', '?'), textOf('a', 'b'), (pattern, key) => {
         const expression = new RegExp(`^${pattern.replaceAll('?', '.').replaceAll('*', '.*')}$`);
@@ -46,7 +46,7 @@ describe('compilePattern', () => {
     );
   });
 
-  it('ends for a pattern on which trying every way would not', () => {
+  it('terminates on a pattern that causes catastrophic backtracking', () => {
     expect(compilePattern(`${'*a'.repeat(500)}b`)('a'.repeat(4096))).toBe(false);
   });
 });

@@ -70,7 +70,7 @@ describe('encode', () => {
     );
   });
 
-  it('leaves out fields with omitempty that are empty, zero or nil', () => {
+  it('omits fields with omitempty that are empty, zero or nil', () => {
     const optional = struct({
       Bytes: omitEmpty(bytes),
       Number: omitEmpty(uint),
@@ -92,7 +92,7 @@ describe('encode', () => {
 });
 
 describe('decode', () => {
-  it('gives back whatever was encoded', () => {
+  it('round-trips any value', () => {
     const servers = fc.array(
       fc.record({
         Address: fc.string(),
@@ -116,7 +116,7 @@ describe('decode', () => {
     );
   });
 
-  it('takes fields in any order, leaves missing ones zero and passes over unknown ones', () => {
+  it('accepts fields in any order, zeroes missing ones and skips unknown ones', () => {
     const zUnknown = `a15a${'82a16192c402787880a162cb3ff0000000000000'}`;
     expect(decode(server, hex(`83a24944a16e${zUnknown}a85375666672616765cc01`))).toEqual({
       Address: '',
@@ -125,7 +125,7 @@ describe('decode', () => {
     });
   });
 
-  it('takes fields that are in their order up to one that is not', () => {
+  it('accepts partially ordered fields', () => {
     const inOrder = `a741646472657373a161${'a24944a16e'}`;
     expect(decode(server, hex(`84${inOrder}a15a07a8537566667261676501`))).toEqual({
       Address: 'a',
@@ -134,7 +134,7 @@ describe('decode', () => {
     });
   });
 
-  it('keeps texts apart that are much alike', () => {
+  it('distinguishes similar strings', () => {
     const texts = ['ab', 'bA', 'b\u0022', 'a', 'é', 'x'.repeat(31), 'x'.repeat(32)];
     const codec = list(text, 100);
     expect(decode(codec, encode(codec, [...texts, ...texts]))).toEqual([...texts, ...texts]);
@@ -198,11 +198,11 @@ describe('decode', () => {
     expect(() => decode<unknown>(codec, hex(digits))).toThrow('malformed msgpack');
   });
 
-  it('tells where a value ends when others follow', () => {
+  it('reports where a value ends when others follow', () => {
     expect(decodePrefix(text, hex('a161a162'))).toEqual({ value: 'a', end: 2 });
   });
 
-  it('refuses random bytes with a coded error and nothing else', () => {
+  it('rejects random bytes with a coded error and nothing else', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (noise) => {
         try {

@@ -7,7 +7,7 @@ it('reads the keys of a batch', () => {
   expect(keysOfGoBatch(batch)?.map(String)).toEqual(['a', 'bc']);
 });
 
-it('takes neither a part of a batch nor more for one', () => {
+it('rejects a truncated batch and trailing bytes', () => {
   for (const end of batch.keys()) expect(keysOfGoBatch(batch.subarray(0, end))).toBeUndefined();
   expect(keysOfGoBatch(Buffer.concat([batch, Buffer.of(0)]))).toBeUndefined();
 });

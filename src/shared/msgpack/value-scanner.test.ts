@@ -20,7 +20,7 @@ describe('ValueScanner', () => {
     expect(() => scanner.scan(values, 3)).toThrow('more than 3 elements');
   });
 
-  it('finds the same end however the stream is cut', () => {
+  it('finds the same end with any chunk boundaries', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(value.length)), (cuts) => {
         const bounds = [0, ...cuts.sort((a, b) => a - b), value.length];
@@ -49,13 +49,13 @@ describe('ValueScanner', () => {
     ['nesting deeper than 16', '91'.repeat(17)],
     ['the reserved byte', 'c1'],
     ['an ext', 'c70205'],
-  ])('refuses %s as soon as its header is read', (_, digits) => {
+  ])('rejects %s as soon as its header is read', (_, digits) => {
     expect(() => new ValueScanner(100).scan(Buffer.from(digits, 'hex'))).toThrow(
       'malformed msgpack',
     );
   });
 
-  it('refuses more elements than allowed, however small they are', () => {
+  it('rejects more elements than allowed, however small they are', () => {
     const scan = (digits: string) => new ValueScanner(100, 5).scan(Buffer.from(digits, 'hex'));
     expect(scan('94c0c0c0c0')).toBe(5);
     expect(() => scan('9391c0c0c0')).not.toThrow();

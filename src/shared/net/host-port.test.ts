@@ -51,20 +51,20 @@ describe('parseHostPort', () => {
 });
 
 describe('isHost', () => {
-  it('takes names and addresses without a port', () => {
+  it('accepts names and addresses without a port', () => {
     const texts = ['localhost', '0.0.0.0', '::', '[::]', 'localhost:80', ''];
     expect(texts.map(isHost)).toEqual([true, true, true, false, false, false]);
   });
 });
 
 describe('parsePort', () => {
-  it('takes plain decimal digits only', () => {
+  it('accepts plain decimal digits only', () => {
     const texts = ['0', '80', '65535', '65536', '00', '8e3', '80.5', '-1', ' 80', ''];
     expect(texts.map(parsePort)).toEqual([0, 80, 65_535, ...Array(7).fill(undefined)]);
   });
 });
 
-it.each(['host', 'host:0', '::1:8400', 'http://host:1'])('refuses the endpoint "%s"', (text) => {
+it.each(['host', 'host:0', '::1:8400', 'http://host:1'])('rejects the endpoint "%s"', (text) => {
   expect(() => parseEndpoint(text)).toThrowError(
     expect.objectContaining({
       code: 'USAGE',

@@ -20,7 +20,7 @@ it('trusts what an issuing CA has signed, with or without the chain after it', a
   expect(await trusts([office], [office], { sendsChain: false })).toEqual(both);
 });
 
-it('trusts neither a sibling of that CA, nor one of its name, nor its root', async () => {
+it('does not trust a sibling CA, a CA with the same name, or the root', async () => {
   for (const name of ['sibling', 'office']) {
     const other = await issued(name, company, { isCa: true });
     expect(await trusts([office], [other, company])).toEqual([]);
@@ -34,7 +34,7 @@ it('trusts no issuing CA that has expired, unless it was renewed', async () => {
   expect(await trusts([ended, office], [office])).toEqual(both);
 });
 
-it('keeps to the root where the file has it', async () => {
+it('verifies against the root if the file contains it', async () => {
   const ended = await issued('ended', undefined, { days: -1 });
   const below = await issued('below', ended, { isCa: true });
   expect(await trusts([below, ended], [below])).toEqual([]);
@@ -47,7 +47,7 @@ it('trusts an issuing CA only for its own purposes', async () => {
 
 const both = ['client', 'server'];
 
-/** As what a certificate of the first CA of `chain` is accepted by somebody who has this CA file. */
+/** Returns the usages for which CA file `file` accepts a certificate issued by `chain[0]`. */
 async function trusts(
   file: readonly Issued[],
   chain: readonly Issued[],

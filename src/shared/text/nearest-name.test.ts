@@ -4,7 +4,7 @@ import { isOtherSpelling, isSlip } from './nearest-name.ts';
 const isNear = (written: string, name: string): boolean =>
   isOtherSpelling(written, name) || isSlip(written, name);
 
-describe('a name that is written', () => {
+describe('misspelled names', () => {
   it.each([
     ['ttl', 'ttlMs'],
     ['ttl_ms', 'ttlMs'],
@@ -18,7 +18,7 @@ describe('a name that is written', () => {
     ['ends', 'end'],
     ['conditions', 'condition'],
     ['consistancey', 'consistency'],
-  ])('%s is meant as %s', (written, name) => {
+  ])('%s is a misspelling of %s', (written, name) => {
     expect(isNear(written, name)).toBe(true);
   });
 
@@ -33,7 +33,7 @@ describe('a name that is written', () => {
     ['version', 'revision'],
     ['cluster', 'clusterId'],
     ['request', 'requestId'],
-  ])('%s is another thing than %s', (written, name) => {
+  ])('%s is not a misspelling of %s', (written, name) => {
     expect(isNear(written, name)).toBe(false);
   });
 });

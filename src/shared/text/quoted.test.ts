@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { quoted } from './quoted.ts';
 
 describe('quoted', () => {
-  it('escapes what could forge a line or steer a terminal', () => {
+  it('escapes characters that could forge a line or control a terminal', () => {
     expect(quoted('a\r\nb\u001b[2J\u2028\u009b"')).toBe('"a\\r\\nb\\u001b[2J\\u2028\\u009b\\""');
   });
 

@@ -11,7 +11,7 @@ it.each([
   expect(wordToPaste(text, 'KEY')).toBe(word);
 });
 
-it('takes no flag, expansion or hidden character for a plain word', () => {
+it('does not treat flags, expansions or hidden characters as plain words', () => {
   const words = ['cfg/é=1', 'a-b', '--all', '=ls', 'a b', '$a', 'a\u202e', 'a\ufffd', 'a\x1b'];
   expect(words.filter(isPlainWord)).toEqual(['cfg/é=1', 'a-b']);
 });

@@ -31,7 +31,7 @@ it.each([
   ['12:30 am', '2026-01-31T15:30Z'],
   ['8:30', '2026-01-31T23:30Z'],
   ['14:30', '2026-01-31T05:30Z'],
-])('reads %s in Tokyo as %s, and what it prints of that', (text, utc) => {
+])('parses %s in Tokyo as %s, and round-trips the result', (text, utc) => {
   vi.stubEnv('TZ', 'Asia/Tokyo');
   const timeMs = Date.parse(utc);
   expect(pastTimeOf(text, nowMs)).toEqual({ timeMs });

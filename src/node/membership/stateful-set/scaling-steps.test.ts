@@ -67,7 +67,7 @@ describe('scaling down', () => {
     expect(steps(3, { status, stopping: ['kv-2'] })).toEqual([]);
   });
 
-  it('takes a failed pod out of the gossip pool only when it is scaled away', () => {
+  it('prunes a failed pod from the gossip pool only if it was scaled down', () => {
     const members = ['kv-2', 'kv-3'].map((name) => poolMember(name, withData, 'failed'));
     expect(steps(3, { status: leaderStatus('kv-0', three), members })).toEqual(['forget kv-3']);
   });

@@ -12,7 +12,7 @@ it.each([
   ['none', undefined, gone, 1],
   ['a refusal', new MokvError('PERMISSION_DENIED', 'no'), undefined, 1],
   ['no answer', new MokvError('UNAVAILABLE', 'down'), undefined, 1],
-])('reads %s, and warns of it once at most', async (_, answer, scale, warnings) => {
+])('reads %s, and warns about it once at most', async (_, answer, scale, warnings) => {
   const log = new CapturedLog();
   const get = async <Found>() => {
     if (answer instanceof Error) throw answer;
@@ -23,7 +23,7 @@ it.each([
   expect(log.lines).toHaveLength(warnings);
 });
 
-it('takes the set for gone only when refusals last', async () => {
+it('treats the StatefulSet as deleted only after persistent permission errors', async () => {
   let isRefused = true;
   const get = async <Found>() => {
     if (isRefused) throw new MokvError('PERMISSION_DENIED', 'no');

@@ -12,7 +12,7 @@ function ofOldLeader(): StopPermits {
   return permits;
 }
 
-it('lets only the first of two that ask together stop, however often it asks', () => {
+it('permits only the first of two concurrent requesters, even on repeated requests', () => {
   const permits = ofOldLeader();
   const answers = ['kv-1', 'kv-2', 'kv-1'].map((id) => permits.request(id, healthy, later).ok);
   expect(answers).toEqual([true, false, true]);
@@ -35,14 +35,14 @@ it('lets two of five stop', () => {
   expect(voters.map((id) => permits.request(id, status, later).ok)).toEqual([true, true, false]);
 });
 
-it('lets nobody stop in a new term until those that another leader allowed are gone', () => {
+it('denies requests in a new term until earlier permits have expired', () => {
   const permits = ofOldLeader();
   const again = { ...healthy, term: 4 };
   expect(permits.request('kv-1', again, later)).toEqual({ ok: false, reason: 'the leader is new' });
   expect(permits.request('kv-1', again, 2 * later).ok).toBe(true);
 });
 
-it('lets nobody stop while a change of members is not committed', () => {
+it('denies requests while a membership change is uncommitted', () => {
   expect(ofOldLeader().request('kv-1', { ...healthy, configurationIndex: 10 }, later).ok).toBe(
     false,
   );
