@@ -22,14 +22,14 @@ it('gives the command the path in a variable', async () => {
   expect(await readFile(file, 'utf8')).toBe('up\n');
 });
 
-it('reports the exit code and the end of much output in one line', async () => {
+it('reports the exit code and the tail of long output on one line', async () => {
   const running = runBackupCommand('seq 100000; printf "no\\nspace"; exit 3', file, never);
   await expect(running).rejects.toThrow(
     /^backup-command ended with exit code 3: [\d ]{300,400} 100000 no space$/,
   );
 });
 
-it('kills the command with all that it has started', async () => {
+it('kills the whole process tree', async () => {
   const step = new AbortController();
   const running = runBackupCommand(
     'sleep 600 & echo $! > "$MOKV_BACKUP_FILE"; wait',
@@ -48,8 +48,8 @@ it('kills the command with all that it has started', async () => {
   });
 });
 
-it('takes a program and its arguments where there is no shell', () => {
-  // biome-ignore lint/suspicious/noTemplateCurlyInString: this is a variable of the shell
+it('accepts a program and its arguments when there is no shell', () => {
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: this is a shell variable
   const command = ' /bin/up "$MOKV_BACKUP_FILE"  --from=${MOKV_BACKUP_FILE} s3://b/';
   expect(wordsWithoutShell(command, '/a $&')).toEqual([
     '/bin/up',

@@ -22,7 +22,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(dir, { recursive: true }));
 
-it('saves a file whose name tells its origin', async () => {
+it('names the file after its origin', async () => {
   const { file, bytes } = await directory.save(
     origin,
     snapshotParts(new Store().view(), source),
@@ -32,14 +32,14 @@ it('saves a file whose name tells its origin', async () => {
   expect((await readSnapshotFile(file)).fileBytes).toBe(bytes);
 });
 
-it('leaves nothing of a file that does not verify', async () => {
+it('removes a file that fails verification', async () => {
   const view = { ...new Store().view(), keys: 1 };
   const parts = snapshotParts(view, source, drainKeys(view));
   await expect(directory.save(origin, parts, never)).rejects.toThrow('has 0 keys, and announces 1');
   expect(await readdir(dir)).toEqual([]);
 });
 
-it('leaves nothing of a file that would take the room of the data directory', async () => {
+it('removes a file that would use the space reserved for the data directory', async () => {
   const reserve = new Reserve();
   await reserve.keepFor(dir);
   reserve.snapshotBytes = () => Number.MAX_SAFE_INTEGER;
@@ -49,7 +49,7 @@ it('leaves nothing of a file that would take the room of the data directory', as
   expect(await readdir(dir)).toEqual([]);
 });
 
-it('rotates by the log index, keeps the new file, and touches nothing foreign', async () => {
+it('rotates by log index, keeps the new file, and ignores unrelated files', async () => {
   const kept = [
     'mokv-c0-20200101T000000Z-1-n1.snap',
     'mokv-c1-19700101T000000Z-100-n2.snap',

@@ -27,7 +27,7 @@ describe.concurrent('Backups', () => {
     context.expect(journal.after(0).filter(({ type }) => type === 'alarm')).toEqual([]);
   });
 
-  it('keeps the backups of its predecessor after the node was emptied, even without a cluster id', async (context) => {
+  it('keeps earlier backups after the node is wiped, even without a cluster ID', async (context) => {
     const { start, directory } = await createPlace(context);
     const before = start(new FakeNode()).backups;
     const { file } = await until('a backup', () => before.record.saved);
@@ -41,7 +41,7 @@ describe.concurrent('Backups', () => {
     context.expect((await readSnapshotFile(file)).origin.keys).toBe(0);
   });
 
-  it('leaves a failure on disk in case it is killed, but none after an orderly stop', async (context) => {
+  it('records a failure in case it is killed, and clears it on graceful shutdown', async (context) => {
     const { start, dataDir } = await createPlace(context);
     const { backups, journal } = start(new FakeNode(), 'sleep 600');
     await until('a file', () => journal.after(0)[0]);
@@ -52,7 +52,7 @@ describe.concurrent('Backups', () => {
   });
 });
 
-/** A directory in which nodes that are alone and know nothing save each second, and keep one file. */
+/** A directory for fresh single nodes that save a backup every second and keep one file. */
 async function createPlace({ onTestFinished }: TestContext) {
   const dataDir = await mkdtemp(join(tmpdir(), 'mokv-backups-'));
   const directory = join(dataDir, 'backups');

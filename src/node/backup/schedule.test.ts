@@ -17,10 +17,10 @@ const savingMs = 20_000;
 class TestNode {
   report: Report;
   schedule: Schedule = firstSchedule(undefined);
-  /** `cutOff` and `lagging` nodes are alive in the pool. Only the former knows no leader. */
+  /** `cutOff` and `lagging` nodes are both alive in the gossip pool, but a `cutOff` node has no leader. */
   state: 'up' | 'down' | 'cutOff' | 'lagging' | 'failing' = 'up';
   clockOffsetMs = 0;
-  /** Until then it saves, or waits after a failure. */
+  /** The node is saving, or backing off after a failure, until this time. */
   busyUntilMs = 0;
   beganMs = 0;
 
@@ -44,7 +44,7 @@ class TestCluster {
   leader = 'n1';
   #realMs = 100.5 * everyMs;
 
-  /** @returns the backups of that time as "node@period", by the real time. */
+  /** @returns the backups saved during the run as "node@period", using real time. */
   run(periods: number, eachStep: (step: number) => void = () => {}): string[] {
     const saved: string[] = [];
     for (let step = 0; step < (periods * everyMs) / stepMs; step += 1) {
@@ -80,12 +80,12 @@ class TestCluster {
 }
 
 describe('the schedule', () => {
-  it('gives one backup at once and one in each period, by the first follower', () => {
+  it('has the first follower save a backup immediately, then one per period', () => {
     expect(new TestCluster().run(2)).toEqual(['n2@100', 'n2@101', 'n2@102']);
   });
 
   it.each(['down', 'cutOff', 'lagging', 'failing'] as const)(
-    'has the next follower save for one that is %s, and the leader for both',
+    'fails over to the next follower when one is %s, and then to the leader',
     (state) => {
       const cluster = new TestCluster();
       cluster.n2.state = state;
@@ -113,7 +113,7 @@ describe('the schedule', () => {
     expect(cluster.run(0.2)).toEqual(['n3@100']);
   });
 
-  it('saves nothing more after restarts, also without the node that saved', () => {
+  it('saves no extra backup after restarts, even without the node that saved', () => {
     const cluster = new TestCluster();
     cluster.run(0.1);
     for (const node of cluster.nodes) node.restart();
@@ -121,7 +121,7 @@ describe('the schedule', () => {
     expect(cluster.run(0.3)).toEqual([]);
   });
 
-  it('lets a new node hear of the backup of the period', () => {
+  it("informs a new node of the current period's backup", () => {
     const cluster = new TestCluster();
     cluster.n2.state = 'down';
     cluster.run(0.1);
@@ -129,7 +129,7 @@ describe('the schedule', () => {
     expect(cluster.run(0.3)).toEqual([]);
   });
 
-  it('makes up for the periods in which all were down, once', () => {
+  it('saves one catch-up backup after all nodes were down', () => {
     const cluster = new TestCluster();
     cluster.run(0.1);
     for (const node of cluster.nodes) node.state = 'down';
@@ -138,7 +138,7 @@ describe('the schedule', () => {
     expect(cluster.run(0.3)).toEqual(['n2@103']);
   });
 
-  it('gives one backup a period while the leader changes every two seconds', () => {
+  it('saves one backup per period while the leader changes every two seconds', () => {
     const cluster = new TestCluster();
     const saved = cluster.run(3, (step) => {
       cluster.leader = `n${(Math.floor(step / 4) % 3) + 1}`;
@@ -146,13 +146,16 @@ describe('the schedule', () => {
     expect(saved.map((one) => one.slice(3))).toEqual(['100', '101', '102', '103']);
   });
 
-  it.each([-30_000, 30_000])('gives one backup a period when a clock is off by %d ms', (offMs) => {
-    const cluster = new TestCluster();
-    cluster.n2.clockOffsetMs = offMs;
-    expect(cluster.run(4)).toHaveLength(5);
-  });
+  it.each([-30_000, 30_000])(
+    'saves one backup per period when a clock is off by %d ms',
+    (offMs) => {
+      const cluster = new TestCluster();
+      cluster.n2.clockOffsetMs = offMs;
+      expect(cluster.run(4)).toHaveLength(5);
+    },
+  );
 
-  it.each([-50, 50])('goes on in each period when all clocks jump by %d periods', (periods) => {
+  it.each([-50, 50])('keeps saving every period when all clocks jump by %d periods', (periods) => {
     const cluster = new TestCluster();
     cluster.run(0.1);
     for (const node of cluster.nodes) node.clockOffsetMs = periods * everyMs;
@@ -167,7 +170,7 @@ describe('the schedule', () => {
     expect(cluster.run(2).slice(-2)).toEqual(['n3@101', 'n3@102']);
   });
 
-  it('saves at most five times a period while the clocks jump without end', () => {
+  it('saves at most five times per period while the clocks keep jumping', () => {
     const cluster = new TestCluster();
     const { length } = cluster.run(5, (step) => {
       for (const node of cluster.nodes)
@@ -178,7 +181,7 @@ describe('the schedule', () => {
   });
 });
 
-it('reads its own tag, one with further fields, and no other', () => {
+it('parses its own tag and tags with extra fields, and rejects others', () => {
   const report = { node: 'n1', savedMs: 1_798_000_000_000, failedMs: 0, isSaving: true };
   expect(reportOf('n1', tagOf(report))).toEqual(report);
   expect(reportOf('n1', `${tagOf(report)},more`)).toEqual(report);

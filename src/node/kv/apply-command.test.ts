@@ -34,7 +34,7 @@ describe('leases with many keys', () => {
     leaseId.map((id): Command[] => [{ type: 'revokeLease', leaseId: id }]),
   );
 
-  it('have just the keys that name them, and end with these, whatever ranges were deleted', () => {
+  it('track and delete exactly their attached keys after any range deletes', () => {
     fc.assert(
       fc.property(fc.array(batch, { minLength: 3, maxLength: 6 }), (batches) => {
         const store = new Store();
@@ -57,7 +57,7 @@ describe('leases with many keys', () => {
     );
   });
 
-  it('leave nothing to expire when they end', () => {
+  it('leave nothing to expire once deleted', () => {
     const withTtl = sets(0, 2400, [1, 2]).map((set) => ({ ...set, ttlMs: 10 }));
     const store = new Store();
     const apply = (timeMs: number, commands: Command[]) =>
@@ -70,8 +70,8 @@ describe('leases with many keys', () => {
   });
 });
 
-describe('when a key ends', () => {
-  it('is told by its last set: a plain one leaves expiry and lease behind', () => {
+describe('key expiry', () => {
+  it('is determined by the last set: a plain set clears the TTL and lease', () => {
     const store = new Store();
     apply(store, 0, [
       grant,
@@ -87,7 +87,7 @@ describe('when a key ends', () => {
     expect([...(store.lease(1)?.keys ?? [])]).toEqual([b]);
   });
 
-  it('is told anew by a touch, which leaves the lease only when the key is to stay', () => {
+  it('is reset by a touch, which detaches the lease only if it removes the TTL', () => {
     const store = new Store();
     apply(store, 100, [grant, { type: 'set', key: a, value, leaseId: 1 }]);
     apply(store, 200, [{ type: 'touch', key: a, ttlMs: 50 }]);
@@ -96,7 +96,7 @@ describe('when a key ends', () => {
     expect(endOf(store, a)).toEqual({ expiresAtMs: 0, leaseId: 0 });
   });
 
-  it('is judged by the clock of the state machine, which never goes back', () => {
+  it('uses the state machine clock, which is monotonic', () => {
     const store = new Store();
     apply(store, 1000, [{ type: 'set', key: a, value, ttlMs: 10 }]);
     apply(store, 900, [{ type: 'set', key: b, value, ttlMs: 10 }]);
@@ -109,7 +109,7 @@ describe('when a key ends', () => {
 });
 
 describe('expiry', () => {
-  it('ends keys and leases in their order, as many as it may, at one revision', () => {
+  it('deletes keys and leases in order, up to the limit, in one revision', () => {
     const store = new Store();
     apply(store, 0, [
       { type: 'set', key: c, value, ttlMs: 5 },
@@ -122,7 +122,7 @@ describe('expiry', () => {
     expect(store.nextExpiryMs).toBeUndefined();
   });
 
-  it('ends the keys of a lease together, even when they alone are more than it may', () => {
+  it("deletes a lease's keys together, even if they exceed the limit", () => {
     const store = new Store();
     apply(store, 0, [
       grant,
@@ -135,7 +135,7 @@ describe('expiry', () => {
     expect([...store.leases()]).toEqual([]);
   });
 
-  it('counts leases without keys, and takes no revision for them', () => {
+  it('counts empty leases, and creates no revision for them', () => {
     const store = new Store();
     apply(store, 0, [grant, grant, grant]);
     expect(apply(store, 1000, [{ type: 'expire', keysMax: 2 }])).toEqual({
@@ -146,7 +146,7 @@ describe('expiry', () => {
     expect([...store.leases()].map(({ id }) => id)).toEqual([3]);
   });
 
-  it('comes later for a lease that is kept', () => {
+  it('is postponed when a lease is renewed', () => {
     const store = new Store();
     apply(store, 0, [grant]);
     apply(store, 600, [{ type: 'keepLease', leaseId: 1 }]);
@@ -156,7 +156,7 @@ describe('expiry', () => {
 });
 
 describe('a transaction', () => {
-  it('tells of a key once: what it was before and is after', () => {
+  it('emits one event per key, with its old and new value', () => {
     const store = new Store();
     apply(store, 0, [{ type: 'set', key: a, value: Buffer.from('old') }]);
     const { outcomes, changes } = apply(store, 0, [
@@ -183,7 +183,7 @@ describe('a transaction', () => {
     ]);
   });
 
-  it('takes a revision without events when it took back what it did', () => {
+  it('creates a revision without events if its writes cancel out', () => {
     const store = new Store();
     const { changes } = apply(store, 0, [
       transaction({ type: 'set', key: a, value }, { type: 'delete', key: a }),
@@ -191,7 +191,7 @@ describe('a transaction', () => {
     expect([store.revision, changes.map(listed)]).toEqual([1, [{ revision: 1, events: [] }]]);
   });
 
-  it('takes none when it changed nothing', () => {
+  it('creates no revision if it changes nothing', () => {
     const store = new Store();
     const { outcomes, changes } = apply(store, 0, [
       transaction({ type: 'delete', key: a }, { type: 'touch', key: a, ttlMs: 1 }),
@@ -212,7 +212,7 @@ describe('a transaction', () => {
     ]);
   });
 
-  it('does nothing at all when one of its sets is of a lease that is not there', () => {
+  it('does nothing if a set references a missing lease', () => {
     const store = new Store();
     const { outcomes } = apply(store, 0, [
       transaction({ type: 'set', key: a, value }, { type: 'set', key: b, value, leaseId: 9 }),
@@ -230,7 +230,7 @@ describe('a restore', () => {
   };
   const finish: Command = { type: 'finishRestore', restoreId, keys: 1, revision: 40 };
 
-  it('takes the place of keys, leases and history, and is told', () => {
+  it('replaces keys, leases and history, and is reported', () => {
     const store = new Store();
     apply(store, 0, [grant, { type: 'set', key: a, value, leaseId: 1 }, stage]);
     expect(store.stagedBytes).toBe(2);
@@ -256,7 +256,7 @@ describe('a restore', () => {
     });
   });
 
-  it('without anything staged is refused, also one without a name', () => {
+  it('is rejected if nothing is staged, even with an empty ID', () => {
     const store = new Store();
     apply(store, 0, [{ type: 'set', key: a, value }, stage, finish]);
     const nameless: Command = { ...finish, restoreId: byteStringOfText(''), keys: 0 };

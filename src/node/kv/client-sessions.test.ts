@@ -9,8 +9,8 @@ const client = byteStringOfText('root\0cli');
 
 const start: RequestMoment = { timeMs: 0, clusterVersion: clusterVersions.current };
 
-describe('remembered requests', () => {
-  it('answer a repeat as the first time, and another command not at all', () => {
+describe('cached responses', () => {
+  it('are replayed for a retry, but not for a different command', () => {
     const requests = new ClientSessions();
     expect(requests.answerTo(request(1), start)).toBeUndefined();
     requests.remember(request(1), outcome(7), start);
@@ -21,7 +21,7 @@ describe('remembered requests', () => {
     expect(requests.outcomeOf({ client, sequence: 2 })).toBeUndefined();
   });
 
-  it('go when their client has the answers, in whatever order they came', () => {
+  it('are evicted once acknowledged, regardless of request order', () => {
     const requests = new ClientSessions();
     for (const sequence of [5, 3, 4]) ask(requests, { ...request(sequence), firstOpen: 1 });
     requests.answerTo({ ...request(6), firstOpen: 5 }, start);
@@ -33,14 +33,14 @@ describe('remembered requests', () => {
     expect(requests.answerTo(request(4), start)).toEqual({ type: 'requestForgotten' });
   });
 
-  it('are at most 1,024 of a client: the lowest are forgotten', () => {
+  it('are limited to 1,024 per client, evicting the lowest sequences', () => {
     const requests = new ClientSessions();
     for (let sequence = 1; sequence <= 1025; sequence += 1) ask(requests, request(sequence));
     expect(requests.answerTo(request(1), start)).toEqual({ type: 'requestForgotten' });
     expect(requests.answerTo(request(2), start)).toEqual(outcome(2));
   });
 
-  it('hold at most 8 MiB of a client, be it the only one', () => {
+  it('are limited to 8 MiB per client, even with only one client', () => {
     const requests = new ClientSessions();
     for (let sequence = 1; sequence <= 9; sequence += 1) {
       ask(requests, request(sequence), withPrevious(1024 * 1024));
@@ -51,7 +51,7 @@ describe('remembered requests', () => {
     expect(requests.answerTo(request(10), start)).toEqual({ type: 'requestForgotten' });
   });
 
-  it('hold at most 128 MiB: the user who has most gives, and keeps the names of its clients', () => {
+  it('are limited to 128 MiB, evicting from the largest user but keeping its client names', () => {
     const requests = new ClientSessions();
     ask(requests, request(1, of('few', 0)), withPrevious(1024 * 1024));
     for (let at = 0; at < 19; at += 1) {
@@ -68,12 +68,12 @@ describe('remembered requests', () => {
     expect(requests.outcomeOf(request(1, of('many', 1)))).toBeDefined();
   });
 
-  it('of one user stay, however many clients another one has', () => {
+  it("are not evicted by another user's clients", () => {
     const requests = new ClientSessions();
     ask(requests, request(1, of('few', 0)));
     for (let at = 0; at < 200_000; at += 1) ask(requests, request(1, of('many', at)));
     expect(requests.answerTo(request(1, of('few', 0)), start)).toEqual(outcome(1));
-    // Twice as many clients as may have answers keep their names.
+    // The limit on retained client names is twice the limit on clients with cached responses.
     expect(requests.size).toBe(3 * 65_536);
     const known = [200_000 - 3 * 65_536, 200_000 - 65_536].map((at) =>
       requests.answerTo(request(1, of('many', at)), start),
@@ -81,7 +81,7 @@ describe('remembered requests', () => {
     expect(known).toEqual([undefined, { type: 'requestForgotten' }]);
   });
 
-  it('are forgotten alike by a store that was made from a view', () => {
+  it('are evicted identically in a store built from a view', () => {
     const random = seededRandom(1);
     const below = (end: number): number => Math.floor(random() * end);
     const original = new ClientSessions();
@@ -102,10 +102,10 @@ describe('remembered requests', () => {
     expect(contentOf(restored)).toEqual(contentOf(original));
   });
 
-  describe('before the cluster version that shares the memory', () => {
+  describe('before the cluster version with per-user eviction', () => {
     const before = { timeMs: 0, clusterVersion: clusterVersions.withId };
 
-    it('go with the client that was not seen for the longest time, beyond 128 MiB', () => {
+    it('are evicted with the least recently seen client above 128 MiB', () => {
       const requests = new ClientSessions();
       for (let at = 0; at < 19; at += 1) {
         for (let sequence = 1; sequence <= 7; sequence += 1) {
@@ -118,7 +118,7 @@ describe('remembered requests', () => {
       );
     });
 
-    it('are of at most 65,536 clients, whose ever they are', () => {
+    it('are limited to 65,536 clients across all users', () => {
       const requests = new ClientSessions();
       const at = (timeMs: number) => ({ ...before, timeMs });
       for (let each = 0; each < 65_536; each += 1) {
@@ -134,7 +134,7 @@ describe('remembered requests', () => {
     });
   });
 
-  it('stay in a view as they were', () => {
+  it('do not change in an existing view', () => {
     const requests = new ClientSessions();
     ask(requests, request(1));
     ask(requests, request(1, named(1)), outcome(1), { ...start, timeMs: 1000 });
@@ -166,7 +166,7 @@ function request(sequence: number, of: ByteString = client): LoggedRequest {
   return { client: of, sequence, firstOpen: 0, commandHash: 1 };
 }
 
-/** The name of a client of this user. */
+/** Builds a client name for the given user. */
 function of(user: string, at: number): ByteString {
   return byteStringOfText(`${user}\0${String(at).padStart(6, '0')}`);
 }

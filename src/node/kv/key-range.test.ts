@@ -15,7 +15,7 @@ const key = fc
   .map((bytes) => byteStringOf(bytes.map((byte) => [0, 1, 97, 254, 255][byte % 5] ?? 0)));
 const bounds = fc.record({ start: key, end: fc.option(key, { nil: undefined }) });
 
-describe('ranges of keys', () => {
+describe('key ranges', () => {
   it.each([
     [{}, '', undefined],
     [{ prefix: 'a/' }, 'a/', 'a0'],
@@ -58,10 +58,11 @@ describe('ranges of keys', () => {
     );
   });
 
-  it('cover others only when they have every key of them', () => {
+  it('cover another range only if they contain all its keys', () => {
     fc.assert(
       fc.property(bounds, bounds, key, (outer, inner, one: ByteString) => {
-        // A run may draw no such case by chance; this way it goes on until it has a hundred.
+        // A precondition makes fast-check keep generating until it has 100 matching cases; otherwise it might find
+        // none.
         fc.pre(covers(outer, inner) && contains(inner, one));
         expect(contains(outer, one)).toBe(true);
       }),

@@ -6,13 +6,13 @@ import type { Item } from './tree/items.ts';
 
 const key = byteStringOfText('key');
 const request = { client: byteStringOfText('client'), sequence: 1, firstOpen: 1 };
-/** Node would take a Buffer of this size from its pool. */
+/** Node would allocate a Buffer of this size from its shared pool. */
 const [first, second] = [Buffer.alloc(3000, 0xfe), Buffer.alloc(3000, 0xff)];
 
 it.each([
   ['the log', (store: Store) => store],
   ['a snapshot', restartOf],
-])('keeps a long value of %s once, in memory of its own beside the heap', (_, started) => {
+])('stores a large value from %s once, in its own off-heap buffer', (_, started) => {
   const written = raiseVersion(new Store());
   applyBatches(written, [
     [
@@ -30,7 +30,7 @@ it.each([
   memoryOf(answer?.type === 'set' ? answer.previous : undefined, first);
 });
 
-it('remembers a value without its long key', () => {
+it('caches a value without pinning its long key', () => {
   const store = raiseVersion(new Store());
   const set = { type: 'set', key: byteStringOfText('k'.repeat(4096)), value: first } as const;
   applyBatches(store, [[set, { ...set, condition: { absent: true }, request }]]);

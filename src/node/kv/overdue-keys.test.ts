@@ -60,7 +60,7 @@ describe('a write that uses an overdue key', () => {
     expect(outcomeOf(storeWithKey(clusterVersions.wallClock), dueMs)).not.toMatchObject(expected);
   });
 
-  it('follows an expiry event without an author, and creates the key anew', () => {
+  it('follows an expiry event without an author, and recreates the key', () => {
     const store = storeWithKey();
     const write = { ...set, keepTtl: true, returnPrevious: true, user };
     const { outcomes, changes } = applyAt(store, dueMs, write);
@@ -84,7 +84,7 @@ describe('a write that uses an overdue key', () => {
     expect(outcomes).toMatchObject([{ deleted: count - 1 }]);
   });
 
-  it('gets the answer that it would get after all overdue keys were deleted', () => {
+  it('has the same outcome as if all overdue keys had been deleted first', () => {
     const property = fc.property(arbitraryTimedBatches, (batches) => {
       const [store, reference] = [newStore(), newStore(clusterVersions.wallClock)];
       const expireAll = { type: 'expire', keysMax: 1000 } as const;

@@ -20,7 +20,7 @@ function sendAll(store: Store, first: number, last: number): void {
 }
 
 describe('a request ID with a number', () => {
-  it('applies after more than a session holds of higher ones, and only once', () => {
+  it('is applied exactly once, even after a full session of higher sequence numbers', () => {
     const store = newStore();
     sendAll(store, 5001, 6100);
     const first = send(store, 5000);
@@ -29,7 +29,7 @@ describe('a request ID with a number', () => {
     expect(restartOf(store).outcomeOf({ client, sequence: 5000 })).toEqual(first);
   });
 
-  it('shares one bounded session with the others of a series without gaps', () => {
+  it('shares one bounded session with the rest of a gapless series', () => {
     const store = newStore();
     sendAll(store, 1, 1100);
     expect([...store.sessions()].map(({ requests }) => requests.length)).toEqual([1024]);
@@ -113,7 +113,7 @@ describe('a request ID from before a restore', () => {
     expect(send(store, 3, 2)).toEqual(stale);
   });
 
-  it('gets its first answer in cluster version 10', () => {
+  it('gets its original response in cluster version 10', () => {
     expect(send(restoredStore(clusterVersions.wallClock), 2)).toMatchObject({ counter: '2' });
   });
 });

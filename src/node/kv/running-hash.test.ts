@@ -11,7 +11,7 @@ describe('the running hash', () => {
     expect([first, second]).toEqual([2_243_844_065_794_216, 8_019_915_668_003_244]);
   });
 
-  it('is an integer that a number holds exactly, wherever the bytes lie in memory', () => {
+  it('is a safe integer, independent of the buffer offset', () => {
     fc.assert(
       fc.property(fc.maxSafeNat(), fc.maxSafeNat(), data, (hash, index, bytes) => {
         const shifted = new Uint8Array(bytes.length + 1);
@@ -23,7 +23,7 @@ describe('the running hash', () => {
     );
   });
 
-  it('changes with every bit of the bytes, the index and the past', () => {
+  it('depends on every bit of the data, the index and the previous hash', () => {
     fc.assert(
       fc.property(fc.maxSafeNat(), fc.maxSafeNat(), data, fc.nat(), (hash, index, bytes, at) => {
         const all = [extendHash(hash, index, bytes)];
@@ -58,7 +58,7 @@ function flipped(integer: number, bit: number): number {
   return Math.floor(integer / weight) % 2 === 0 ? integer + weight : integer - weight;
 }
 
-describe('the hashes of what was applied', () => {
+describe('applied hashes', () => {
   it('are known for the last 4096 indices', () => {
     const hashes = new AppliedHashes();
     for (let index = 1; index <= 5000; index += 1) hashes.applied(index, index * 2);

@@ -24,7 +24,7 @@ const stage = {
 } as const;
 const finish = { type: 'finishRestore', restoreId, keys: 1, leases: 1, revision: 40 } as const;
 
-it('keeps versions, creation and leases, with a restart before and after its end', () => {
+it('preserves versions, create revisions and leases across restarts before and after it finishes', () => {
   const halfway = restarted(storeAfter(stage));
   apply(halfway, finish, 60_000);
   const store = restarted(halfway);
@@ -35,7 +35,7 @@ it('keeps versions, creation and leases, with a restart before and after its end
   expect(store.keys).toBe(0);
 });
 
-it('creates a key anew whose numbers no snapshot could hold', () => {
+it('recreates a key whose revisions would be invalid in a snapshot', () => {
   const store = storeAfter({ ...stage, keys: [{ ...staged, createRevision: 40, version: 3 }] });
   apply(store, finish);
   expect(restarted(store).get(key)).toMatchObject({ createRevision: 41, version: 1 });
@@ -46,11 +46,11 @@ it('does not finish without all its leases', () => {
   expect(outcome).toEqual({ type: 'rejected', reason: '0 leases are staged, not 1' });
 });
 
-it.each([stage, finish])('has only values below its cluster version: $type', (command) => {
+it.each([stage, finish])('supports only values in older cluster versions: $type', (command) => {
   expect(apply(new Store(), command)).toMatchObject({ reason: 'a restore of versions and leases' });
 });
 
-it('makes the same of records as of keys, in any order and with restarts between them', () => {
+it('treats records and keys the same, in any order and across restarts', () => {
   const arbitraryKey = fc.record({
     key: fc.nat(9999).map((at) => byteStringOfText(`${at}`)),
     value: fc.constantFrom(0, 5, 2025, 3000).map((bytes) => Buffer.alloc(bytes, 'v')),

@@ -25,13 +25,13 @@ function revisionsKept({ revision, history }: Store): number {
   return revision - history.compactedRevision;
 }
 
-it('keeps its limits until the cluster has the version for others', () => {
+it('keeps its limits until the cluster version supports changing them', () => {
   const store = raiseVersion(new Store(), clusterVersions.segments);
   applyBatches(store, [[setLimits(8, 8)]]);
   expect(store.limits).toEqual(defaultStateLimits);
 });
 
-it('shrinks the history at once, and keeps it small after a restart', () => {
+it('shrinks the history immediately, and keeps it small after a restart', () => {
   const store = raiseVersion(new Store());
   applyBatches(store, [sets(20, 500_000), [setLimits(8, 8)]]);
   expect(revisionsKept(store)).toBe(8);
@@ -46,7 +46,7 @@ it('keeps more revisions in a larger history', () => {
   expect(revisionsKept(restartOf(store))).toBe(112_500);
 });
 
-it('forgets the same sessions whether or not it has restarted', () => {
+it('evicts the same sessions whether or not it has restarted', () => {
   const store = raiseVersion(new Store());
   const requests = sets(13_000, 1).map((command, n) => {
     const client = byteStringOfText(`${['z', 'a', 'm'][n % 3]}\0${n}`);

@@ -30,7 +30,7 @@ const key = byteStringOfText('key');
 const value = Buffer.from('value');
 
 describe('a store', () => {
-  it('answers, holds and tells of every kind of command what the model does', () => {
+  it("matches the model's outcomes, state and events for every command type", () => {
     fc.assert(
       fc.property(arbitraryTimedBatches, (batches) => {
         const store = new Store();
@@ -62,7 +62,7 @@ describe('a store', () => {
     );
   });
 
-  it('knows what it was at every revision since the last restore', () => {
+  it('reconstructs every revision since the last restore', () => {
     fc.assert(
       fc.property(arbitraryTimedBatches, arbitraryKeyText, (batches, text) => {
         const store = new Store();
@@ -71,7 +71,7 @@ describe('a store', () => {
         for (const [at, { timeMs, commands }] of batches.entries()) {
           store.apply({ index: at + 1, data: encodeBatch(timeMs, commands) });
           model.applyBatch(timeMs, commands);
-          // Not after each batch, so that a kept view has to be extended by several changes.
+          // Check only every third batch, so that several changes accumulate after a view is cached.
           if (at % 3 === 0) expectThePast(store, model, bound);
         }
         expectThePast(store, model, bound);
@@ -83,7 +83,7 @@ describe('a store', () => {
     );
   });
 
-  it('goes back to a revision in steps, whatever is applied between them', () => {
+  it('rebuilds a past revision incrementally despite concurrent writes', () => {
     const three = fc.tuple(arbitraryBatches, arbitraryBatches, arbitraryBatches);
     fc.assert(
       fc.property(three, ([before, after, meanwhile]) => {
@@ -124,7 +124,7 @@ describe('a store', () => {
     );
   });
 
-  it('goes on after a snapshot as if there had been none', () => {
+  it('behaves identically after a restart from a snapshot', () => {
     fc.assert(
       fc.property(arbitraryTimedBatches, arbitraryTimedBatches, (before, after) => {
         const store = new Store();
@@ -132,7 +132,7 @@ describe('a store', () => {
         const reader = new SnapshotReader(store.appliedIndex);
         for (const chunk of encodeSnapshot(store.state())) reader.push(chunk);
         const restarted = reader.finish();
-        // Repeats requests that were answered before the snapshot, too.
+        // Also retries requests that were applied before the snapshot.
         const rest = [...after, ...before];
         expect(applyTimed(restarted, rest)).toEqual(applyTimed(store, rest));
         expect([...encodeSnapshot(restarted.state())]).toEqual([...encodeSnapshot(store.state())]);
@@ -145,7 +145,7 @@ describe('a store', () => {
     );
   });
 
-  it('is the same whether commands come in a batch or as entries of mökv', () => {
+  it('is the same whether commands are batched or in mökv entries', () => {
     fc.assert(
       fc.property(fc.array(arbitraryCommand), (commands) => {
         const one = new Store();
@@ -184,7 +184,7 @@ describe('a store', () => {
     });
   });
 
-  it('takes any bytes as an entry, and changes nothing for those that are no command', () => {
+  it('accepts arbitrary bytes as an entry, and ignores invalid commands', () => {
     const store = new Store();
     applyBatches(store, [[{ type: 'set', key, value }]]);
     const anyData = fc.oneof(
@@ -213,7 +213,7 @@ describe('a store', () => {
     );
   });
 
-  it('rejects a damaged batch as a whole', () => {
+  it('rejects a corrupt batch as a whole', () => {
     const store = new Store();
     const data = encodeBatch(0, [
       { type: 'set', key, value },
@@ -225,7 +225,7 @@ describe('a store', () => {
     expect([store.revision, store.keys, store.bytes, store.appliedIndex]).toEqual([0, 0, 0, 1]);
   });
 
-  it('refuses a gap in the log', () => {
+  it('rejects a gap in the log', () => {
     const store = new Store();
     store.advanceTo(1);
     const data = encodeSingle({ type: 'delete', key });
@@ -236,8 +236,8 @@ describe('a store', () => {
   });
 });
 
-describe('the order of the keys', () => {
-  it('is that of their UTF-8 bytes', () => {
+describe('key order', () => {
+  it('is UTF-8 byte order', () => {
     fc.assert(
       fc.property(fc.array(arbitraryKeyText), arbitraryKeyText, (texts, start) => {
         const store = new Store();
@@ -305,7 +305,7 @@ describe('a view', () => {
   });
 });
 
-describe('the hash of what was applied', () => {
+describe('the applied hash', () => {
   const entries = [
     encodeSingle({ type: 'set', key, value }),
     encodeSingle({ type: 'delete', key }),
@@ -318,7 +318,7 @@ describe('the hash of what was applied', () => {
     expect(new Set(hashes).size).toBe(entries.length);
   });
 
-  it('differs when entries trade places or lie at another index', () => {
+  it('differs when entries are reordered or have different indices', () => {
     const [first, second, third] = entries;
     const moved = new Store();
     moved.advanceTo(1);
@@ -350,7 +350,7 @@ function expectThePast(store: Store, model: StoreModel, bound: ByteString): void
     const range = { type: 'range', start: bound, end: undefined, revision } as const;
     const outcome = store.query({ type: 'txn', compares: [], success: [range], failure: [] });
     const [read] = outcome.type === 'txn' ? outcome.results : [];
-    // Revision 0 stands for the present one.
+    // Revision 0 means the current revision.
     if (revision > 0) {
       expect(read?.type === 'range' && [...read.entries()]).toEqual(
         entries.filter(([key]) => key >= bound),

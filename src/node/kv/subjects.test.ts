@@ -14,7 +14,7 @@ function apply(store: Store, ...commands: Command[]): string[] {
   return store.apply(entry).outcomes.map(({ type }) => type);
 }
 
-it('takes a change only at the version that it was checked for, and takes no revision', () => {
+it('accepts a change only at the version it was validated for, and creates no revision', () => {
   const store = raiseVersion(new Store());
   expect(apply(store, setUser(0, 'ann'), setUser(0, 'eve'))).toEqual(['done', 'rejected']);
   const { byName } = store.view().subjects;
@@ -38,7 +38,7 @@ it('rejects a change that a snapshot could not hold', () => {
   expect(apply(raiseVersion(new Store()), ...broken)).toEqual(['rejected', 'rejected']);
 });
 
-it('knows no users before their cluster version', () => {
+it('rejects users in cluster versions that predate them', () => {
   const restoreId = byteStringOfText('r');
   const subjects = { subjects: [someUser('ann')], loginKey: 'key' };
   const outcomes = apply(
@@ -50,7 +50,7 @@ it('knows no users before their cluster version', () => {
   expect(outcomes).toEqual(['rejected', 'staged', 'rejected']);
 });
 
-it('has the same subjects after a snapshot, even if entries were damaged', () => {
+it('has the same subjects after a snapshot, even if entries were corrupt', () => {
   const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 2 });
   fc.assert(
     fc.property(fc.array(fc.tuple(arbitrarySetSubject, damage)), (steps) => {

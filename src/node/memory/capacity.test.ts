@@ -8,7 +8,7 @@ import { budgetOf, stateLimitsOf, storeBudgetOf } from './budget.ts';
 const MiB = 1024 * 1024;
 const keyBytes = 23;
 
-/** As `mokv import` writes it into a new cluster. A Set has no changeset, and so takes less. */
+/** The footprint of a key written by `mokv import` into a new cluster. A plain Set has no changeset and uses less. */
 function footprintOfKey(valueBytes: number): Footprint {
   const stampBytes = stampOf(0, {
     user: byteStringOfText('anonymous'),

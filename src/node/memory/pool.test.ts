@@ -26,7 +26,7 @@ function releasedShares(bytes: number, keptBytes: number) {
 const sizes = fc.oneof(fc.integer({ min: 256, max: 4096 }), fc.integer({ min: 256, max: 262_144 }));
 const histories = fc.oneof(fc.constantFrom(8, 16, 32, 64), fc.integer({ min: 8, max: 4096 }));
 
-it('admits the largest store, fleet and log of 0.3.0 together', () => {
+it('admits the maximum store, clients and log of 0.3.0 together', () => {
   fc.assert(
     fc.property(sizes, histories, (mebibytes, history) => {
       const pool = poolOf(mebibytes, history * MiB);
@@ -50,7 +50,7 @@ it('has room for the connections and watches of 0.2.0 next to a small store in 1
   );
 });
 
-it('stays within its size when every consumer takes all that it may, in any order', () => {
+it('stays within its size when every consumer grows to its limit, in any order', () => {
   const order = fc.shuffledSubarray(
     ['store', 'history', 'sessions', 'clients', 'log', 'calls', 'pinned'] as const,
     { minLength: 7 },
@@ -58,7 +58,7 @@ it('stays within its size when every consumer takes all that it may, in any orde
   fc.assert(
     fc.property(fc.integer({ min: 512, max: 65_536 }), order, (mebibytes, consumers) => {
       const pool = poolOf(mebibytes);
-      // In the second pass, those that have borrowed give back what is over their limit.
+      // In the second pass, borrowers release whatever exceeds their limit.
       for (const consumer of consumers) pool.used[consumer] = pool.limitOf(consumer);
       for (const consumer of ['log', 'calls', 'pinned'] as const)
         pool.used[consumer] = Math.min(pool.used[consumer], pool.limitOf(consumer));
@@ -76,7 +76,7 @@ it('lowers the budget of the store while clients use its memory, but never to it
   expect(pool.limitOf('store') / MiB).toBeCloseTo(200);
 });
 
-it('lends the log what is unused, and leaves the others their floors when nothing is', () => {
+it('lends unused memory to the log, and preserves the floors when there is none', () => {
   const pool = poolOf(1024);
   pool.used.store = 144 * MiB;
   expect(pool.limitOf('log')).toBeGreaterThan(3 * pool.floors.log);

@@ -33,13 +33,13 @@ describe('without a setting', () => {
     ['small keys that fill the memory', held(25, 100), 25, true],
     ['leases that fill the heap', held(10, 50, 50), 10, true],
     ['a store above the budget', held(300), 100, true],
-  ])('the limit follows from what it costs to hold %s', (_, store, most, isFull) => {
+  ])('the limit is derived from the memory cost of %s', (_, store, most, isFull) => {
     const quota = quotaOf(store);
     expect([Math.round(quota.bytesMax / MiB), quota.isFull]).toEqual([most, isFull]);
     expect(quota.refusalToGrow(0) !== undefined).toBe(isFull);
   });
 
-  it('the smallest member decides, and is named', () => {
+  it('the smallest member sets the limit and is named in the error', () => {
     const quota = quotaOf(held(60));
     quota.others = [sized('n2', 50), sized('n3', 55)];
     expect(quota.refusalToGrow(0)).toMatchObject({
@@ -48,7 +48,7 @@ describe('without a setting', () => {
     });
   });
 
-  it('a burst cannot take the store far beyond it', () => {
+  it('a burst cannot push the store far beyond the limit', () => {
     expect(quotaOf(held(60)).refusalToGrow(60 * MiB)).toBeUndefined();
     expect(quotaOf(held(60)).refusalToGrow(70 * MiB)?.hint).toContain('try again');
   });
@@ -91,7 +91,7 @@ describe('with the budget of a pool', () => {
     expect(pooled(1024, 400, { clients: 250 }).refusalToGrow(0)?.hint).not.toContain('connections');
   });
 
-  it('writes leave a staged restore its memory', () => {
+  it('writes cannot use the memory of a staged restore', () => {
     expect(pooled(1024, 100, { staged: 380 }).refusalToGrow(0)).toBeUndefined();
     expect(pooled(1024, 100, { staged: 380 }).refusalToGrow(30 * MiB)?.message).toContain(
       'restore',
@@ -132,7 +132,7 @@ function releasedBudgetOf(size: number): { store: number; clients: number } {
   return { store: Math.max(left / 2, 32), clients };
 }
 
-it('a setting counts instead of the memory, and 0 is no limit', () => {
+it('store-bytes-max overrides the memory-based limit, and 0 disables it', () => {
   const isRefused = (size: number, setting: number) =>
     quotaOf(held(size), setting).refusalToGrow(1000 * MiB) !== undefined;
   expect([isRefused(150, 200), isRefused(200, 200), isRefused(900, 0)]).toEqual([
@@ -148,7 +148,7 @@ it.each([
   [120, 10, false],
   [140, 200, false],
   [900, 0, false],
-])('a restore of %i MiB with a setting of %s is refused: %s', (size, setting, isRefused) => {
+])('a restore of %i MiB with a setting of %s is rejected: %s', (size, setting, isRefused) => {
   expect(quotaOf(held(0), setting).refusalToRestore(held(size)) !== undefined).toBe(isRefused);
 });
 
@@ -166,7 +166,7 @@ it.each([
 });
 
 it.each([512, 1024, 4096, 32_768])(
-  'a node of %i MiB starts on all that it can have stored',
+  'a node with %i MiB can restart with the largest store it allows',
   (size) => {
     const found = { ...memory, bytes: size * MiB };
     const budget = budgetOf(found);

@@ -27,7 +27,7 @@ const random = seededRandom(1);
 afterEach(removeDataDirectories);
 
 describe('a recovered data directory', () => {
-  it('is that of a new cluster of one node, in a new term, with all that the log had', async () => {
+  it('holds a new single-node cluster, in a new term, with all data from the log', async () => {
     const dir = await dataOfThree();
     const before = await lookAt(dir);
     const aside = await recovered(dir);
@@ -66,7 +66,7 @@ describe('a recovered data directory', () => {
     expect(new Set(asides).size).toBe(2);
   });
 
-  it('is the new one as soon as its snapshot has its name, whatever a crash kept from following', async () => {
+  it('takes effect once the snapshot is renamed, even if a crash follows', async () => {
     const dir = await dataOfThree();
     const crashed = await copyOf(dir);
     await recovered(dir);
@@ -77,7 +77,7 @@ describe('a recovered data directory', () => {
     expect(valuesOf(await lookAt(crashed))).toEqual({ a: '1', b: '2' });
   });
 
-  it('stays as it was when a node has run on it since somebody agreed', async () => {
+  it('is unchanged if a node has used it since the confirmation', async () => {
     const dir = await dataOfThree();
     const data = await lookAt(dir);
     const { storage } = await openNode(dir);
@@ -91,7 +91,7 @@ describe('a recovered data directory', () => {
     expect((await lookAt(dir)).servers).toEqual(servers);
   });
 
-  it('is at the address of its configuration when the node was no member any more', async () => {
+  it('uses the configured address if the node was no longer a member', async () => {
     const dir = await dataOf([
       configuration(1, { servers }),
       set(2, 'a', '1'),
@@ -102,8 +102,8 @@ describe('a recovered data directory', () => {
   });
 });
 
-describe('looking at a data directory', () => {
-  it('leaves it to the user that runs the node', async ({ skip }) => {
+describe('inspecting a data directory', () => {
+  it('preserves file ownership', async ({ skip }) => {
     skip(process.getuid?.() !== 0, 'only root can change the owner of a file');
     const dir = await dataOfThree();
     const user = 12_345;
@@ -113,7 +113,7 @@ describe('looking at a data directory', () => {
     for (const file of await files()) expect((await stat(join(dir, file))).uid).toBe(user);
   });
 
-  it('changes nothing where there is nothing', async () => {
+  it('creates nothing if there is no data', async () => {
     const dir = await newDataDirectory();
     await expect(lookAt(dir)).rejects.toMatchObject({ code: 'CONFIG' });
     const { storage } = await openNode(dir);
@@ -123,7 +123,7 @@ describe('looking at a data directory', () => {
     expect(await readdir(dir)).toEqual(files);
   });
 
-  it('is refused while a node runs on it, and under another name', async () => {
+  it('is rejected while a node is running, or with the wrong node name', async () => {
     const dir = await dataOfThree();
     await expect(lookAt(dir, 'n2')).rejects.toThrow('the data is of node "n1"');
     const { storage } = await openNode(dir);

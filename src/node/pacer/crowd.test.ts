@@ -18,7 +18,7 @@ function rush() {
   return { clock, crowd, taken };
 }
 
-it('takes a slice of steps in each turn, and lets none overtake those that wait', async () => {
+it('runs one slice of steps per tick, in FIFO order', async () => {
   const { crowd, taken } = rush();
   await nextTurn();
   expect([taken.length, crowd.mayStep()]).toEqual([10, false]);

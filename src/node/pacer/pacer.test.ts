@@ -41,7 +41,7 @@ describe('bulk work', () => {
     }
   }
 
-  it('pauses twice as long as it has taken while many others call, up to a limit', async () => {
+  it('pauses for twice its work time under heavy traffic, up to a limit', async () => {
     await work([2, 3, 9, 120, 2]);
     expect(pauses).toEqual([10, 18, 50]);
   });
@@ -50,17 +50,20 @@ describe('bulk work', () => {
     { perSecond: 250, pauseMs: 1 },
     { perSecond: 2500, pauseMs: 10 },
     { perSecond: 25_000, pauseMs: 20 },
-  ])('pauses $pauseMs ms after 10 beside $perSecond calls a second', ({ perSecond, pauseMs }) => {
-    for (; nowMs < 3000; nowMs += 1000 / perSecond) pacer.noteCall(100);
-    expect(pacer.pauseMs('bulk', 10)).toBeCloseTo(pauseMs, 1);
-  });
+  ])(
+    'pauses $pauseMs ms after 10 ms of work at $perSecond calls per second',
+    ({ perSecond, pauseMs }) => {
+      for (; nowMs < 3000; nowMs += 1000 / perSecond) pacer.noteCall(100);
+      expect(pacer.pauseMs('bulk', 10)).toBeCloseTo(pauseMs, 1);
+    },
+  );
 
-  it('does not pay for the time in which it waited', async () => {
+  it('does not count idle time as work', async () => {
     await work([1, 1, 1], 30);
     expect(pauses).toEqual([]);
   });
 
-  it('gives way neither to large calls nor to those of another node', async () => {
+  it('does not yield to large calls or to calls on another node', async () => {
     nowMs += 1000;
     pacer.noteCall(1024 * 1024, 10_000);
     new Pacer().noteCall(100, 10_000);
@@ -74,7 +77,7 @@ describe('bulk work', () => {
     expect(pacer.pauseMs('background', 9)).toBe(18);
   });
 
-  it('does not pause when it is alone', async () => {
+  it('does not pause without other traffic', async () => {
     nowMs += 1000;
     await work([9, 9]);
     expect(pauses).toEqual([]);
@@ -84,7 +87,7 @@ describe('bulk work', () => {
 describe('heavy steps', () => {
   const taken: string[] = [];
 
-  /** The work is done a few promises later, as that of a handler is. */
+  /** Does the work a few microtasks later, like a real handler. */
   async function step(caller: string, name: string, costMs: number): Promise<void> {
     await pacer.heavyStep(caller);
     for (let count = 0; count < 5; count += 1) await Promise.resolve();
@@ -101,13 +104,13 @@ describe('heavy steps', () => {
     vi.useRealTimers();
   });
 
-  it('are taken before the next turn of the event loop while they are short', async () => {
+  it('run in the same event loop tick if they are short', async () => {
     const turn = nextTurn().then(() => taken.push('turn'));
     await Promise.all([turn, step('a', '1', 0.5), step('a', '2', 0.5), step('a', '3', 0.5)]);
     expect(taken).toEqual(['1', '2', '3', 'turn']);
   });
 
-  it('keep their order, and let the event loop and other callers in between', async () => {
+  it('run in order, and yield to the event loop and other callers', async () => {
     const long = ['1', '2', '3'].map((name) => step('b', name, 10));
     await nextTurn();
     await step('c', 'other', 10);

@@ -18,7 +18,7 @@ import {
 import { MokvError } from '../../shared/errors.ts';
 import { seededRandom } from '../../shared/random.ts';
 
-/** What is damaged: the largest file below the data directory that matches. */
+/** Files to corrupt. Each pattern selects the largest matching file in the data directory. */
 const targets = {
   'LevelDB .log': /^log\/\d+\.log$/,
   'LevelDB .ldb': /^log\/\d+\.ldb$/,
@@ -82,7 +82,7 @@ describe.each(Object.entries(states))('data %s', (_, { makeState, names }) => {
     paths = await largestFirst(dir);
   });
 
-  it.each(names as Target[])('is complete or refused after damage to %s', async (name) => {
+  it.each(names as Target[])('is complete or rejected after corruption of %s', async (name) => {
     const target = paths.find((path) => targets[name].test(path)) ?? 'missing';
     const whole = name === 'the log' || name === 'the snapshots';
     const kinds = whole ? ['deleted'] : Object.keys(damages);
@@ -100,9 +100,7 @@ describe.each(Object.entries(states))('data %s', (_, { makeState, names }) => {
   });
 });
 
-/**
- * Undefined where both outcomes are right, because it depends on the damaged byte or on the state.
- */
+/** Returns undefined if either outcome is valid, depending on the corrupted byte or the state. */
 function expectedOutcome(target: Target, damage: string): Outcome | undefined {
   switch (target) {
     case 'LevelDB LOG':
@@ -178,7 +176,7 @@ async function stateInSegment(dir: string): Promise<void> {
   const { storage } = await openNode(dir);
   const writer = new Writer(storage);
   await writer.write({ truncateFrom: 55, entries: entriesBetween(55, 58, 2) });
-  // It is so large that no zeros are left after it.
+  // This entry is large enough to overwrite all the zero padding.
   await writer.write({ entries: [entry(59, 2, 'x'.repeat(300_000))] });
   await storage.close();
 }

@@ -50,7 +50,7 @@ it.each([
   ['/high-water', replace, 'was replaced by another file'],
   ['/node.json', move, 'was deleted or moved'],
   ['/snapshots/1-1.snap', remove, 'was deleted or moved'],
-])('takes no write when DIR%s meets %o', async (name, harm, problem) => {
+])('rejects writes when DIR%s is affected by %o', async (name, harm, problem) => {
   await using watched = await watchedStorage();
   await harm(watched.dir + name);
   await watched.storage.watchFiles();
@@ -59,7 +59,7 @@ it.each([
   await expect(written).rejects.toMatchObject({ code: 'DISK' });
 });
 
-it("misses LevelDB's file with the vote", async () => {
+it('detects the loss of the LevelDB file that holds the vote', async () => {
   await using watched = await watchedStorage();
   const log = join(watched.dir, 'log');
   const name = (await readdir(log)).find((file) => file.endsWith('.log')) ?? '';
@@ -68,7 +68,7 @@ it("misses LevelDB's file with the vote", async () => {
   expect(watched.failures).toEqual([`DIR/log/${name} was deleted or moved while the node ran`]);
 });
 
-it('does not mind what the storage itself adds and removes meanwhile', async () => {
+it('ignores files that the storage itself adds and removes', async () => {
   await using watched = await watchedStorage();
   const { storage, writer } = watched;
   let isWriting = true;

@@ -39,13 +39,13 @@ it('decodes the frames that were encoded, with or without zeros after them', () 
   );
 });
 
-it('keeps the bytes of its format', () => {
+it('has a stable encoding', () => {
   expect(encodeFrameHeader(sample, 2, 4096).toString('hex')).toMatchInlineSnapshot(
     `"a61a6d1b0000006400000000000000070000000000000002000000000000000300"`,
   );
 });
 
-it('finds no frame whichever bit is flipped and wherever it is cut, but finds the next one', () => {
+it('rejects a frame after any bit flip or truncation, but finds the next one', () => {
   const { length } = segmentOf([sample]);
   for (let byte = 0; byte < length; byte += 1) {
     expect(framesIn(segmentOf([sample]).subarray(0, byte))).toEqual([]);
@@ -58,11 +58,11 @@ it('finds no frame whichever bit is flipped and wherever it is cut, but finds th
   }
 });
 
-it('does not take a segment that somebody stored as a value for frames', () => {
+it('does not mistake a segment stored as a value for frames', () => {
   const { bytes } = encodeRecord({ ...entry(1, 1), data: segmentOf([sample, sample]) }, 0);
   expect(hasLater(segmentOf([{ ...frame, records: [bytes] }]))).toBe(false);
 });
 
-it('does not take the frames of another segment', () => {
+it('rejects frames from another segment', () => {
   expect(framesIn(segmentOf([sample]), 2)).toEqual([]);
 });

@@ -82,7 +82,7 @@ describe('the high-water mark', () => {
     expect(await markIn(path)).toEqual(mark(2));
   });
 
-  it('refuses a file that is missing, cut off or damaged in both slots', async () => {
+  it('rejects a file that is missing, truncated or corrupt in both slots', async () => {
     const damages = [
       (path: string) => rm(path),
       (path: string) => truncate(path, 0),

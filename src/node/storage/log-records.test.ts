@@ -19,7 +19,7 @@ const entries: fc.Arbitrary<Entry> = fc.record({
 const chains = fc.integer({ min: 0, max: 0xffffffff });
 
 describe('a log record', () => {
-  it('decodes to the entry it was made of, with the same chain value', () => {
+  it('round-trips with the same chain value', () => {
     fc.assert(
       fc.property(entries, chains, (entry, previousChain) => {
         const { bytes, chain } = encodeRecord(entry, previousChain);
@@ -28,7 +28,7 @@ describe('a log record', () => {
     );
   });
 
-  it('is found damaged whichever of its bits is flipped', () => {
+  it('is detected as corrupt after any bit flip', () => {
     fc.assert(
       fc.property(entries, chains, (entry, previousChain) => {
         const { bytes } = encodeRecord(entry, previousChain);
@@ -41,7 +41,7 @@ describe('a log record', () => {
     );
   });
 
-  it('is found damaged wherever it is cut', () => {
+  it('is detected as corrupt after any truncation', () => {
     fc.assert(
       fc.property(entries, chains, (entry, previousChain) => {
         const { bytes } = encodeRecord(entry, previousChain);
@@ -53,7 +53,7 @@ describe('a log record', () => {
     );
   });
 
-  it('is found damaged after any other record than the one it was written after', () => {
+  it('is detected as corrupt if it follows the wrong record', () => {
     fc.assert(
       fc.property(entries, chains, chains, (entry, previousChain, otherChain) => {
         fc.pre(previousChain !== otherChain);
@@ -79,11 +79,11 @@ const head: Head = {
   last: { index: 120, term: 12, chain: 17 },
 };
 
-it('decodes to what it was made of', () => {
+it('round-trips', () => {
   expect(decodeHead(encodeHead(head))).toEqual(head);
 });
 
-it('is refused whichever of its bits is flipped and wherever it is cut', () => {
+it('is rejected after any bit flip or truncation', () => {
   const bytes = encodeHead(head);
   for (let byte = 0; byte < bytes.length; byte += 1) {
     expect(decodeHead(bytes.subarray(0, byte))).toBeUndefined();

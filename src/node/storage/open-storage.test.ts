@@ -61,7 +61,7 @@ describe('the data directory', () => {
     expect(await durableIn(dir)).toEqual(nothing);
   });
 
-  it('goes to one of several first starts at the same time', async () => {
+  it('is acquired by only one of several concurrent first starts', async () => {
     const dir = await newDataDirectory();
     const results = await Promise.allSettled([openNode(dir), openNode(dir), openNode(dir)]);
     const opened = results.filter((result) => result.status === 'fulfilled');
@@ -74,7 +74,7 @@ describe('the data directory', () => {
     for (const { value } of opened) await value.storage.close();
   });
 
-  it('is refused to another node', async () => {
+  it('cannot be opened by another node', async () => {
     const dir = await nodeWithLog();
     await expect(openNode(dir, 'n2')).rejects.toMatchObject({
       code: 'CONFIG',
@@ -83,7 +83,7 @@ describe('the data directory', () => {
     });
   });
 
-  it('is refused when its log belongs to another node', async () => {
+  it('is rejected if its log belongs to another node', async () => {
     const dir = await nodeWithLog();
     const other = await newDataDirectory();
     await (await openNode(other, 'n2')).storage.close();
@@ -95,7 +95,7 @@ describe('the data directory', () => {
     });
   });
 
-  it('is refused when a newer mokv wrote it', async () => {
+  it('is rejected if a newer mokv wrote it', async () => {
     const dir = await newNode();
     const path = join(dir, 'node.json');
     const text = await readFile(path, 'utf8');
@@ -106,7 +106,7 @@ describe('the data directory', () => {
     });
   });
 
-  it('is refused when it is a file, and served through a symbolic link of our own', async () => {
+  it('is rejected if it is a file, and accepted through a symbolic link to our own directory', async () => {
     const dir = await nodeWithLog();
     await expect(openNode(join(dir, 'node.json'))).rejects.toMatchObject({ code: 'CONFIG' });
     const link = `${dir}-link`;
@@ -135,7 +135,7 @@ describe('a first start', () => {
     expect(await readdir(dir)).not.toContain('log.new-abcdef');
   });
 
-  it('never takes a directory that has lost its node.json for a new one', async () => {
+  it('never treats a directory that has lost its node.json as new', async () => {
     const dir = await nodeWithLog();
     for (const names of [['node.json'], ['high-water'], ['snapshots']]) {
       for (const name of names) await rm(join(dir, name), { recursive: true });
@@ -147,8 +147,8 @@ describe('a first start', () => {
   });
 });
 
-describe('a log that lost something', () => {
-  it('is refused when it is gone', async () => {
+describe('a log that lost data', () => {
+  it('is rejected if it is missing', async () => {
     const dir = await nodeWithLog();
     await rm(join(dir, 'log'), { recursive: true });
     await expect(openNode(dir)).rejects.toMatchObject({
@@ -158,7 +158,7 @@ describe('a log that lost something', () => {
     expect(await readdir(dir)).not.toContain('log');
   });
 
-  it('is refused when a table file is damaged, before LevelDB meets the damage', async () => {
+  it('is rejected if a table file is corrupt, before LevelDB reads it', async () => {
     const dir = await nodeWithLog(200);
     await durableIn(dir);
     const tables = (await readdir(join(dir, 'log'))).filter((name) => name.endsWith('.ldb'));
@@ -172,7 +172,7 @@ describe('a log that lost something', () => {
     });
   });
 
-  it('is refused when an older copy of it was put back', async () => {
+  it('is rejected if it was replaced with an older copy', async () => {
     const dir = await nodeWithLog();
     const backup = await copyOf(dir);
     await withStorage(dir, (writer) => writer.write({ entries: [entry(11, 3)] }));
@@ -181,7 +181,7 @@ describe('a log that lost something', () => {
     await expect(openNode(dir)).rejects.toMatchObject({ code: 'CORRUPT' });
   });
 
-  it('is refused when only a vote is lost', async () => {
+  it('is rejected even if only a vote is lost', async () => {
     const dir = await nodeWithLog();
     const backup = await copyOf(dir);
     await withStorage(dir, (writer) => writer.write({ hardState: hardState(4, 'n3') }));
@@ -190,7 +190,7 @@ describe('a log that lost something', () => {
     await expect(openNode(dir)).rejects.toMatchObject({ code: 'CORRUPT' });
   });
 
-  it('is refused when it is the log of a sibling with as many writes', async () => {
+  it('is rejected if it is a different log with the same number of writes', async () => {
     const dir = await newNode();
     const sibling = await copyOf(dir);
     await withStorage(dir, (writer) =>
@@ -207,7 +207,7 @@ describe('a log that lost something', () => {
     });
   });
 
-  it('is accepted when the mark is behind, as a power failure leaves it', async () => {
+  it('is accepted if the mark is behind, as after a power failure', async () => {
     const dir = await nodeWithLog();
     const before = await copyOf(dir);
     await withStorage(dir, (writer) => writer.write({ truncateFrom: 5, entries: [entry(5, 3)] }));
@@ -215,7 +215,7 @@ describe('a log that lost something', () => {
     expect((await durableIn(dir)).entries).toEqual([...entriesBetween(1, 4, 2), entry(5, 3)]);
   });
 
-  it('needs no high-water mark lowered before it is truncated', async () => {
+  it('can be truncated without lowering the high-water mark', async () => {
     const dir = await nodeWithLog(100);
     await withStorage(dir, (writer) => writer.write({ truncateFrom: 2, entries: [] }));
     expect((await durableIn(dir)).entries).toEqual([entry(1, 2)]);
@@ -247,7 +247,7 @@ describe('snapshots and the log', () => {
     });
   });
 
-  it('falls back to the older snapshot when the log leads on from it', async () => {
+  it('falls back to the older snapshot if the log continues from it', async () => {
     const dir = await nodeWithLog(30);
     await withStorage(dir, async (writer) => {
       await writer.saveSnapshot(snapshotMeta(10, 2), Buffer.from('ten'));
@@ -266,7 +266,7 @@ describe('snapshots and the log', () => {
     expect(await readdir(join(dir, 'snapshots'))).toEqual(['10-2.snap']);
   });
 
-  it('refuses a damaged snapshot that the log cannot make up for, and leaves it there', async () => {
+  it('rejects and preserves a corrupt snapshot that the log does not cover', async () => {
     const dir = await nodeWithLog(30);
     await withStorage(dir, async (writer) => {
       await writer.saveSnapshot(snapshotMeta(10, 2), Buffer.from('ten'));
@@ -283,7 +283,7 @@ describe('snapshots and the log', () => {
     }
   });
 
-  it('refuses a log that begins after index 1 without a snapshot', async () => {
+  it('rejects a log that begins after index 1 without a snapshot', async () => {
     const dir = await nodeWithLog(30);
     await withStorage(dir, async (writer) => {
       await writer.saveSnapshot(snapshotMeta(20, 2), Buffer.from('twenty'));

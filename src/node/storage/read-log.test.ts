@@ -73,7 +73,7 @@ describe('what LevelDB holds', () => {
       'entry 10 should have been deleted',
     ],
     ['an unknown key', [head, [Buffer.from('x'), first[1]]], 'unknown key 0x78'],
-  ])('is refused with %s', (_, found, problem) => {
+  ])('is rejected with %s', (_, found, problem) => {
     expect(() => read(found)).toThrow(
       expect.objectContaining({ code: 'CORRUPT', message: `log: ${problem}` }),
     );

@@ -39,7 +39,7 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 
 const someSteps = fc.array(steps, { maxLength: 20, size: 'max' });
 
-it('finds after any writes and restarts, before and with segments, what a log in memory holds', async () => {
+it('matches an in-memory log after any writes and restarts, with and without segments', async () => {
   await fc.assert(
     fc.asyncProperty(someSteps, someSteps, async (before, after) => {
       const dir = await newDataDirectory();
@@ -155,7 +155,7 @@ class Run {
 }
 
 it.each(['LevelDB', 'segments'])(
-  'finds everything acknowledged in a copy made while writes go on to %s',
+  'recovers all acknowledged writes from a copy made while writing to %s',
   async (place) => {
     const dir = await newDataDirectory();
     if (place === 'segments') await allowSegments(dir);
@@ -189,10 +189,7 @@ it.each(['LevelDB', 'segments'])(
   },
 );
 
-/**
- * Copies what a crash could leave: first the mark, then the log that it follows, and at last the
- * growing file.
- */
+/** Simulates a crash by copying the mark first, then the log, and the file being appended to last. */
 async function crashCopy(dir: string): Promise<string> {
   const copy = await newDataDirectory();
   await mkdir(join(copy, 'log'), { recursive: true });

@@ -39,7 +39,7 @@ async function nodeWith(...changes: Change[]): Promise<string> {
 const appends = (first: number, last: number): Change[] =>
   entriesBetween(first, last, 1).map((each) => ({ entries: [each] }));
 
-/** Two of them fill a segment. */
+/** Two of these entries fill a segment. */
 const large = (index: number): Change => ({
   entries: [{ ...entry(index, 1), data: Buffer.alloc(4_200_000, index) }],
 });
@@ -55,7 +55,7 @@ async function indicesIn(dir: string): Promise<number[]> {
 }
 
 describe('entries', () => {
-  it('go to segments from the write on that raises the cluster version, and not before', async () => {
+  it('are stored in segments starting with the write that raises the cluster version', async () => {
     const dir = await newDataDirectory();
     const raising = (index: number, version: number) => {
       const data = Buffer.from(encodeClusterIdentity({ id: '0123456789abcdef', version }));
@@ -70,7 +70,7 @@ describe('entries', () => {
     expect(await indicesIn(dir)).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('go on in segments when node.json has fallen back to an older format', async () => {
+  it('are still stored in segments if node.json reverts to an older format', async () => {
     const dir = await nodeWith(...appends(1, 2));
     const path = join(dir, 'node.json');
     const raised = await readFile(path, 'utf8');
@@ -80,7 +80,7 @@ describe('entries', () => {
     expect(await indicesIn(dir)).toEqual([1, 2, 3]);
   });
 
-  it('that a start has found are missed by the next one, though the mark was behind', async () => {
+  it('seen at one startup are detected as lost at the next, even if the mark was behind', async () => {
     const dir = await nodeWith();
     const mark = await readFile(join(dir, 'high-water'));
     await write(dir, ...appends(1, 2));
@@ -90,7 +90,7 @@ describe('entries', () => {
     await expect(openNode(dir)).rejects.toThrow('acknowledged writes are lost');
   });
 
-  it('bring the commit index with them', async () => {
+  it('are stored with the commit index', async () => {
     const dir = await nodeWith({ entries: entriesBetween(1, 3, 1), commitIndex: 2 });
     expect((await durableIn(dir)).commitIndex).toBe(2);
   });
@@ -120,7 +120,7 @@ describe('a segment', () => {
     expect(await indicesIn(dir)).toEqual([7]);
   });
 
-  it('that is full is refused when it is damaged or gone', async () => {
+  it('that is full is rejected if corrupt or missing', async () => {
     const dir = await nodeWith(large(1), large(2), ...appends(3, 3));
     await flipBit(firstSegment(dir), 8_000_000);
     await expect(openNode(dir)).rejects.toMatchObject({
@@ -131,7 +131,7 @@ describe('a segment', () => {
     await expect(openNode(dir)).rejects.toMatchObject({ code: 'CORRUPT' });
   });
 
-  it('is refused and left as it is when a later write follows the damage, whatever the mark says', async () => {
+  it('is rejected and left unchanged if a write follows the corruption, regardless of the mark', async () => {
     const dir = await nodeWith();
     const mark = await readFile(join(dir, 'high-water'));
     await write(dir, ...appends(1, 2));
@@ -145,7 +145,7 @@ describe('a segment', () => {
     expect(damaged.equals(await readFile(firstSegment(dir)))).toBe(true);
   });
 
-  it('is refused when LevelDB has lost a vote that came before its last frame, whatever the mark says', async () => {
+  it('is rejected if LevelDB lost a vote from before its last frame, regardless of the mark', async () => {
     const dir = await nodeWith(...appends(1, 1));
     const older = await copyOf(dir);
     await write(dir, { hardState: hardState(3, 'n2') }, ...appends(2, 2));
@@ -156,7 +156,7 @@ describe('a segment', () => {
     });
   });
 
-  it('is refused when its head is lost and a later write has begun', async () => {
+  it('is rejected if its head is lost and a later write has begun', async () => {
     const dir = await nodeWith(...appends(1, 1));
     const older = await copyOf(dir);
     await write(dir, { hardState: hardState(3), entries: [entry(2, 1)] });

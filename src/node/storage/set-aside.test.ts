@@ -14,7 +14,7 @@ const cluster = '0123456789abcdef';
 afterEach(removeDataDirectories);
 
 describe('setAside', () => {
-  it('keeps what the node had inside the directory, and leaves an empty node', async () => {
+  it('moves the data to a subdirectory and leaves an empty node', async () => {
     const dir = await nodeInTerm(3);
     await writeFile(join(dir, 'gossip.snapshot'), 'who was there');
     const kept = await setAside(dir, cluster);
@@ -23,7 +23,7 @@ describe('setAside', () => {
     expect(await readdir(dir)).toContain('gossip.snapshot');
   });
 
-  it('goes on where a crash has interrupted it', async () => {
+  it('resumes after a crash', async () => {
     const dir = await nodeInTerm(3);
     const unfinished = join(dir, `aside-${cluster}.tmp`);
     await mkdir(unfinished);
@@ -33,7 +33,7 @@ describe('setAside', () => {
     expect((await durableIn(dir)).hardState.term).toBe(0);
   });
 
-  it('has nothing to finish where nothing was begun', async () => {
+  it('does nothing if no move was started', async () => {
     const dir = await nodeInTerm(3);
     await finishSettingAside(dir, cluster);
     expect((await durableIn(dir)).hardState.term).toBe(3);

@@ -13,7 +13,7 @@ afterEach(removeDataDirectories);
 
 const chunkBytes = 256 * 1024;
 
-/** More than is freed in one piece. */
+/** Large enough to be freed in more than one step. */
 const large = Buffer.alloc(9 * 1024 * 1024, 'z');
 
 async function save(
@@ -45,7 +45,7 @@ async function newDirectory(): Promise<SnapshotDirectory> {
 }
 
 describe('a snapshot file', () => {
-  it('gives back its meta and payload in chunks of 256 KiB', async () => {
+  it('returns its metadata, and its payload in 256 KiB chunks', async () => {
     const snapshots = await newDirectory();
     for (const bytes of [0, 1, chunkBytes, 2 * chunkBytes + 5]) {
       const payload = Buffer.alloc(bytes, 'mokv');
@@ -60,7 +60,7 @@ describe('a snapshot file', () => {
     }
   });
 
-  it('is found damaged whichever of its bits is flipped', async () => {
+  it('is detected as corrupt after any bit flip', async () => {
     const snapshots = await newDirectory();
     const path = await save(snapshots, 7, Buffer.alloc(2000, 'payload'));
     const intact = await readFile(path);
@@ -77,7 +77,7 @@ describe('a snapshot file', () => {
     );
   });
 
-  it('is found damaged wherever it is cut', async () => {
+  it('is detected as corrupt after any truncation', async () => {
     const snapshots = await newDirectory();
     const path = await save(snapshots, 7, Buffer.alloc(200, 'payload'));
     const { length } = await readFile(path);
@@ -87,7 +87,7 @@ describe('a snapshot file', () => {
     }
   });
 
-  it('never gives out all bytes of a damaged payload', async () => {
+  it('never yields a corrupt payload in full', async () => {
     const snapshots = await newDirectory();
     const path = await save(snapshots, 7, Buffer.alloc(3 * chunkBytes, 'x'));
     const bytes = await readFile(path);
@@ -103,7 +103,7 @@ describe('a snapshot file', () => {
     await file.close();
   });
 
-  it('is refused under the name of another snapshot', async () => {
+  it("is rejected under another snapshot's name", async () => {
     const snapshots = await newDirectory();
     const path = await save(snapshots, 7, Buffer.alloc(2000));
     const other = await save(snapshots, 8, Buffer.alloc(2000));
@@ -123,13 +123,13 @@ describe('the snapshot directory', () => {
     ]);
   });
 
-  it('says NOT_FOUND for a snapshot that newer ones have replaced', async () => {
+  it('throws NOT_FOUND for a snapshot that newer ones have replaced', async () => {
     const snapshots = await newDirectory();
     for (const index of [1, 2, 3]) await save(snapshots, index, Buffer.alloc(10));
     await expect(read(snapshots, 1)).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('frees a snapshot that is replaced while it is read when the last reader has all of it', async () => {
+  it('frees a replaced snapshot only after its last reader finishes', async () => {
     const snapshots = await newDirectory();
     const watched = await open(await save(snapshots, 1, large));
     const readers = [1, 2].map(() => snapshots.read({ index: 1, term: 2 }));
@@ -143,7 +143,7 @@ describe('the snapshot directory', () => {
     await watched.close();
   });
 
-  it('leaves a replaced snapshot whole if somebody has made a hard link to it', async () => {
+  it('does not truncate a replaced snapshot that has a hard link', async () => {
     const snapshots = await newDirectory();
     const path = await save(snapshots, 1, large);
     await link(path, `${path}.kept`);
@@ -161,7 +161,7 @@ describe('the snapshot directory', () => {
     expect(snapshots.names).toEqual([]);
   });
 
-  it('writes two snapshots of one name at the same time, and the later one stays', async () => {
+  it('keeps the later of two concurrently written snapshots with the same name', async () => {
     const snapshots = await newDirectory();
     const first = await snapshots.createSink(snapshotMeta(5, 2));
     const second = await snapshots.createSink(snapshotMeta(5, 2));

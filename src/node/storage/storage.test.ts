@@ -25,7 +25,7 @@ async function newWriter(): Promise<{ dir: string; writer: Writer }> {
   return { dir, writer: new Writer(storage) };
 }
 
-describe('a storage that starts again', () => {
+describe('a reopened storage', () => {
   it('finds nothing in a new directory, until the first write', async () => {
     const dir = await newDataDirectory();
     const nothing = { hardState: hardState(0), snapshot: undefined, entries: [] };
@@ -62,7 +62,7 @@ describe('a storage that starts again', () => {
     });
   });
 
-  it('finds what was known to be committed, as the last write said that knew', async () => {
+  it('finds the commit index from the last write that had one', async () => {
     const { dir, writer } = await newWriter();
     const entries = entriesBetween(1, 3, 3);
     await writer.write({ hardState: hardState(3), entries, commitIndex: 2 });
@@ -71,7 +71,7 @@ describe('a storage that starts again', () => {
     expect((await durableIn(dir)).commitIndex).toBe(2);
   });
 
-  it('shuts out older programs before it holds what they cannot follow', async () => {
+  it('locks out older versions before storing data they cannot read', async () => {
     const { dir, writer } = await newWriter();
     const formatNow = async () => JSON.parse(await readFile(join(dir, 'node.json'), 'utf8')).format;
     await writer.write({ hardState: hardState(3, 'n2') });
@@ -167,7 +167,7 @@ describe('a storage', () => {
     await writer.storage.close();
   });
 
-  it('takes one write at a time', async () => {
+  it('accepts one write at a time', async () => {
     const { writer } = await newWriter();
     const first = writer.write({ hardState: hardState(1), entries: [entry(1, 1)] });
     await expect(writer.write({ entries: [entry(2, 1)] })).rejects.toThrow(InvariantViolation);
@@ -175,7 +175,7 @@ describe('a storage', () => {
     await writer.storage.close();
   });
 
-  it('waits for the write under way when it is closed', async () => {
+  it('waits for the in-flight write when closed', async () => {
     const { dir, writer } = await newWriter();
     const write = writer.write({ hardState: hardState(1), entries: entriesBetween(1, 5000, 1) });
     await writer.storage.close();
@@ -183,7 +183,7 @@ describe('a storage', () => {
     expect((await durableIn(dir)).entries).toEqual(entriesBetween(1, 5000, 1));
   });
 
-  it('takes nothing more after a write that failed, and says so once', async () => {
+  it('rejects all calls after a failed write, and reports the failure once', async () => {
     const dir = await newDataDirectory();
     const failures: Error[] = [];
     const onFailure = (error: Error): number => failures.push(error);

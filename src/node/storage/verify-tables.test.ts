@@ -30,13 +30,13 @@ it('computes the CRC-32C of RFC 3720, B.4', () => {
   expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);
 });
 
-describe('a table file of LevelDB', () => {
+describe('a LevelDB table file', () => {
   it('is intact as LevelDB wrote it, with one block or with several', () => {
     expect(tables.map(findTableDamage)).toEqual(tables.map(() => undefined));
     expect(Math.max(...tables.map((table) => table.length))).toBeGreaterThan(2 * 4096);
   });
 
-  it('is damaged when a bit of any byte but the unused ones in the footer is flipped', () => {
+  it('is detected as corrupt after any bit flip outside the footer padding', () => {
     for (const table of tables) {
       const unnoticed: number[] = [];
       for (let byte = 0; byte < table.length; byte += 1) {
@@ -52,7 +52,7 @@ describe('a table file of LevelDB', () => {
     }
   });
 
-  it('is damaged wherever it is cut', () => {
+  it('is detected as corrupt after any truncation', () => {
     for (const table of tables) {
       for (let length = table.length - 1; length >= 0; length -= 97) {
         expect(findTableDamage(table.subarray(0, length))).toBe('its footer is damaged');

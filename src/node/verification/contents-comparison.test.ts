@@ -69,7 +69,7 @@ async function clusterOf(names: readonly string[]) {
         store.apply({ index: store.appliedIndex + 1, data: encodeBatch(timeMs, [command]) });
       }
     },
-    /** With writes, each node lags one entry behind the one before it, so that no two ever stand at one index. */
+    /** With writes, each node lags one entry behind the previous one, so no two are ever at the same index. */
     pass: async (periods: number, { hasWrites }: { hasWrites: boolean }) => {
       for (let step = 0; step < (periods * everyMs) / stepMs; step += 1) {
         entries.push(encodeBatch(performance.now(), []));
@@ -93,7 +93,7 @@ const outvoted = 'the contents of n1 differ from those of the majority, so it se
 it.each([
   ['nobody writes', false],
   ['the nodes never stand at one index', true],
-])('outvotes a node while %s', async (_, hasWrites) => {
+])('detects a diverged node while %s', async (_, hasWrites) => {
   const { nodes, alarms, set, pass } = await clusterOf(['n1', 'n2', 'n3']);
   set('key', 'wrong', nodes.slice(0, 1));
   set('key', 'right', nodes.slice(1));
@@ -105,7 +105,7 @@ it.each([
   await until('the verdict on disk', async () => (await exists(file)) || undefined);
 });
 
-it('stays outvoted after a restart in the same cluster, until it agrees again', async () => {
+it('stays diverged after a restart in the same cluster, until its data matches again', async () => {
   const { nodes, alarms, set, pass } = await clusterOf(['n1', 'n2', 'n3']);
   const [n1 = expect.unreachable()] = nodes;
   const isKept = (wanted: boolean) => async () =>
@@ -128,7 +128,7 @@ it('stays outvoted after a restart in the same cluster, until it agrees again', 
   expect(await isOutvotedIn('that of a recovery')).toBe(false);
 });
 
-it('says that there is no majority, when none has come for a while, and serves on', async () => {
+it('reports a persistent lack of majority, and keeps serving', async () => {
   const { nodes, alarms, set, pass } = await clusterOf(['n1', 'n2']);
   set('key', 'one', nodes.slice(0, 1));
   set('key', 'other', nodes.slice(1));

@@ -39,7 +39,7 @@ it('is the same on a node that starts from snapshots, whatever was applied', asy
 const key = byteStringOfText('key');
 
 function storeWithKey(): Store {
-  // The version is a part of the log, and so of the tag.
+  // Pin the cluster version, because it is in the log and therefore affects the tag.
   const store = raiseVersion(new Store(), 5);
   applyBatches(store, [[{ type: 'set', key, value: Buffer.from('value') }]]);
   return store;
@@ -52,7 +52,7 @@ it.each<[Partial<Item>, 'values' | 'metadata']>([
   [{ version: 7 }, 'metadata'],
   [{ expiresAtMs: 7 }, 'metadata'],
   [{ leaseId: 7 }, 'metadata'],
-])('sees an item that became %o after it was applied', async (change, hash) => {
+])('detects an item that changed to %o after it was applied', async (change, hash) => {
   const state = storeWithKey().state();
   const before = await report(state);
   state.items.write(
@@ -64,7 +64,7 @@ it.each<[Partial<Item>, 'values' | 'metadata']>([
   expect({ ...after, [hash]: before[hash] }).toEqual(before);
 });
 
-it('sees another lease and another revision', async () => {
+it('detects a different lease or revision', async () => {
   const state = storeWithKey().state();
   const hashes = [await report(state), await report({ ...state, revision: 9 })];
   for (const expiresAtMs of [1, 2]) {
@@ -74,7 +74,7 @@ it('sees another lease and another revision', async () => {
   expect(new Set(hashes.map(({ metadata }) => metadata)).size).toBe(4);
 });
 
-it('sees a user with another password, and another login key', async () => {
+it('detects a different password or login key', async () => {
   const state = storeWithKey().state();
   const ann = setUser(0, 'ann');
   const changes = [
@@ -88,14 +88,14 @@ it('sees a user with another password, and another login key', async () => {
   expect(new Set(reports.map(({ metadata }) => metadata)).size).toBe(3);
 });
 
-it('has a tag that later releases must either keep or give another format', async () => {
+it('has a tag that must not change without a new format number', async () => {
   const own = await report(storeWithKey().state());
   expect(tagOf(own)).toMatchInlineSnapshot(`"1,2,rqtoo,hQ6kHH2t,MzvGYEuA"`);
   expect(reportOf(tagOf(own))).toEqual(own);
   expect(reportOf(tagOf(own).replace('1', '2'))).toBeUndefined();
 });
 
-it('hashes a long value as the releases do that held it as a string', async () => {
+it('hashes a large value like the releases that stored it as a string', async () => {
   const store = storeWithKey();
   applyBatches(store, [
     [{ type: 'set', key: byteStringOfText('long'), value: Buffer.alloc(3000, 0xff) }],

@@ -55,7 +55,7 @@ async function runningNode() {
       await scrub.pass();
       return alarms.raised.map(({ kind, subject }) => `${kind} ${subject}`);
     },
-    /** The last of those whose path matches. */
+    /** Returns the last file, in sorted order, whose path matches. */
     file: async (pattern: RegExp) => {
       const names = (await readdir(dir, { recursive: true })).filter((name) => pattern.test(name));
       return join(dir, names.sort().at(-1) ?? expect.unreachable(`no file ${pattern}`));
@@ -90,18 +90,18 @@ it.each([
   });
 });
 
-it('replaces a snapshot of the present index, and a high-water mark that is cut off', async () => {
+it('replaces a snapshot at the current index, and a truncated high-water mark', async () => {
   await using node = await runningNode();
   await node.takeSnapshot();
   await flipBit(await node.file(/12-1\.snap$/), 5000);
   await node.pass();
   await truncate(join(node.dir, 'high-water'), 10);
-  // The mark of the last write may still come, and repair it.
+  // The delayed mark for the last write may repair the file first.
   expect((await node.pass()).join()).not.toContain('damaged-file');
   expect(await durableIn(await copyOf(node.dir))).toMatchObject({ snapshot: { index: 12 } });
 });
 
-it('keeps a damaged segment whose entries no snapshot covers', async () => {
+it('keeps a corrupt segment whose entries no snapshot covers', async () => {
   await using node = await runningNode();
   node.applied.index = 11;
   const path = await node.file(/\.entries$/);
@@ -116,7 +116,7 @@ it.each([
   [/\.ldb$/, 10, 'its block at offset 0 is damaged'],
   [/MANIFEST-\d+$/, 10, 'its record at offset 0 is damaged'],
   [/CURRENT$/, 10, 'it names no manifest'],
-])('names %s with its remedy, and changes nothing', async (pattern, place, problem) => {
+])('reports %s with a fix, and changes nothing', async (pattern, place, problem) => {
   await using node = await runningNode();
   const path = await node.file(pattern);
   await flipBit(path, place);

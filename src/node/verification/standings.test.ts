@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { judge, type Standings } from './standings.ts';
 
 /**
- * What n1 concludes from rounds of reports by n1, n2 and so on. A report is the hashes of values and metadata and the
- * lineage, a letter each, and its index; `-` is a node without one.
+ * Returns n1's verdicts after rounds of reports from n1, n2, etc. A report is one letter each for the value hash,
+ * metadata hash and lineage, followed by the index. `-` means no report.
  */
 function standingsAfter(voters: number, ...rounds: string[]): string {
   let standings: Standings = new Map();
@@ -47,6 +47,6 @@ it.each([
   ['it agrees again', 3, ['baa1 aaa1 aaa1', 'aaa2 aaa2 aaa1'], ''],
   ['it has started anew', 3, ['aaa1 baa1 aaa1', 'aaa1 - aaa1'], ''],
   ['a dispute ends', 2, ['aaa1 baa1', 'aaa2 aaa2'], ''],
-])('judges when %s', (_, voters, rounds, expected) => {
+])('reaches a verdict when %s', (_, voters, rounds, expected) => {
   expect(standingsAfter(voters, ...rounds)).toBe(expected);
 });

@@ -20,7 +20,7 @@ import {
 
 const key = byteStringOfText('key');
 
-describe('the data of an entry', () => {
+describe('log entry data', () => {
   const set: Command = { type: 'set', key, value: Buffer.alloc(128) };
 
   it.each([
@@ -28,12 +28,12 @@ describe('the data of an entry', () => {
     ['a batch of other commands', encodeCommands('batch', [{ ...set, ttlMs: 1000 }], 1)],
     ['a set for mökv', encodeCommands('single', [set], 1)],
     ['a delete for mökv', encodeCommands('single', [{ type: 'delete', key }], 1)],
-  ])('keeps no memory but its own: %s', (_, data) => {
+  ])('does not pin a larger buffer: %s', (_, data) => {
     expect(data.buffer.byteLength).toBe(data.length);
   });
 });
 
-describe('the formats of mökv', () => {
+describe('the mökv formats', () => {
   it('are written byte for byte', () => {
     expect([
       hex(encodeSingle({ type: 'set', key: byteStringOfText('a'), value: Buffer.from('b') })),
@@ -97,7 +97,7 @@ describe('a batch', () => {
     );
   });
 
-  it('tells commands under the same request apart, whatever the request says', () => {
+  it('distinguishes commands with the same request ID, regardless of the request fields', () => {
     const request = { client: key, sequence: 1, firstOpen: 0 };
     const hashOf = (command: Command) => {
       const [read] = decodeCommands(encodeBatch(1, [command])).commands;
@@ -118,14 +118,14 @@ describe('a batch', () => {
     expect(commands).toEqual([{ type: 'set', key, value: 'value' }]);
   });
 
-  it('is read wherever its bytes lie in memory', () => {
+  it('is decoded at any buffer offset', () => {
     const entry = encodeBatch(1, [{ type: 'delete', key }]);
     const shifted = new Uint8Array(entry.length + 3);
     shifted.set(entry, 3);
     expect(decodeCommands(shifted.subarray(3)).commands).toEqual([{ type: 'delete', key }]);
   });
 
-  it('loses only the commands that break a rule', () => {
+  it('rejects only the invalid commands', () => {
     const bytes = Buffer.from('k');
     const value = Buffer.from('v');
     const body = mokv.v1.Round.encode({
@@ -154,7 +154,7 @@ describe('a batch', () => {
     ]);
   });
 
-  it('takes no request without a sequence, and no restore that would use up the revisions', () => {
+  it('rejects a request without a sequence, and a restore that would exhaust the revisions', () => {
     const client = Buffer.from('c');
     const finishRestore = { restoreId: client, keys: 0, revision: 2 ** 52 + 1 };
     const body = mokv.v1.Round.encode({
@@ -171,7 +171,7 @@ describe('a batch', () => {
     ]);
   });
 
-  it('takes keys and values of the largest size', () => {
+  it('accepts keys and values of the maximum size', () => {
     const longest = byteStringOfText('k'.repeat(limits.keyBytesMax));
     const value = Buffer.alloc(limits.valueBytesMax, 7);
     const [read] = decodeCommands(encodeBatch(1, [{ type: 'set', key: longest, value }])).commands;
@@ -182,7 +182,7 @@ describe('a batch', () => {
   });
 });
 
-describe('bytes that are no command', () => {
+describe('malformed entries', () => {
   it.each([
     ['nothing at all', '', 'empty entry'],
     ['a format of the future', '03', 'unknown command format 3'],

@@ -31,7 +31,7 @@ describe('a batch with plain sets', () => {
     );
   });
 
-  it('has them for the largest numbers, keys and values', () => {
+  it('matches the generated code for the largest numbers, keys and values', () => {
     const client = byteStringOf(Buffer.alloc(300, 'c'));
     const key = byteStringOf(Buffer.alloc(limits.keyBytesMax, 'k'));
     const value = Buffer.alloc(limits.valueBytesMax, 1);
@@ -45,7 +45,7 @@ describe('a batch with plain sets', () => {
     }
   });
 
-  it('is read as generated code reads it, also when bytes are damaged', () => {
+  it('decodes like the generated code, even when corrupt', () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { maxLength: 3 });
     fc.assert(
       fc.property(fc.array(signedCommand, { maxLength: 5 }), damage, (commands, changes) => {
@@ -59,7 +59,7 @@ describe('a batch with plain sets', () => {
     );
   });
 
-  it('has one string for the client of commands that follow each other', () => {
+  it('shares one client string across consecutive commands', () => {
     const set = (client: string, sequence: number): Command => ({
       type: 'set',
       key: byteStringOfText('k'),
@@ -75,7 +75,7 @@ describe('a batch with plain sets', () => {
 });
 
 describe('PlainSetReader', () => {
-  it('reads every plain set that is sound, and leaves everything else to the reader of all commands', () => {
+  it('reads every valid plain set, and falls back to the generic decoder otherwise', () => {
     fc.assert(
       fc.property(signedCommand, (command) => {
         const bytes = Buffer.from(CommandMessage.encode(messageOf(command)).finish());
@@ -88,7 +88,7 @@ describe('PlainSetReader', () => {
     );
   });
 
-  it('leaves a set that breaks a rule to it', () => {
+  it('falls back to the generic decoder for an invalid set', () => {
     const value = Buffer.from('v');
     const keys = [Buffer.alloc(0), Buffer.alloc(limits.keyBytesMax + 1, 'k')];
     for (const key of keys.map(byteStringOf)) {

@@ -32,7 +32,7 @@ describe('recent changes', () => {
     expect(revisionsOf(changes, 0)).toHaveLength(83);
   });
 
-  it('hold at most 64 MiB, of what was before too', () => {
+  it('hold at most 64 MiB, including previous values', () => {
     const changes = new RecentChanges(noHistory(0));
     for (let revision = 1; revision <= 65; revision += 1) {
       changes.add(change(revision, 512 * 1024 - 1 - 200, 512 * 1024));
@@ -41,7 +41,7 @@ describe('recent changes', () => {
     expect(changes.compactedRevision).toBe(1);
   });
 
-  it('are told as they were added, whatever their sizes, also by a state from before they were forgotten', () => {
+  it('are returned unchanged at any size, including from a view created before their eviction', () => {
     const random = seededRandom(1);
     const bytes = () => Math.floor(random() < 0.9 ? random() * 300 : 1900 + random() * 300);
     const partOf = (revision: number): PackedEvent => {
@@ -66,7 +66,7 @@ describe('recent changes', () => {
     expect(state.events).toBe(kept.flat().length);
   });
 
-  it('forget even the last one when it is larger than all may be', () => {
+  it('evict even the latest change if it exceeds the size limit', () => {
     const changes = new RecentChanges(noHistory(0));
     changes.add(change(1, 10));
     changes.add(change(2, 64 * 1024 * 1024));
@@ -76,7 +76,7 @@ describe('recent changes', () => {
   });
 });
 
-/** A change of a key of one byte. */
+/** A change to a one-byte key. */
 function change(revision: number, bytes: number, previousBytes?: number): RevisionChange {
   const key = byteStringOfText('k');
   const previous =

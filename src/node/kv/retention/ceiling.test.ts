@@ -11,7 +11,7 @@ const all = byteStringOfText('');
 const note = byteStringOfText('n'.repeat(200));
 const deletes = keys.map((key) => ({ type: 'delete', key }) as const);
 
-/** The rule comes after the keys. The ceiling is a multiple of their footprint. */
+/** Writes the keys, then adds the retention rule and sets the ceiling to a multiple of their footprint. */
 function storeWithCeiling(multiple: number, more: Partial<StoreCeiling> = {}) {
   const store = raiseVersion(new Store());
   const value = Buffer.from('v');

@@ -98,8 +98,8 @@ function played(entries: readonly Command[][]) {
   return { store, model, revisions };
 }
 
-describe('whatever is written, kept versions', () => {
-  it('are complete, and tell the truth about every revision or refuse, also after a restore', () => {
+describe('after any writes, retained versions', () => {
+  it('are complete, and reconstruct each revision correctly or fail, even after a restore', () => {
     let answered = 0;
     fc.assert(
       fc.property(log, (entries) => {
@@ -116,7 +116,7 @@ describe('whatever is written, kept versions', () => {
     expect(answered).toBeGreaterThan(2000);
   });
 
-  it('and the history tell the truth about every time, or refuse', () => {
+  it('and the history resolve each time correctly or fail', () => {
     let answered = 0;
     fc.assert(
       fc.property(log, range, (entries, asked) => {
@@ -151,7 +151,7 @@ describe('whatever is written, kept versions', () => {
   });
 });
 
-it('a snapshot remembers the answers to increments, and the authors in answers', () => {
+it('a snapshot preserves cached increment responses and the authors in responses', () => {
   const add = (name: string, increment: bigint) => ({ ...set(name, ''), increment });
   const commands = [
     add('n', 2n ** 62n),
@@ -204,7 +204,7 @@ describe('retention', () => {
     expect(store.bytes).toBe(8);
   });
 
-  it('lets the versions of a deleted key age out, unless it comes back', () => {
+  it('expires the versions of a deleted key unless it is recreated', () => {
     const store = newStore();
     apply(
       store,
@@ -223,7 +223,7 @@ describe('retention', () => {
   });
 
   it.each([rangeOfKey(text('a')), rangeOfPrefix(text('a'))])(
-    'purges a secret from all that a snapshot has: %j',
+    'purges a secret from every part of a snapshot: %j',
     (ends) => {
       const store = newStore();
       apply(
@@ -242,7 +242,7 @@ describe('retention', () => {
     },
   );
 
-  it('comes back with a restore that a snapshot interrupts, beside the rules of the cluster', () => {
+  it("is restored alongside the cluster's rules, even if a snapshot interrupts the restore", () => {
     const [source, target] = [newStore(), newStore()];
     apply(source, rule('a', 5), set('a', '1'), set('a', '2'));
     const [stage, finish] = restoreOf(source.view());
@@ -255,7 +255,7 @@ describe('retention', () => {
     ]);
   });
 
-  it('tells nothing of the time before a restore, in which a key may have had other values', () => {
+  it('does not resolve times before a restore, when a key may have had other values', () => {
     const store = newStore();
     apply(store, set('a', 'saved'));
     const restore = restoreOf(store.view());

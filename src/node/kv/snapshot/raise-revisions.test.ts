@@ -14,7 +14,7 @@ describe('the revision of a jump', () => {
     ['a cluster that never jumped', 5000],
     ['one that jumped a minute ago', unusedRevision(0, timeMs - 60_000) + 5000],
     ['one whose clock was years ahead', unusedRevision(0, timeMs + 1e11)],
-  ])('is above all that came of the same backup of %s', (_, saved) => {
+  ])('exceeds all revisions derived from the same backup of %s', (_, saved) => {
     const writes = 1e6;
     const first = unusedRevision(saved, timeMs);
     expect(first).toBeGreaterThan(saved + writes);
@@ -34,7 +34,7 @@ describe('the revision of a jump', () => {
     expect(revision).toBeLessThan(1e14);
   });
 
-  it('is refused where it would be no safe number', () => {
+  it('is rejected if it would not be a safe integer', () => {
     expect(() => unusedRevision(2 ** 52, timeMs)).toThrow('leaves no room for new ones');
   });
 });
@@ -55,7 +55,7 @@ it('a raised store has the same keys, changed in the same order at unused revisi
   );
 });
 
-/** Passes the state through a snapshot, as a node that starts does. */
+/** Round-trips the state through a snapshot, as a node does at startup. */
 function raisedOf(store: Store): Store {
   const reader = new SnapshotReader(store.appliedIndex);
   for (const chunk of encodeSnapshot(raiseRevisions(store.state(), timeMs))) reader.push(chunk);

@@ -46,7 +46,7 @@ const batches = fc
   );
 
 describe('the history', () => {
-  it('is the same after a restart from a snapshot, and goes on the same', () => {
+  it('is identical after a restart from a snapshot, and stays identical', () => {
     fc.assert(
       fc.property(batches, batches, (before, after) => {
         const store = raiseVersion(new Store());
@@ -60,7 +60,7 @@ describe('the history', () => {
     );
   });
 
-  it('decides alike on nodes that remembered more and less when the version was raised', () => {
+  it('gives the same outcomes on nodes with different history lengths at the upgrade', () => {
     fc.assert(
       fc.property(batches, batches, (before, after) => {
         const store = new Store();
@@ -91,7 +91,7 @@ describe('the history', () => {
     ).toEqual(['done', 'noRevision', 'noRevision']);
   });
 
-  it('is refused when it does not lead to the keys of its snapshot', () => {
+  it("is rejected if it is inconsistent with the snapshot's keys", () => {
     const store = raiseVersion(new Store());
     run(store, [{ timeMs: 0, commands: [set('1'), set('2')] }]);
     const state = store.state();
@@ -103,7 +103,7 @@ describe('the history', () => {
   });
 });
 
-describe('the cluster version of etcd', () => {
+describe('cluster version `etcd`', () => {
   const text = byteStringOfText('k');
   const long = Buffer.alloc(2 ** 20 + 1);
   const empty = { type: 'txn', compares: [], success: [], failure: [] } as const;
@@ -130,13 +130,13 @@ describe('the cluster version of etcd', () => {
     ],
     ['a chosen lease', grant],
     ['a compaction', { type: 'compact', revision: 0 }],
-  ])('is the first to take %s', (_, command) => {
+  ])('is the first to accept %s', (_, command) => {
     const batch = [{ timeMs: 0, commands: [command] }];
     expect(run(new Store(), batch)).toEqual(['rejected']);
     expect(run(raiseVersion(new Store()), batch)).not.toEqual(['rejected']);
   });
 
-  it('grants no lease under an id that a client has chosen', () => {
+  it('never assigns a lease ID that a client has chosen', () => {
     const store = raiseVersion(new Store());
     const any: Command = { type: 'grantLease', ttlMs: 1, owner: key };
     expect(

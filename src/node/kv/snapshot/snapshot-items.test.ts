@@ -14,8 +14,8 @@ const item = {
   leaseId: 7,
 };
 
-it('takes a key only when it comes after the last one, and finds it then', () => {
-  // With 127 bytes before them, keys have lengths of one byte and of two.
+it('accepts keys only in ascending order, and finds them afterward', () => {
+  // A 127-byte prefix exercises both one-byte and two-byte length varints.
   const ending = fc.array(fc.constantFrom(0, 1, 255), { maxLength: 3 });
   const key = ending.map((bytes) => byteStringOf(Buffer.from([...Buffer.alloc(127), ...bytes])));
   fc.assert(
@@ -31,7 +31,7 @@ it('takes a key only when it comes after the last one, and finds it then', () =>
   );
 });
 
-it('leaves a record to the message when the length of its key has a needless byte, or a field is cut', () => {
+it('falls back to the generic decoder for a padded key length or a truncated field', () => {
   const bytes = bytesOf(pack('k' as ByteString, item));
   const padded = Buffer.concat([Buffer.from([0x0a, 0x81, 0x00]), bytes.subarray(2)]);
   const isRead = (record: Buffer) => new KeyRecord().read(record, 0, record.length);

@@ -19,7 +19,7 @@ import { alternatingBuffers, encodeKeys, encodeSnapshot } from './snapshot-write
 const oneKey = [{ type: 'set', key: byteStringOfText('k'), value: Buffer.from('v') }] as const;
 
 describe('a snapshot', () => {
-  it('restores the same store, wherever its bytes are cut', () => {
+  it('restores the same store however it is chunked', () => {
     fc.assert(
       fc.property(arbitraryBatches, fc.array(fc.nat(300)), (batches, sizes) => {
         const store = storeOf(batches);
@@ -56,7 +56,7 @@ describe('a snapshot', () => {
     expect([reader.keys, reader.footprint.bytes]).toEqual([500, 0]);
   });
 
-  it('and the rest of the log give what the whole log gives', () => {
+  it('plus the rest of the log is equivalent to the whole log', () => {
     fc.assert(
       fc.property(arbitraryBatches, arbitraryBatches, (before, after) => {
         const store = storeOf(before);
@@ -69,7 +69,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('holds all that later commands are answered by: expiry, leases, requests and what is staged', () => {
+  it('includes all state that affects later commands: expiry, leases, sessions and staged data', () => {
     const batches = fc.array(fc.array(arbitraryAnyCommand, { maxLength: 8 }), { maxLength: 12 });
     fc.assert(
       fc.property(batches, batches, (before, after) => {
@@ -83,7 +83,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('has the same bytes when its chunks take turns in two buffers', () => {
+  it('has the same bytes when encoded with alternating buffers', () => {
     const sets = [400_000, 10, 120_000, 280_000, 3000].flatMap((bytes, at) =>
       ['a', 'b', 'c', 'a'].map((name, n) => ({
         type: 'set' as const,
@@ -101,7 +101,7 @@ describe('a snapshot', () => {
     expect(buffers.size).toBeLessThan(copies.length / 2);
   });
 
-  it('holds a client with more requests than a record takes', () => {
+  it('splits a client with many requests across records', () => {
     const store = storeOf([
       Array.from({ length: 200 }, (_, at): Command => {
         const request = { client: byteStringOfText('root'), sequence: at + 1, firstOpen: 0 };
@@ -113,7 +113,7 @@ describe('a snapshot', () => {
     expect(messagesOf(bytes).filter((message) => isClient(message))).toHaveLength(4);
   });
 
-  it('shows one moment, though writes go on between its chunks', () => {
+  it('is consistent despite writes between chunks', () => {
     const store = storeOf([manyKeys(2000, 100)]);
     const expected = contentOf(store.view());
     const { appliedIndex } = store;
@@ -131,18 +131,18 @@ describe('a snapshot', () => {
     const sizes = chunksOf(large).map((chunk) => chunk.length);
     expect(Math.max(...sizes)).toBeLessThanOrEqual(256 * 1024);
     expect(Math.min(...sizes.slice(0, -1))).toBeGreaterThan(200 * 1024);
-    // 5,001 records, of which a chunk has 1,024 and the rest of a leaf.
+    // 5,001 records. Each chunk holds 1,024, rounded up to a whole leaf.
     expect(chunksOf(tiny).length).toBe(5);
   });
 
-  it('takes keys and values of the largest size', () => {
+  it('accepts keys and values of the maximum size', () => {
     const key = byteStringOfText('k'.repeat(limits.keyBytesMax));
     const store = storeOf([[{ type: 'set', key, value: Buffer.alloc(limits.valueBytesMax, 1) }]]);
     const restored = restore(cut(snapshotOf(store), [5, 1000, 70_000]), 1);
     expect(contentOf(restored.view())).toEqual(contentOf(store.view()));
   });
 
-  it('is records of length and message that mökv can read', () => {
+  it('consists of length-prefixed records that mökv can read', () => {
     const records = messagesOf(snapshotOf(storeOf([oneKey])));
     const read = records.map((record) => {
       const { key, value } = api.GetResponse.decode(record);
@@ -155,7 +155,7 @@ describe('a snapshot', () => {
   });
 });
 
-describe('a snapshot of mökv', () => {
+describe('a mökv snapshot', () => {
   it('restores its keys in whatever order they come', () => {
     const bytes = framed(getResponse('b', '2'), getResponse('a', '1'));
     const reversed = framed(getResponse('a', '1'), getResponse('b', '2'));
@@ -175,14 +175,14 @@ describe('a snapshot of mökv', () => {
     expect(restored.bytes).toBe(4);
   });
 
-  it('may be empty, or hold the header of ours that it took for a key', () => {
+  it('may be empty, or contain a mokv header stored as a key', () => {
     expect(restore([], 3).keys).toBe(0);
     expect(restore([framed(getResponse('', ''), getResponse('a', '1'))], 3).keys).toBe(1);
   });
 });
 
 describe('a backup', () => {
-  it('lets the keys of a lease expire when that would have', () => {
+  it('gives leased keys the expiry time of their lease', () => {
     const store = new Store();
     const sets = [
       {},
@@ -200,7 +200,7 @@ describe('a backup', () => {
   });
 });
 
-describe('a damaged snapshot', () => {
+describe('a corrupt snapshot', () => {
   const header = { format: 1, revision: 9, keys: 1, appliedHash: 1 };
   const good = { key: 'k', createRevision: 2, modRevision: 9, version: 8 };
   const next = { ...good, key: 'l' };
@@ -229,14 +229,14 @@ describe('a damaged snapshot', () => {
     ['record 1 has impossible revisions', [one, record({ key: 'k' })]],
     ['record 1 cannot be decoded', [one, Buffer.from('ff', 'hex')]],
     ['record 0 cannot be decoded', [Buffer.from('800180ffffffffffffff7f', 'hex')]],
-  ])('is refused: %s', (message, records) => {
+  ])('is rejected: %s', (message, records) => {
     expect(() => restore([framed(...records)], 1)).toThrow(
       expect.objectContaining({ code: 'CORRUPT', message: expect.stringContaining(message) }),
     );
     expect(() => verify(records.map((one) => framed(one)))).toThrow(message);
   });
 
-  it('that declares an enormous record is refused before memory is taken', () => {
+  it('that declares a huge record is rejected before allocating memory', () => {
     const lengths = [0xffff_ffff_ffff_ffffn, 16n * 1024n * 1024n + 1n];
     for (const length of lengths) {
       const bytes = Buffer.alloc(8);
@@ -245,7 +245,7 @@ describe('a damaged snapshot', () => {
     }
   });
 
-  it('that ends early is refused, whatever is missing', () => {
+  it('is rejected if truncated at any point', () => {
     const bytes = snapshotOf(storeOf([manyKeys(3, 5)]));
     for (let end = 1; end < bytes.length; end += 1) {
       expect(() => restore([bytes.subarray(0, end)], 1)).toThrow(

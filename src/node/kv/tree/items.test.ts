@@ -11,7 +11,7 @@ import { Page } from './page.ts';
 
 /** Enough for a tree of three levels. */
 const places = 9000;
-/** Items have one of so many leases by chance. */
+/** Number of leases that items are randomly attached to. */
 const leases = 3;
 const place = fc.nat(places);
 const span = fc.tuple(place, fc.oneof(fc.nat(3), fc.nat(200), place));
@@ -30,14 +30,14 @@ const arbitraryStep = fc.record({
 });
 type Step = typeof arbitraryStep extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** Items, and what they should hold at each place. */
+/** A tree and the expected item at each index. */
 interface Modelled {
   readonly items: Items;
   readonly model: (Item | undefined)[];
 }
 
 describe('items', () => {
-  it('are what was done to them, and so are their clones and what was removed from them', () => {
+  it('match the model, as do their clones and removed ranges', () => {
     const steps = fc.array(fc.tuple(arbitraryStep, fc.nat(5)), { minLength: 8, maxLength: 16 });
     fc.assert(
       fc.property(steps, fc.nat(), (taken, seed) => {
@@ -53,7 +53,7 @@ describe('items', () => {
     );
   });
 
-  it('come out whole and in order when a clone is drained, and stay as they are', () => {
+  it('are drained from a clone completely and in order, leaving the original unchanged', () => {
     const items = new Items();
     const keys = Array.from({ length: 3 * places }, (_, at) => keyAt(at));
     for (const key of keys) items.put(key, itemOf(Math.random), undefined);
@@ -68,7 +68,7 @@ describe('items', () => {
     expect([left.size > 3, clone.size]).toEqual([true, 0]);
   });
 
-  it('look at few others to find the few that have a lease', () => {
+  it('find leased keys without scanning the whole tree', () => {
     const items = new Items();
     for (let at = 0; at < places; at += 1) {
       items.put(keyAt(at), { ...itemOf(Math.random), leaseId: at === 4000 ? 1 : 0 }, undefined);
@@ -78,14 +78,14 @@ describe('items', () => {
     expect(read.mock.calls.length).toBeLessThan(200);
   });
 
-  it('lose nothing to a range that ends before it begins', () => {
+  it('are unchanged by removing an inverted range', () => {
     const items = new Items();
     items.write(keyAt(1), pack(keyAt(1), itemOf(Math.random)));
     expect([items.removeRange(keyAt(2), keyAt(0)).size, items.size]).toEqual([0, 1]);
     expect(items.count(keyAt(2), keyAt(0))).toBe(0);
   });
 
-  it.each([0.02, 0.5, 0.97, 1])('give up a share of %d of their keys', (share) => {
+  it.each([0.02, 0.5, 0.97, 1])('support removing a fraction %d of their keys', (share) => {
     const random = seededRandom(1);
     const before = loaded(random);
     const after = { items: before.items.clone(), model: [...before.model] };
@@ -93,7 +93,7 @@ describe('items', () => {
     for (const each of [after, removed, before]) expectContent(each, random);
   });
 
-  it('of a restore have its revision wherever they are seen, and those before it none', () => {
+  it('report the restore revision everywhere, but not in earlier clones', () => {
     const staged = new Items();
     const item = { ...itemOf(Math.random), createRevision: 0, modRevision: 0 };
     for (const key of [keyAt(1), keyAt(2)]) staged.write(key, pack(key, item));
@@ -110,7 +110,7 @@ describe('items', () => {
   });
 });
 
-/** Half of the places, as a snapshot brings them. */
+/** Bulk-loads every other key, as when reading a snapshot. */
 function loaded(random: () => number): Modelled {
   const model = Array.from({ length: places }, (_, at) => (at % 2 ? itemOf(random) : undefined));
   const [reader, record] = [new ItemsReader(), new KeyRecord()];
@@ -128,7 +128,7 @@ function removeKeys({ items, model }: Modelled, isChosen: (at: number) => boolea
   return { items: items.removeKeys(chosen.map(keyAt)), model: removed };
 }
 
-/** Returns the items that the step has made. */
+/** Applies a step and returns the new tree it produced, if any. */
 function take({ type, span }: Step, target: Modelled, random: () => number): Modelled | undefined {
   const { items, model } = target;
   const [from, count] = span;
@@ -197,7 +197,7 @@ function expectContent({ items, model }: Modelled, random: () => number): void {
   );
 }
 
-/** As text, because `toEqual` takes seconds for so many. */
+/** Compares as JSON, because `toEqual` takes seconds on this many items. */
 function expectSame(found: Iterable<unknown>, expected: readonly unknown[]): void {
   expect(JSON.stringify([...found])).toBe(JSON.stringify(expected));
 }

@@ -24,7 +24,7 @@ type KeyRecord = Item & { readonly key: ByteString };
 
 const { SnapshotRecord } = mokv.v1;
 
-/** Some are about as long as a string may be, so that items and values come in both forms. */
+/** Some sizes are near `stringBytesMax`, to cover both the string and Buffer representations. */
 const bytes = fc
   .tuple(
     fc.uint8Array({ maxLength: 300 }),
@@ -63,7 +63,7 @@ const records: fc.Arbitrary<KeyRecord> = fc.record(
 );
 
 describe('a packed item', () => {
-  it('has the bytes that the message encodes to', () => {
+  it('matches the protobuf encoding', () => {
     fc.assert(
       fc.property(records, (record) => {
         expect(writtenOf(record)).toEqual(encoded(record));
@@ -83,7 +83,7 @@ describe('a packed item', () => {
     );
   });
 
-  it('is read out of an event as the message has it', () => {
+  it('is read from an event record just as the generic decoder reads it', () => {
     fc.assert(
       fc.property(records, positive, fc.boolean(), (record, eventRevision, expired) => {
         const { key, leaseAlias: _, ...item } = record;
@@ -133,7 +133,7 @@ describe('a packed item', () => {
     );
   });
 
-  it('is left to the message when a byte of it is another one and the message means something else', () => {
+  it('falls back to the generic decoder if a changed byte alters its meaning', () => {
     fc.assert(
       fc.property(records, fc.nat(), fc.integer({ min: 1, max: 255 }), (record, place, change) => {
         const damaged = writtenOf(record);
@@ -145,7 +145,7 @@ describe('a packed item', () => {
     );
   });
 
-  it('is left to the message when it is cut short or followed by more', () => {
+  it('falls back to the generic decoder if truncated or followed by extra bytes', () => {
     fc.assert(
       fc.property(records, fc.nat(), (record, place) => {
         const written = writtenOf(record);

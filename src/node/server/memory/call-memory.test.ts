@@ -77,7 +77,7 @@ it.each([
     call(session, request).finally(() => (ended += 1)),
   );
   const small = grpc(kvService.set, { key: 'small', value: value.subarray(0, 500) });
-  // The burst has as many round trips as it would need.
+  // Allow enough round trips for the burst to finish if it were not blocked.
   for (let trips = 0; trips < 20; trips += 1) expect(await call(session, small)).toBe('OK');
   expect(ended).toBe(0);
   expect(server.memory.queues.backlog.heldBytes).toBeLessThan(1_000_000);
@@ -86,7 +86,7 @@ it.each([
   await untilAllFree();
 });
 
-it('shows a pipeline that waits that its server is alive', async () => {
+it('sends liveness signals to a waiting pipeline', async () => {
   fill('requests');
   const headers = { [clusterHeader.name]: clusterHeader.unknown };
   const request = { ...grpc(keysService.pipeline, pipelinedSet), headers };
@@ -94,7 +94,7 @@ it('shows a pipeline that waits that its server is alive', async () => {
   expect(await once(stream, 'data')).toEqual([frameOf(Buffer.alloc(0))]);
 });
 
-it('frees the memory of calls whose caller leaves, whether they wait or not', async () => {
+it('frees the memory of abandoned calls, whether or not they are waiting', async () => {
   const session = await connected();
   const watch = grpc(keysService.watch, { fromRevision: 1 });
   for (let count = 0; count < 10; count += 1) {
@@ -107,7 +107,7 @@ it('frees the memory of calls whose caller leaves, whether they wait or not', as
   await untilAllFree();
 });
 
-it('ends calls that hang when others need their memory', async () => {
+it('cancels stalled calls when others need their memory', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
   onTestFinished(() => void vi.useRealTimers());
   const session = await connected();
@@ -124,7 +124,7 @@ it('ends calls that hang when others need their memory', async () => {
   expect(reader.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
 });
 
-it('refuses a request that has no room even to wait', async () => {
+it('rejects a request when the backlog is full', async () => {
   for (const queue of ['requests', 'backlog'] as const) fill(queue);
   const put = grpc(kvMethods.put, { key: Buffer.from('k'), value });
   expect(await call(await connected(), put)).toMatch(
@@ -136,7 +136,7 @@ it('refuses a request that has no room even to wait', async () => {
 it.each([
   ['idle pipelines', grpc(keysService.pipeline)],
   ['calls whose request never comes', get],
-])('refuses a user with too many %s, and serves the others', async (_, request) => {
+])('rejects a user with too many %s, and serves other users', async (_, request) => {
   const sessions = await Promise.all(Array.from({ length: 5 }, () => connected()));
   const ends = sessions.flatMap((session) =>
     Array.from({ length: 250 }, () => statusOf(open(session, request))),
@@ -157,7 +157,7 @@ it('counts a call for as long as it is served, although its deadline has passed'
   await untilAllFree();
 });
 
-it('does not repeat a write of the leader whose answer finds no room', async () => {
+it("does not retry a write when there is no memory for the leader's response", async () => {
   const execute = vi.fn(async () => ({ type: 'response', response: value }));
   Object.assign(server.gate, { leaderCalls: { execute } });
   Object.assign(server.node, { isHeldUp: true, hasLeader: false });
@@ -168,7 +168,7 @@ it('does not repeat a write of the leader whose answer finds no room', async () 
   expect(server.node.revision).toBe(1);
 });
 
-it('tells an import that finds no room halfway that some of its keys are set', async () => {
+it('reports a partial import when memory runs out midway', async () => {
   const request = grpc(keysService.import, { items: [item] });
   const stream = open(await connected(), request);
   stream.write(request.body);
@@ -177,7 +177,7 @@ it('tells an import that finds no room halfway that some of its keys are set', a
   expect(await statusOf(stream.end(request.body))).toMatch(/the import was cut short/);
 });
 
-it('answers ranges that are larger than its queues, as long as the pool has the memory', async () => {
+it('serves ranges larger than its queues if the pool has the memory', async () => {
   exhaustProcess();
   const session = await connected();
   const range = () => call(session, grpc(kvMethods.range, allKeys));
@@ -196,7 +196,7 @@ it('counts the copies of a range in JSON', async () => {
   await untilAllFree();
 });
 
-it('answers ranges beyond what the pool lends while the process has the memory', async () => {
+it('serves ranges beyond the pool limit if the process has the memory', async () => {
   const session = await connected();
   overwrite(40);
   expect(await call(session, grpc(kvMethods.range, allKeys))).toBe('OK');

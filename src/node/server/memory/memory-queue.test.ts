@@ -17,7 +17,7 @@ const isGranted = ({ turn }: Reservation) => turn === undefined;
 const reservations = (share: Share, count: number) =>
   Array.from({ length: count }, () => share.reserve(10));
 
-it('grants every reservation in the end, and exceeds its limit by one at most', () => {
+it('eventually grants every reservation, and exceeds its limit by at most one', () => {
   const wish = fc.tuple(fc.nat(5), fc.integer({ min: 1, max: 150 }), fc.nat());
   fc.assert(
     fc.property(fc.array(wish, { maxLength: 40, size: 'max' }), (wishes) => {
@@ -49,7 +49,7 @@ it('leaves room for other connections, and for other users', () => {
   expect(granted).toEqual([5, 3, 0, 1]);
 });
 
-it('gives up a stalled transfer only when somebody waits, and never a slow one', () => {
+it('cancels a stalled transfer only if another is waiting, and never a slow one', () => {
   const queue = new Queue();
   const user = {};
   const stalled = transferOf(queue.share(user).reserve(40));
@@ -63,7 +63,7 @@ it('gives up a stalled transfer only when somebody waits, and never a slow one',
   expect(slow.giveUp).not.toHaveBeenCalled();
 });
 
-it('keeps clients that have stalled to a small part, however many calls they have', () => {
+it('limits stalled clients to a small share, however many calls they have', () => {
   const queue = new Queue();
   const user = {};
   const hanging = [1, 2].flatMap(() => reservations(queue.share(user), 50));
@@ -74,7 +74,7 @@ it('keeps clients that have stalled to a small part, however many calls they hav
   expect(queue.heldBytes).toBe(30);
 });
 
-it('serves a client that has stalled before, while one of another user still hangs', () => {
+it("serves a previously stalled client while another user's client is still stalled", () => {
   const queue = new Queue();
   const [hanging, recovered] = [queue.share({}), queue.share({})];
   hanging.isSuspect = true;
@@ -98,7 +98,7 @@ it('spares a stalled transfer until a client that waits for its memory responds'
   expect([isGranted(waiting), queue.stalls]).toEqual([true, 1]);
 });
 
-it('serves those who wait when its capacity grows', () => {
+it('grants pending reservations when its capacity grows', () => {
   const queue = new Queue();
   const user = {};
   const slow = transferOf(queue.share(user).reserve(80));

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { UserSemaphore } from './user-semaphore.ts';
 
-it('lets calls wait for a place while the line moves, and then names the limit', async () => {
+it('queues calls while slots are being released, then rejects them with the limit', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const lists = new UserSemaphore({

@@ -9,7 +9,7 @@ const member = fc.record({
   range: fc.record({ start: key, end: fc.option(key, { nil: undefined }) }),
 });
 
-it('finds exactly the ranges that contain a key, whatever came and went before', () => {
+it('finds exactly the ranges that contain a key, after any additions and removals', () => {
   fc.assert(
     fc.property(
       fc.array(member, { maxLength: 40 }),

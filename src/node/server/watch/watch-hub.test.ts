@@ -30,7 +30,7 @@ describe('WatchHub', () => {
   const look = () => vi.advanceTimersByTime(500);
   const watch = (prefix: string, first = node.revision + 1) => new Reader(hub, prefix, first);
 
-  it('brings what happens before the turn of a watch in one batch, encoded once for its range', async () => {
+  it('coalesces pending events into one batch, encoded once per range', async () => {
     const readers = [watch('a'), watch('a'), watch('a')];
     for (const key of ['a1', 'b', 'a2']) node.put(key, '');
     for (const reader of readers) expect(await reader.all()).toEqual([1, 3]);
@@ -42,7 +42,7 @@ describe('WatchHub', () => {
     expect(encode).toHaveBeenCalledTimes(2);
   });
 
-  it('gives a watch that joins a group nothing from before, and everything after', async () => {
+  it('sends only later events to a watch that joins a group', async () => {
     const early = watch('');
     node.put('a', '');
     const [present, past, future] = [watch(''), watch('', 1), watch('', 3)];
@@ -53,7 +53,7 @@ describe('WatchHub', () => {
     expect(all).toEqual([[1, 2, 3], [1, 2, 3], [2, 3], [3]]);
   });
 
-  it('cuts a revision into batches, of which the later ones have nothing else', async () => {
+  it('splits a revision into batches, with no other revision in the continuations', async () => {
     const value = 'x'.repeat(25_000);
     const live = watch('');
     node.put('a', value);
@@ -94,7 +94,7 @@ describe('WatchHub', () => {
       expect(pinnedMebibytes()).toBe(0);
     });
 
-    it('ends a paused watch if the node needs the memory', async () => {
+    it('terminates a paused watch if the node needs the memory', async () => {
       node.limitPinned(8 * mebibyte.length);
       const slow = watch('k').pause();
       deleteAll();
@@ -102,7 +102,7 @@ describe('WatchHub', () => {
     });
   });
 
-  it('keeps 4 MiB for a reader that pauses, and takes the rest from the history', async () => {
+  it('queues 4 MiB for a paused reader, and replays the rest from the history', async () => {
     const [slow, fast] = [watch('').pause(), watch('')];
     for (const revision of from(1, 12)) {
       node.put(`k${revision}`, mebibyte);
@@ -117,7 +117,7 @@ describe('WatchHub', () => {
     expect(slow.batches.at(-1)).toBe(fast.batches.at(-1));
   });
 
-  it('keeps less for each of very many watches', async () => {
+  it('queues less per watch when there are many watches', async () => {
     const [slow, fast] = [watch('').pause(), watch('')];
     for (const at of from(0, 400)) watch(`other/${at}`);
     for (const revision of from(1, 6)) node.put(`k${revision}`, mebibyte);
@@ -126,7 +126,7 @@ describe('WatchHub', () => {
     expect(slow.batches.filter((batch) => fast.batches.includes(batch))).toHaveLength(2);
   });
 
-  it('ends a slow watch without a gap where the history has dropped what it lacks', async () => {
+  it('terminates a slow watch, without a gap, once its next events are compacted', async () => {
     const [slow, quiet] = [watch('k').pause(), watch('a').pause()];
     node.put('a', '');
     for (const at of from(0, 8)) node.put(`k${at}`, mebibyte);
@@ -136,7 +136,7 @@ describe('WatchHub', () => {
     expect([slow.reason, quiet.reason]).toMatchObject([{ code: 'COMPACTED' }, undefined]);
   });
 
-  it('lets a reader that never reads keep only what the history keeps', async () => {
+  it('does not let a stalled reader pin events beyond the history', async () => {
     const reader = watch('').pause();
     reader.isStalled = () => true;
     node.put('a', '');
@@ -149,7 +149,7 @@ describe('WatchHub', () => {
     expect([await reader.resume().all(), node.listeners.size]).toEqual([[], 0]);
   });
 
-  it('goes on through a snapshot that has the history', async () => {
+  it('continues across a snapshot that includes the history', async () => {
     node.apply({ type: 'firstRevision' });
     const [live, paused] = [watch('a'), watch('a').pause()];
     node.put('a', '');
@@ -163,7 +163,7 @@ describe('WatchHub', () => {
     ]);
   });
 
-  it('sends new changes while other watches replay a long past', async () => {
+  it('sends live changes while other watches replay a long history', async () => {
     node.putAll(from(0, 20_000).map((at) => [`k${at}`, '']));
     const [replaying, live] = [watch('k', 1), watch('a')];
     let replayed = Number.NaN;
@@ -175,7 +175,7 @@ describe('WatchHub', () => {
     expect(replayed).toBeLessThan(20_000);
   });
 
-  it('tells a watch that its node is out of touch, but not during an election', () => {
+  it('notifies a watch that its node is stale, but not during an election', () => {
     const reader = watch('');
     node.hasLeader = false;
     node.lagMs = 2000;
@@ -192,7 +192,7 @@ describe('WatchHub', () => {
     expect([reader.behind, hub.mayTellProgress]).toEqual([undefined, true]);
   });
 
-  it('brings nothing to a watch that is closed, and holds nothing after the last', async () => {
+  it('sends nothing to a closed watch, and releases everything after the last one closes', async () => {
     const [gone, staying] = [watch(''), watch('')];
     node.put('a', '');
     gone.watch[Symbol.dispose]();
@@ -224,7 +224,7 @@ class Reader implements WatchEncoder {
     return this;
   }
 
-  /** The revisions of all events, when no more are due. */
+  /** Waits until everything is sent, then returns the revisions of all events. */
   async all(): Promise<number[]> {
     await until('the watch to send everything', () => !this.watch.isDue || undefined);
     return this.batches.flatMap(revisionsOf);
