@@ -19,7 +19,7 @@ beforeEach(() => {
   expected = Buffer.concat([...encodeKeys(node.view())]);
 });
 
-/** From the last key, which a backup reaches last. */
+/** Overwrites keys in reverse order, starting with those that a backup reads last. */
 function overwrite(fill: string, from: number, to: number): void {
   for (let at = from; at < to; at += 1) node.put(`${199 - at}`, fill.repeat(valueBytes));
 }
@@ -70,7 +70,7 @@ it('continues from memory when the disk fills up', async () => {
   expect(Buffer.concat(await chunksOf(one.data)).equals(expected)).toBe(true);
 });
 
-it('is cancelled if neither the disk nor the memory has room', async () => {
+it('is canceled if both disk and memory are full', async () => {
   const disk = fullSoon();
   using temporary = temporarySpools(disk);
   node.spools = temporary.spools;

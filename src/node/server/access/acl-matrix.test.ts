@@ -132,7 +132,7 @@ const ofAnyUser = (code: string) => [unknown, ...callers.slice(1).map(() => code
 const ofAnyGrant = [unknown, denied, ok, ok, ok, ok, ok, ok];
 const ofObserver = [unknown, denied, denied, denied, ok, ok, denied, denied];
 const ofAdmin = (code: string) => [unknown, denied, denied, denied, denied, code, denied, denied];
-/** etcd's methods beside keys and leases, each called with an empty request. */
+/** etcd methods other than KV and Lease, each called with an empty request. */
 const etcdOperations = [
   [clusterMethods.list, ofAnyGrant],
   [clusterMethods.add, ofAdmin('INVALID_ARGUMENT')],
@@ -341,7 +341,7 @@ describe('access control', () => {
     expect(without).toEqual([]);
   });
 
-  it('names user, action and object of a denial, and the line that would grant it', async () => {
+  it('reports the user, action and object of a denial, and the policy line that would grant it', async () => {
     const client = server.connect(identityOf('nobody'));
     const { details } = await call(client, kvService.set, { key: 'a"\n' });
     expect(details).toBe('user "nobody" may not produce key "a\\"\\n"');
@@ -349,7 +349,7 @@ describe('access control', () => {
     expect(denial.details).toBe('user "nobody" may not observe the cluster');
   });
 
-  it('takes no user from what the caller writes into the call', async () => {
+  it('ignores user names in call metadata', async () => {
     const client = server.connect(identityOf('nobody'), {
       'grpc.default_authority': 'root',
       'grpc.primary_user_agent': 'root',
@@ -364,7 +364,7 @@ describe('access control', () => {
   }
 });
 
-describe('access control by tokens and the rules of the cluster', () => {
+describe('access control with tokens and cluster rules', () => {
   let server: TestServer;
   const users = callers.slice(1, -1);
   const clients: Client[] = [];

@@ -46,7 +46,7 @@ describe('parseAclModel', () => {
   it.each([
     'r.act == p.act && (r.obj == p.obj && r.sub == p.sub)',
     '((r.sub==p.sub)&&((r.act==p.act)))&&keyMatch(r.obj,p.obj) # a comment',
-  ])('does not mind the order, parentheses and spaces of a matcher: %s', (matcher) => {
+  ])('ignores clause order, parentheses and whitespace in a matcher: %s', (matcher) => {
     expect(parseAclModel(withMatcher(matcher), 'm')).toEqual(parseAclModel(mokvInGo, 'm'));
   });
 
@@ -59,7 +59,7 @@ describe('parseAclModel', () => {
     ['r.sub == p.sub && r.obj == p.obj && r.act == p.act && true', 'true'],
     ['r.sub == p.sub && (r.obj == p.obj && r.act == p.act', '(r.obj==p.obj&&r.act==p.act'],
     ['r.sub.constructor == p.sub && r.obj == p.obj', 'r.sub.constructor==p.sub'],
-  ])('refuses the matcher %s', (matcher, part) => {
+  ])('rejects the matcher %s', (matcher, part) => {
     expect(() => parseAclModel(withMatcher(matcher), 'model.conf')).toThrow(
       `model.conf:12: the matcher may not contain "${part}"`,
     );
@@ -70,7 +70,7 @@ describe('parseAclModel', () => {
     ['r.sub == p.sub && r.sub == p.sub && r.act == p.act', 'the matcher compares sub twice'],
     ['g(r.sub, p.sub) && r.obj == p.obj && r.act == p.act', 'roles need both'],
     [`${'('.repeat(1001)}`, 'the matcher is longer than 1000 characters'],
-  ])('refuses the matcher %.60s: %s', (matcher, reason) => {
+  ])('rejects the matcher %.60s: %s', (matcher, reason) => {
     expect(() => parseAclModel(withMatcher(matcher), 'm')).toThrow(reason);
   });
 

@@ -4,9 +4,12 @@ import { type CallerCertificate, userOfCertificate } from './authentication.ts';
 const now = Date.parse('2026-06-01T12:00:00Z');
 
 describe('userOfCertificate', () => {
-  it.each(['root', 'a', 'A.b-c_d@example.com', '9', 'x'.repeat(64)])('takes the CN %s', (name) => {
-    expect(userOfCertificate(certificate({ CN: name }), now)).toBe(name);
-  });
+  it.each(['root', 'a', 'A.b-c_d@example.com', '9', 'x'.repeat(64)])(
+    'accepts the CN %s',
+    (name) => {
+      expect(userOfCertificate(certificate({ CN: name }), now)).toBe(name);
+    },
+  );
 
   it.each([
     [['root', 'admin'], 'the certificate has more than one CN'],
@@ -21,22 +24,22 @@ describe('userOfCertificate', () => {
     ['x'.repeat(65), 'is no user name'],
     ['a,b', 'the CN "a,b" is no user name'],
     ['*', 'the CN "*" is no user name'],
-  ])('refuses the CN %j', (name, reason) => {
+  ])('rejects the CN %j', (name, reason) => {
     expect(() => userOfCertificate(certificate({ CN: name }), now)).toThrow(reason);
   });
 
-  it('takes names of Object.prototype for the plain names that they are', () => {
+  it('treats Object.prototype property names as ordinary user names', () => {
     expect(userOfCertificate(certificate({ CN: 'constructor' }), now)).toBe('constructor');
     expect(userOfCertificate(certificate({ CN: '__proto__' }), now)).toBe('__proto__');
   });
 
-  it('refuses the certificate of a certificate authority', () => {
+  it('rejects a CA certificate', () => {
     expect(() => userOfCertificate({ ...certificate({ CN: 'root' }), ca: true }, now)).toThrow(
       'the certificate is one of a certificate authority',
     );
   });
 
-  it('refuses a certificate that has expired since the connection was made', () => {
+  it('rejects a certificate that expired after the connection was established', () => {
     const ends = certificate({ CN: 'root' });
     const endMs = Date.parse('2026-07-01T00:00:00Z');
     expect(userOfCertificate(ends, endMs)).toBe('root');

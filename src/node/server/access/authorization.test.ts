@@ -74,7 +74,7 @@ describe('openAuthorization', () => {
     expect(mayConsume(await open())).toBe(true);
   });
 
-  it('logs what is odd about a policy', async () => {
+  it('logs policy warnings', async () => {
     await promises.writeFile(files.policyFile, 'p, alice, a, consume\n'.repeat(2));
     await open();
     expect(log.lines).toMatchObject([
@@ -83,7 +83,7 @@ describe('openAuthorization', () => {
     ]);
   });
 
-  it('has the same digest for files that mean the same', async () => {
+  it('has the same digest for equivalent files', async () => {
     const rules = ['p, root, cluster, admin', 'p, alice, a, consume'];
     await promises.writeFile(files.policyFile, rules.join('\n'));
     const opened = await open();
@@ -107,7 +107,7 @@ describe('openAuthorization', () => {
       'that denies it to the last',
       'p, ops, cluster, admin, allow\np, alice, cluster, admin, deny\ng, alice, ops\n',
     ],
-  ])('keeps its policy when it has an admin and gets one %s', async (_, next) => {
+  ])('keeps a policy that has an admin when given one %s', async (_, next) => {
     await promises.writeFile(files.modelFile, modelWithAll);
     await promises.writeFile(files.policyFile, 'p, ops, cluster, admin, allow\ng, alice, ops\n');
     const opened = await open();
@@ -126,7 +126,7 @@ describe('openAuthorization', () => {
   });
 
   it.each(['policyFile', 'modelFile'] as const)(
-    'keeps and shows its rules wherever the %s is cut off in a line',
+    'keeps and reports the active rules when the %s is truncated mid-line',
     async (name) => {
       const policy = 'p, ops, a, consume, allow\ng, alice, ops\n';
       await promises.writeFile(files.modelFile, modelWithAll);
@@ -151,7 +151,7 @@ describe('openAuthorization', () => {
     },
   );
 
-  it('takes a policy that has lost its last line, because that is how a right is revoked', async () => {
+  it('accepts a policy with its last line removed, as a revocation', async () => {
     await promises.writeFile(files.policyFile, 'p, bob, a, consume\np, alice, a, consume\n');
     const opened = await open();
     await promises.writeFile(files.policyFile, 'p, bob, a, consume');
@@ -159,7 +159,7 @@ describe('openAuthorization', () => {
     expect(mayConsume(opened)).toBe(false);
   });
 
-  it('follows a policy that is replaced by rename', async () => {
+  it('reloads a policy that is replaced by rename', async () => {
     const opened = await open();
     expect(mayConsume(opened)).toBe(true);
     await promises.writeFile(`${files.policyFile}.new`, 'p, bob, a, consume\n');
@@ -169,7 +169,7 @@ describe('openAuthorization', () => {
     expect(failures).toBe(0);
   });
 
-  it('keeps the old policy when the new file is broken, and takes the repaired one', async () => {
+  it('keeps the old policy when the new file is invalid, and loads the fixed one', async () => {
     const opened = await open();
     await promises.writeFile(files.policyFile, 'p, bob, a, consume\np, al');
     await until('the failed reload', () => failures > 0 || undefined);
@@ -183,7 +183,7 @@ describe('openAuthorization', () => {
     await until('the repaired policy', () => !mayConsume(opened) || undefined);
   });
 
-  it('says at once what is wrong when it is told to reload', async () => {
+  it('reports errors immediately on an explicit reload', async () => {
     const opened = await open();
     await promises.writeFile(files.modelFile, modelText.replace('keyMatch', 'regexMatch'));
     await expect(opened.reload()).rejects.toMatchObject({ code: 'CONFIG' });
@@ -194,7 +194,7 @@ describe('openAuthorization', () => {
     expect(mayConsume(opened)).toBe(false);
   });
 
-  it('takes a name for a user that is a role, too, when it has set a policy or is root', async () => {
+  it('treats a role name as a user if it is root or has set a policy', async () => {
     await promises.writeFile(files.modelFile, modelWithAll);
     const policyOf = (admin: string) => `p, ${admin}, cluster, admin, allow\n`;
     await promises.writeFile(files.policyFile, `${policyOf('root')}g, alice, root\n`);
@@ -210,12 +210,12 @@ describe('openAuthorization', () => {
     expect(opened.policy.mayCluster('alice', 'admin')).toBe(false);
   });
 
-  it('does not blame its file for a mistake in a policy that it is given', async () => {
+  it('does not attribute errors in a submitted policy to the policy file', async () => {
     const opened = await open();
     await expect(opened.compile({ policy: 'p, al' })).rejects.toThrow(/^the new policy:1: /);
   });
 
-  it('tells of a policy that somebody else has put there, once, and not of one that it puts there', async () => {
+  it('reports an external policy change once, and never its own changes', async () => {
     const opened = await open();
     await opened.reload();
     await opened.replace({ policy: 'p, bob, a, consume\n' }, 'bob');
@@ -259,7 +259,7 @@ describe('a denial', () => {
     ]);
   });
 
-  it('suggests no line that would mean something else', () => {
+  it('does not suggest a policy line that would be misparsed', () => {
     for (const key of ['a, b', 'x*', '"', 'a\nb', '', 'k'.repeat(1000)]) {
       expect(denial(permissionDenied(onlyFile, 'u', 'consume', key))[1]).toBe(
         'to grant it, add to the policy file: p, u, <key or prefix*>, consume',

@@ -4,7 +4,7 @@ import { allowAll, anonymousAuthentication } from './insecure-access.ts';
 
 const noCertificate = { getAuthContext: () => ({}) };
 
-it('everybody is one user, who may do everything', async () => {
+it('treats all callers as one user with full access', async () => {
   const { policy } = await allowAll();
   const user = anonymousAuthentication.userOf(noCertificate);
   expect([

@@ -30,7 +30,7 @@ describe('parsePolicy', () => {
     ]);
   });
 
-  it('takes a key with the name of the cluster object as a key', () => {
+  it('treats a key named cluster as an ordinary key', () => {
     const { rules } = parsePolicy('p, alice, cluster, consume', 'p', plain);
     expect(rules).toMatchObject([{ object: 'cluster', action: 'consume' }]);
   });
@@ -42,7 +42,7 @@ describe('parsePolicy', () => {
     expect([...roles]).toEqual([['alice', ['staff']]]);
   });
 
-  it('takes read and write, and warns of a prefix without a star', () => {
+  it('accepts read and write, and warns about a prefix without a star', () => {
     const { rules, warnings } = parsePolicy(
       'p, a, x/, read, allow\np, a, x/*, write, allow',
       'f',
@@ -52,7 +52,7 @@ describe('parsePolicy', () => {
     expect(warnings).toEqual(['f:1: "x/" is one key; the keys below it are "x/*"']);
   });
 
-  it('warns of a rule that stands there twice, and keeps one', () => {
+  it('warns about a duplicate rule and keeps one copy', () => {
     const { rules, warnings } = parsePolicy('p, a, k, consume\n\np,a,k,consume', 'p.csv', plain);
     expect(rules).toHaveLength(1);
     expect(warnings).toEqual(['p.csv:3: the rule of line 1 again']);
@@ -77,12 +77,12 @@ describe('parsePolicy', () => {
     ['p, root, "a, produce', 'a quote stands where none may'],
     ['p, ro"ot, a, produce', 'a quote stands where none may'],
     [`p, root, ${'k'.repeat(4097)}, produce`, 'a field is too long'],
-  ])('refuses the whole file for the line %.40j', (line, reason) => {
+  ])('rejects the whole file for the line %.40j', (line, reason) => {
     const text = `p, good, a, consume\n${line}\np, good, b, consume`;
     expect(() => parsePolicy(text, 'policy.csv', plain)).toThrow(`policy.csv:2: ${reason}: `);
   });
 
-  it('takes any line ends and empty rows, and warns of names that are not what they seem', () => {
+  it('accepts any line endings and empty rows, and warns about lookalike names', () => {
     const text = '# mine\rp, a, k\u00A0l, consume\r\n,,,\ng, b, a # new\ng, e\u0301, a';
     expect(parsePolicy(text, 'p', withRoles)).toMatchObject({
       rules: [{ subject: 'a', object: 'k\u00A0l' }],
@@ -94,20 +94,20 @@ describe('parsePolicy', () => {
     });
   });
 
-  it('refuses an effect that is neither allow nor deny', () => {
+  it('rejects an effect other than allow or deny', () => {
     expect(() => parsePolicy('p, a, k, consume, perhaps', 'p', full)).toThrow(
       'p:1: the effect is allow or deny, not "perhaps"',
     );
   });
 
-  it('refuses a cycle of roles and shows it', () => {
+  it('rejects a role cycle and shows it', () => {
     expect(() => parsePolicy('g, a, b\ng, b, c\ng, c, a', 'p', withRoles)).toThrow(
       'p: a cycle of roles: "a" -> "b" -> "c" -> "a"',
     );
     expect(() => parsePolicy('g, a, a', 'p', withRoles)).toThrow('a cycle of roles');
   });
 
-  it('refuses chains of roles longer than Casbin follows, however they are sorted', () => {
+  it('rejects role chains deeper than Casbin resolves, in any order', () => {
     const chain = Array.from({ length: 10 }, (_, index) => `g, r${index}, r${index + 1}`);
     const deep = '10 roles deep';
     expect(() => parsePolicy(chain.join('\n'), 'p', withRoles)).toThrow(deep);
@@ -115,7 +115,7 @@ describe('parsePolicy', () => {
     expect(parsePolicy(chain.slice(1).join('\n'), 'p', withRoles).roles.size).toBe(9);
   });
 
-  it('refuses hostile lines at little cost', () => {
+  it('rejects malicious lines cheaply', () => {
     const spentMs = processorMs(() => {
       for (const line of [`p,${' '.repeat(200_000)}"`, `p,"${'""'.repeat(100_000)}`]) {
         expect(() => parsePolicy(line, 'p', plain)).toThrow();
@@ -125,10 +125,10 @@ describe('parsePolicy', () => {
   });
 });
 
-describe('the parser of the policy', () => {
+describe('the policy parser', () => {
   const model = { roles: true, denies: true, text: '' };
 
-  it('gives back every rule that was written, whatever its fields hold', () => {
+  it('round-trips rules with arbitrary fields', () => {
     const field = fc
       .string({ minLength: 1, maxLength: 20 })
       .filter((text) => !/[*\r\n]/.test(text) && text.trim() !== '');
@@ -151,7 +151,7 @@ describe('the parser of the policy', () => {
     );
   });
 
-  it('answers any text with rules or with CONFIG', () => {
+  it('returns rules or throws CONFIG for any input', () => {
     const part = fc.constantFrom('p', 'g', ', ', '"', 'a', '*', 'admin', 'cluster', 'allow', '\n');
     fc.assert(
       fc.property(fc.string({ unit: part, maxLength: 40 }), (text) => {

@@ -32,7 +32,7 @@ p, never, *, produce, deny
 g, member, app
 `;
 
-describe('a right on a whole range', () => {
+describe('range permission', () => {
   it.each([
     ['all', {}, true, true],
     ['all', { prefix: 'x' }, true, true],
@@ -60,14 +60,14 @@ describe('a right on a whole range', () => {
     ['parts', { start: 'app/a', end: 'app/c' }, false, true],
     ['never', { prefix: 'app/' }, false, false],
     ['nobody', {}, false, false],
-  ])('of %s on %j: all of it %s, some of it %s', async (user, range, all, some) => {
+  ])('for %s on %j: all keys %s, some keys %s', async (user, range, all, some) => {
     const policy = await compile(policyText, denyModel);
     expect(policy.mayRange(user, 'produce', namedRange(range))).toBe(all);
     expect(policy.maySomeOf(user, 'produce', namedRange(range))).toBe(some);
     expect(policy.mayRange(user, 'consume', namedRange(range))).toBe(false);
   });
 
-  it('agrees with the right on each of its keys', async () => {
+  it('agrees with the per-key permissions', async () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', '/', 'é'), maxLength: 3 });
     const object = fc.oneof(
       text.filter((one) => one !== ''),
@@ -96,7 +96,7 @@ describe('a right on a whole range', () => {
     );
   });
 
-  it('needs no model that knows deny', async () => {
+  it('works with a model that has no deny effect', async () => {
     const policy = await compile('p, root, *, produce', modelText);
     expect(policy.mayRange('root', 'produce', namedRange({}))).toBe(true);
   });

@@ -27,7 +27,7 @@ describe('Policy', () => {
     expect(policy.mayCluster('root', 'admin')).toBe(false);
   });
 
-  it('gives root of the shipped policy the keys and the cluster, but not Raft', async () => {
+  it('grants root key and cluster access in the default policy, but not peer access', async () => {
     const policy = await compile(policyText);
     const actions = ['admin', 'observe', 'peer'] as const;
     expect(actions.map((action) => policy.mayCluster('root', action))).toEqual([true, true, false]);
@@ -39,7 +39,7 @@ describe('Policy', () => {
     expect(policy.hasGrant('root')).toBe(false);
   });
 
-  it('takes keys as they are: case, prefix, path and regular expressions mean nothing', async () => {
+  it('matches keys literally, with no case folding, path or regex semantics', async () => {
     const policy = await compile('p, a, x/y, consume\np, a, (a+)+$, consume\np, a, pre/*, consume');
     const allowed = (key: string) => policy.mayKey('a', 'consume', key);
     expect(['x/y', '(a+)+$', 'pre/', 'pre/../x', 'pre/*'].filter(allowed)).toHaveLength(5);
@@ -48,13 +48,13 @@ describe('Policy', () => {
     expect(policy.mayKey('__proto__', 'consume', 'x/y')).toBe(false);
   });
 
-  it('never takes a key named cluster for the cluster', async () => {
+  it('never confuses a key named cluster with the cluster object', async () => {
     const policy = await compile('p, a, cluster, consume\np, b, cluster, observe');
     expect(policy.mayCluster('a', 'observe')).toBe(false);
     expect(policy.mayKey('b', 'consume', 'cluster')).toBe(false);
   });
 
-  it('knows whether a user has any grant, through roles too', async () => {
+  it('reports whether a user has any grant, including through roles', async () => {
     const text = 'p, staff, app/*, consume, allow\np, eve, *, consume, deny\ng, alice, staff';
     const policy = await compile(text, fullModel);
     expect(['alice', 'staff', 'eve', 'nobody'].map((user) => policy.hasGrant(user))).toEqual([
@@ -125,7 +125,7 @@ describe('Policy', () => {
     expect(spentMs / (2 * questions)).toBeLessThan(1);
   });
 
-  it('decides within a millisecond for a user of whom it knows nothing yet', async () => {
+  it('decides within a millisecond for an uncached user', async () => {
     const rules = Array.from({ length: 10_000 }, (_, index) => `p, one, key/${index}/*, consume`);
     const policy = await compile(rules.join('\n'));
     const questions = 2000;

@@ -25,7 +25,7 @@ describe('mokv.v1.Access', () => {
 
   const asRoot = async () => server.connectAs('root');
 
-  it('tells a user who it is, which roles it has and what they are allowed', async () => {
+  it("reports the caller's name, roles and permissions", async () => {
     const { response } = await call(await server.connectAs('alice'), accessService.whoAmI, {});
     expect(response).toMatchObject({
       user: 'alice',
@@ -57,7 +57,7 @@ describe('mokv.v1.Access', () => {
     });
   });
 
-  it('lists everybody who may do something, by their own rules or a role', async () => {
+  it('lists all users with a permission, directly or through a role', async () => {
     const question = { action: 'produce', object: 'app/db/1' };
     const { response } = await call(await asRoot(), accessService.whoCan, question);
     expect(response?.users).toEqual(['alice', 'writer']);
@@ -68,7 +68,7 @@ describe('mokv.v1.Access', () => {
     [{ user: 'a', action: 'produce', object: '' }, 'the key to produce must be named'],
     [{ user: 'a', action: 'admin', object: 'k' }, 'the object of admin is "cluster"'],
     [{ user: '', action: 'produce', object: 'k' }, 'a user must be named'],
-  ])('refuses a question that makes no sense: %j', async (question, message) => {
+  ])('rejects an invalid query: %j', async (question, message) => {
     const answer = await call(await asRoot(), accessService.explain, question);
     expect([answer.code, answer.details]).toEqual([
       'INVALID_ARGUMENT',
@@ -76,7 +76,7 @@ describe('mokv.v1.Access', () => {
     ]);
   });
 
-  it('replaces the policy, in the file and in force at once', async () => {
+  it('writes the policy file and activates it immediately', async () => {
     const client = await asRoot();
     const next = `${policy}p, alice, b/*, produce\n`;
     const { response: before } = await call(client, accessService.getPolicy, {});
@@ -94,7 +94,7 @@ describe('mokv.v1.Access', () => {
     expect((await call(client, accessService.setPolicy, { policy })).code).toBe('OK');
   });
 
-  it('replaces the model with it, and says that it did', async () => {
+  it('also replaces the model, and reports that', async () => {
     const client = await asRoot();
     const denies = modelWithRoles
       .replace('\np = sub, obj, act', '\np = sub, obj, act, eft')
@@ -116,7 +116,7 @@ describe('mokv.v1.Access', () => {
     expect(await promises.readFile(server.policyFile, 'utf8')).toBe(policy);
   });
 
-  it('only checks when that is all that is asked for', async () => {
+  it('only validates on a dry run', async () => {
     const request = { policy: 'p, root, cluster, admin\n', validateOnly: true };
     expect((await call(await asRoot(), accessService.setPolicy, request)).code).toBe('OK');
     expect(await promises.readFile(server.policyFile, 'utf8')).toBe(policy);

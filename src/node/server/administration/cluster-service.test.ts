@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterService } from '../../../api/services.ts';
 
-describe('changes of the cluster', () => {
+describe('membership changes', () => {
   let server: TestServer;
 
   beforeAll(async () => {
@@ -11,7 +11,7 @@ describe('changes of the cluster', () => {
 
   afterAll(() => server.stop());
 
-  it('reach the node as they were asked for', async () => {
+  it('are passed to the node unchanged', async () => {
     const client = await server.connectAs('op');
     const n2 = { id: 'n2', addr: '10.0.0.2:8400' };
     await call(client, clusterService.addMember, n2);

@@ -14,7 +14,7 @@ describe('mokv.v1.Gossip', () => {
 
   afterAll(() => server.stop());
 
-  it('tells who is in the pool', async () => {
+  it('lists the pool members', async () => {
     const client = await server.connectAs('op');
     const { response } = await call(client, gossipService.members, {});
     expect(response).toMatchObject({
@@ -36,7 +36,7 @@ describe('mokv.v1.Gossip', () => {
     expect([await rtt('', ''), await rtt('', 'n2'), await rtt('n1', 'n1')]).toEqual([0, 1.5, 0]);
   });
 
-  it('hands changes to the node as they were asked for', async () => {
+  it('passes changes to the node unchanged', async () => {
     const client = await server.connectAs('op');
     const key = Buffer.alloc(32, 1);
     await call(client, gossipService.join, { addrs: ['a:1', 'b:2'] });
@@ -91,7 +91,7 @@ describe('mokv.v1.Gossip', () => {
     expect(server.gossip.changes).toEqual([]);
   });
 
-  it('streams what happens until the node stops', async () => {
+  it('streams events until the node stops', async () => {
     const client = await server.connectAs('op');
     const reading = readAll(client, gossipService.events, {});
     const [listener] = await until('the subscription', () => {
@@ -113,7 +113,7 @@ describe('mokv.v1.Gossip', () => {
     expect(server.gossip.listeners.size).toBe(0);
   });
 
-  it('streams the answers to a query until they are over', async () => {
+  it('streams query responses until the query ends', async () => {
     const client = await server.connectAs('op');
     const request = { name: 'load', payload: Buffer.from('?') };
     const { code, response } = await readAll(client, gossipService.query, request);

@@ -35,7 +35,7 @@ describe('a snapshot over the API', () => {
 
   const contents = () => [...server.node.view().entries()].map(([key, { value }]) => [key, value]);
 
-  it('says what it is, then its bytes, then their digest', async () => {
+  it('streams a summary, the data and a digest', async () => {
     server.node.putAll(Array.from({ length: 3000 }, (_, at) => [`k${at}`, 'v'.repeat(100)]));
     const [first, ...rest] = await saved();
     const last = rest.at(-1);
@@ -45,8 +45,8 @@ describe('a snapshot over the API', () => {
     expect(rest.length).toBeGreaterThan(3);
   });
 
-  it('takes the place of everything at one revision', async () => {
-    // With this the cluster gets its id.
+  it('replaces the whole store in one revision', async () => {
+    // This assigns the cluster ID.
     server.node.apply({ type: 'firstRevision' });
     server.node.put('a', '0');
     server.node.putAll([
@@ -73,7 +73,7 @@ describe('a snapshot over the API', () => {
     ['another cluster', { clusterId: 'f'.repeat(16), revision: 1 }],
     ['a cluster without an id', { revision: 1 }],
     ['a time that this cluster has forgotten', { clusterId: '0123456789abcdef', revision: 2 }],
-  ])('makes revisions and the ids of leases jump if it is of %s', async (_, origin) => {
+  ])('advances revisions and lease IDs if it comes from %s', async (_, origin) => {
     const { node } = server;
     node.apply({ type: 'firstRevision' });
     await restored(withDigest(recordOf({ header: { format: 1, ...origin } })));
@@ -82,13 +82,13 @@ describe('a snapshot over the API', () => {
     expect(granted).toMatchObject({ leaseId: node.revision });
   });
 
-  it('fits where its store did, also with values of mixed sizes', async () => {
+  it('fits in the same memory as its source store, even with mixed value sizes', async () => {
     const { node } = server;
     node.putAll(
       Array.from({ length: 2000 }, (_, at) => [`k${at}`, 'v'.repeat(at % 500 ? 1 : 1e6)]),
     );
     const [, ...parts] = await saved();
-    // A setting below the budgets leaves the decision to them.
+    // With the configured limit below the memory budgets, the budgets decide.
     node.limitStore(1);
     const outcomeWith = async (bytes: number) => {
       node.quota.others = [fixedBudget('n2', { bytes, heapBytes: bytes })];
@@ -234,7 +234,7 @@ describe('a snapshot over the API', () => {
     ['has no users', []],
     ['no name of its own', [someUser('ann'), someUser('ann')]],
     ['too large', [someUser('a'.repeat(600_000))]],
-  ])('refuses a restore with users: %s', async (words, subjects) => {
+  ])('rejects a restore with users: %s', async (words, subjects) => {
     server.node.put('a', '1');
     const parts = withDigest(recordOf({ header: { format: 1, subjects: { subjects } } }));
     expect(JSON.stringify(await restored(parts, false, 'startWithUsers'))).toContain(words);
@@ -288,7 +288,7 @@ describe('a snapshot over the API', () => {
       () => backupOf(1, { key: Buffer.alloc(0), value: Buffer.alloc(1) }),
     ],
     ['nothing', 'it ends early', () => withDigest(Buffer.alloc(0))],
-  ])('is refused whole with %s', async (_, message, damage) => {
+  ])('is rejected entirely with %s', async (_, message, damage) => {
     server.node.putAll([
       ['a', '1'],
       ['b', '2'],

@@ -9,12 +9,12 @@ import { Page } from '../../kv/tree/page.ts';
 import { kvMethods } from './kv-service.ts';
 import { leaseMethods } from './lease-service.ts';
 
-// test/interop compares the answers with those of etcd. These tests are about what mokv adds to them.
+// test/interop compares responses with real etcd. These tests cover mokv-specific behavior.
 
 const key = Buffer.from('app/a');
 const app = { key: Buffer.from('app/'), rangeEnd: Buffer.from('app0') };
 
-describe("the keys of etcd's API", () => {
+describe('keys in the etcd API', () => {
   let server: TestServer;
   let client: Client;
 
@@ -29,7 +29,7 @@ describe("the keys of etcd's API", () => {
 
   afterEach(() => server.stop());
 
-  it('begin at revision 1, and are the keys of mokv at the same revisions', async () => {
+  it("start at revision 1, and match the mokv API's keys and revisions", async () => {
     expect((await call(client, kvMethods.range, app)).response?.header?.revision).toBe(1);
     await call(client, kvService.set, { key: 'app/a' });
     const rawKey = Buffer.from('app/\u00ff', 'latin1');
@@ -73,7 +73,7 @@ describe("the keys of etcd's API", () => {
     expect(copied.mock.calls.length + read.mock.calls.length).toBeLessThan(1000);
   });
 
-  it('are the same alone as in a range with room for one', async () => {
+  it('read the same individually as in a single-key range', async () => {
     await call(client, kvMethods.put, { key, value: key });
     for (const one of [key, Buffer.from('app/none')]) {
       const rangeEnd = Buffer.from(`${one}\0`);
@@ -94,7 +94,7 @@ describe("the keys of etcd's API", () => {
   });
 
   it.each([7n, 2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])(
-    "end with the lease %s, which mokv's API can revoke and other users cannot",
+    'are deleted with lease %s, which the mokv API can revoke but other users cannot',
     async (ID) => {
       await call(client, leaseMethods.grant, { ID, TTL: 10 });
       await call(client, kvMethods.put, { key, lease: ID });
@@ -123,7 +123,7 @@ describe("the keys of etcd's API", () => {
     },
   );
 
-  it('are audited for what was done, and for what was refused', async () => {
+  it('are audited for both successful and rejected operations', async () => {
     await call(client, kvMethods.txn, {
       compare: [{ key }],
       success: [{ requestTxn: { success: [{ requestPut: { key } }, { requestRange: app }] } }],
@@ -169,7 +169,7 @@ describe("the keys of etcd's API", () => {
     });
   });
 
-  it('take no transaction that is nested deeper than the log reads', async () => {
+  it('reject a transaction nested deeper than the log can decode', async () => {
     const nested = (depth: number): pb.ITxnRequest => ({
       success: [depth === 1 ? { requestPut: { key } } : { requestTxn: nested(depth - 1) }],
     });
@@ -179,7 +179,7 @@ describe("the keys of etcd's API", () => {
     );
   });
 
-  it('take no transaction that would hold up every node', async () => {
+  it('reject a transaction large enough to stall every node', async () => {
     await call(client, kvMethods.range, { key });
     server.node.putAll(Array.from({ length: 5000 }, (_, at) => [`app/${at}`, '']));
     const times = <Part>(length: number, part: (at: number) => Part) =>
@@ -204,7 +204,7 @@ describe("the keys of etcd's API", () => {
     ).toBe('OK');
   });
 
-  it('fail in the words of etcd when the store is full, or the fate of a write is open', async () => {
+  it("fail with etcd errors when the store is full or a write's outcome is unknown", async () => {
     await call(client, kvMethods.put, { key, value: Buffer.alloc(1536 * 1024) });
     expect(await call(client, kvMethods.put, { key })).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',

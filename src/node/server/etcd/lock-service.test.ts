@@ -32,7 +32,7 @@ describe("the locks and elections of etcd's API", () => {
     return stream;
   }
 
-  it('are given in the order of arrival, and not because somebody in between gave up', async () => {
+  it('are granted in arrival order, and not early when another waiter cancels', async () => {
     const [first, second, third] = [await queue(12n), await queue(11n), await queue(10n)];
     expect(`${(await messagesOf(first, 1))[0]?.key}`).toBe('job/c');
     second.cancel();
@@ -42,14 +42,14 @@ describe("the locks and elections of etcd's API", () => {
     expect((await messagesOf(third, 1))[0]?.header?.revision).toBe(response?.header?.revision);
   });
 
-  it('are not given to one whose lease has ended', async () => {
+  it('are not granted to a waiter whose lease has expired', async () => {
     await queue(10n);
     const waiting = await queue(11n);
     for (const ID of [11n, 10n]) await call(client, leaseMethods.revoke, { ID });
     expect((await waiting.ended).error?.details).toBe('mutex: session is expired');
   });
 
-  it('keep the key of a caller who has tried again', async () => {
+  it('keep the key of a caller that has retried', async () => {
     await queue(10n);
     const [earlier] = [await queue(11n), await queue(11n)];
     earlier.cancel();
@@ -57,7 +57,7 @@ describe("the locks and elections of etcd's API", () => {
     expect(keys()).toEqual(['job/a', 'job/b']);
   });
 
-  it('stay with their holder when it repeats its call, and that fails', async () => {
+  it('stay with the holder when its repeated call fails', async () => {
     await messagesOf(await queue(10n), 1);
     server.node.readBarrier = () => Promise.reject(new MokvError('UNAVAILABLE', 'no quorum'));
     expect((await call(client, lockMethods.lock, { name, lease: 10n })).code).toBe('UNAVAILABLE');
@@ -65,7 +65,7 @@ describe("the locks and elections of etcd's API", () => {
     expect(keys()).toEqual(['job/a']);
   });
 
-  it('show each leader and its values, and let no former one proclaim', async () => {
+  it('report each leader and its values, and reject Proclaim from a former leader', async () => {
     expect((await call(client, lockMethods.leader, { name })).details).toBe('election: no leader');
     const observer = openStream(client, lockMethods.observe, { name });
     const campaign = (lease: bigint) =>

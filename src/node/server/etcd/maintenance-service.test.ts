@@ -6,7 +6,7 @@ import { memberIdOf } from './member.ts';
 
 const policy = 'p, root, cluster, admin\np, app, *, consume\n';
 
-it('has another hash for another key or value at the same revision', async () => {
+it('returns a different hash for a different key or value at the same revision', async () => {
   const hashes: unknown[] = [];
   for (const [key, value] of [
     ['a', 'bc'],
@@ -23,7 +23,7 @@ it('has another hash for another key or value at the same revision', async () =>
   expect(hashes.map((hash) => hashes.indexOf(hash))).toEqual([0, 0, 2, 3, 4]);
 });
 
-it('audits what changes the cluster, and not what looks at it', async () => {
+it('audits cluster changes but not reads', async () => {
   await using server = await TestServer.start({ policy });
   const [root, app] = [await server.connectAs('root'), await server.connectAs('app')];
   const ID = memberIdOf(server.node.id);

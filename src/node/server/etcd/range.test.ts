@@ -8,7 +8,7 @@ import { noItem } from '../../kv/tree/packed-item.ts';
 import { Pacer } from '../../pacer/pacer.ts';
 import { select } from './range.ts';
 
-it('selects what filtering, sorting and cutting a list gives', async () => {
+it('matches a naive filter, sort and limit', async () => {
   const all = Array.from({ length: 1200 }, (_, at): ItemEntry => {
     const numbers = {
       version: 1 + (at % 3),

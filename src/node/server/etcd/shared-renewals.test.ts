@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { SharedRenewals } from './shared-renewals.ts';
 
-it('answers each request by a renewal that began after it, and shares that', async () => {
+it('coalesces requests into a renewal that starts after them', async () => {
   let count = 0;
   const renewals = new SharedRenewals(async () => ++count);
   const answers = [7n, 7n, 8n, 7n, 7n].map((id) => renewals.renew(id));

@@ -14,7 +14,7 @@ const app = { key: Buffer.from('app/'), rangeEnd: Buffer.from('app0') };
 const large = 'v'.repeat(500_000);
 const from = (first: number, length: number) => Array.from({ length }, (_, at) => first + at);
 
-describe("a watch of etcd's API", () => {
+describe('an etcd watch', () => {
   let server: TestServer;
   let client: Client;
 
@@ -45,7 +45,7 @@ describe("a watch of etcd's API", () => {
     };
   }
 
-  it('goes on from the history for a slow reader, and tells progress only after all events', async () => {
+  it('replays history for a slow reader, and reports progress only after all events', async () => {
     const stream = await watch(app);
     server.node.putAll(from(0, 40).map((at) => [`app/${at}`, large]));
     server.node.put('other', '');
@@ -56,7 +56,7 @@ describe("a watch of etcd's API", () => {
     expect(await stream.through(43)).toEqual([...from(2, 40), 43]);
   });
 
-  it('is cancelled without a gap when what it lags behind is compacted, and a quiet one is not', async () => {
+  it('is canceled without a gap when its unsent events are compacted, unlike an idle watch', async () => {
     const stream = await watch(app, { key: Buffer.from('x') });
     server.node.putAll(from(0, 20).map((at) => [`app/${at}`, large]));
     server.node.apply({ type: 'compact', revision: 20 });
@@ -68,7 +68,7 @@ describe("a watch of etcd's API", () => {
     expect(await stream.through(22)).toEqual([...from(2, 9), 22]);
   });
 
-  it('gets what a snapshot of the leader brought, after its last request', async () => {
+  it('receives changes from a leader snapshot after half-closing', async () => {
     const stream = await watch(app);
     stream.end();
     server.node.put('app/a', '');
@@ -80,7 +80,7 @@ describe("a watch of etcd's API", () => {
     expect(await stream.through(5)).toEqual([2, 3, 4, 5]);
   });
 
-  it('has a revision of very many events in one response, without the keys of others', async () => {
+  it('sends a very large revision in one response, without unwatched keys', async () => {
     server.node.apply({ type: 'firstRevision' });
     server.node.putAll(from(0, 10_000).map((at) => [`${at % 2 ? 'app' : 'b'}/${at}`, '']));
     const stream = await watch(app);
@@ -88,7 +88,7 @@ describe("a watch of etcd's API", () => {
     expect((await messagesOf(stream, 2))[1]?.events).toHaveLength(5000);
   });
 
-  it('is refused alone beyond the rights and the limit of its user, and ends with its right', async () => {
+  it('is rejected individually for permissions or limits, and canceled on revocation', async () => {
     const stream = await watch(
       { ...app, rangeEnd: Buffer.of(0) },
       app,
@@ -118,7 +118,7 @@ describe("a watch of etcd's API", () => {
     await until('the store to be let go', () => server.node.listeners.size === 0 || undefined);
   });
 
-  it('learns of the progress before its node stops if its last event is compacted', async () => {
+  it('gets progress before node shutdown if its last event is compacted', async () => {
     const stream = await watch(app);
     server.node.putAll(from(0, 9).map((at) => ['x', `${at}`]));
     server.node.apply({ type: 'compact', revision: 8 });
@@ -144,7 +144,7 @@ describe("a watch of etcd's API", () => {
     ]);
   });
 
-  it('ends its stream when the client sends no more and has no watch left', async () => {
+  it('ends the stream when the client has half-closed and has no watches left', async () => {
     const stream = await watch(app);
     stream.write({ cancelRequest: { watchId: 0n } });
     stream.end();
@@ -181,7 +181,7 @@ describe("a watch of etcd's API", () => {
     },
   );
 
-  it('is created and cancelled at a node whose reads hang, which is asked only once', async () => {
+  it('is created and canceled on a node whose reads hang, with only one barrier attempt', async () => {
     server.node.apply({ type: 'firstRevision' });
     const readBarrier = vi.spyOn(server.node, 'readBarrier').mockImplementation(() => {
       server.node.lagMs = 4000;
@@ -196,7 +196,7 @@ describe("a watch of etcd's API", () => {
     expect(readBarrier).toHaveBeenCalledOnce();
   });
 
-  it('gets progress early, and once, if it asks for that and the history has moved on', async () => {
+  it('gets one early progress notification, if requested, when the history advances', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());
     const stream = await watch(app, { ...app, progressNotify: true });
@@ -209,7 +209,7 @@ describe("a watch of etcd's API", () => {
     expect(marks).toMatchObject([{ watchId: 1n, header: { revision: 10 } }]);
   });
 
-  it('gets progress every five seconds if it asks for that, while its node is current', async () => {
+  it('gets progress every five seconds, if requested, while the node is up to date', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());
     const stream = await watch({ ...app, progressNotify: true });

@@ -33,7 +33,7 @@ describe.each(httpVersions)('over %s', (version) => {
     return new HttpClient(version, `https://127.0.0.1:${server.port}`, identity);
   }
 
-  it('checks, counts and audits a call as that of the user of the certificate', async () => {
+  it("authorizes, counts and audits a call as the certificate's user", async () => {
     using root = await clientOf('root');
     using reader = await clientOf('reader');
     expect(await root.ask('/v3/maintenance/defragment', '')).toEqual({ status: 200, body: {} });
@@ -57,27 +57,27 @@ describe.each(httpVersions)('over %s', (version) => {
     ]);
   });
 
-  it('tells a certificate without a user nothing else', async () => {
+  it('returns only an authentication error for a certificate without a user', async () => {
     using client = await clientOf('no user name!');
     expect(await client.ask('/version')).toMatchObject({ status: 401 });
     expect(await client.ask('/v3/auth/status', 'x')).toMatchObject({ status: 401 });
   });
 
-  it('shows metrics only to those who may observe', async () => {
+  it('requires the observe permission for metrics', async () => {
     using root = await clientOf('root');
     using reader = await clientOf('reader');
     expect(await root.ask('/metrics')).toMatchObject({ status: 200 });
     expect(await reader.ask('/metrics')).toMatchObject({ status: 403 });
   });
 
-  it('refuses the request of a web page', async () => {
+  it('rejects requests from web pages', async () => {
     using root = await clientOf('root');
     const answer = await root.ask('/v3/maintenance/defragment', '', { origin: 'null' });
     expect(answer).toMatchObject({ status: 403 });
     expect(server.calls).toEqual([]);
   });
 
-  it('refuses requests beyond its limits, and serves the next', async () => {
+  it('rejects over-limit requests and keeps serving', async () => {
     using root = await clientOf('root');
     for (const [json, status, reason] of [
       [`"${'a'.repeat(5_000_000)}"`, 429, 'larger than 4194304 bytes'],
@@ -110,7 +110,7 @@ describe.each(httpVersions)('over %s', (version) => {
     });
   });
 
-  it('says why the node is not healthy or not ready', async () => {
+  it('reports why the node is unhealthy or not ready', async () => {
     using client = await clientOf('nobody');
     const health = async (query = '') => JSON.parse((await client.ask(`/health${query}`)).body);
     expect(await client.ask('/readyz')).toEqual({ status: 200, body: 'ok\n' });
@@ -129,7 +129,7 @@ describe.each(httpVersions)('over %s', (version) => {
     expect(await health('?serializable=true&exclude=NOSPACE')).toMatchObject({ health: 'true' });
   });
 
-  it('is not healthy while its own contents may be the wrong ones', async () => {
+  it('is unhealthy while its own data may have diverged', async () => {
     using client = await clientOf('nobody');
     const reasonFor = async (subject: string | undefined, query = '') => {
       server.alarms.set('contents-differ', [{ subject, message: '', remedy: '' }]);
@@ -159,7 +159,7 @@ describe.each(httpVersions)('over %s', (version) => {
     expect(deletion.body).toMatchObject({ prev_kvs: kvs, deleted: '8' });
   });
 
-  it('answers each request of a stream when it arrives, until one is malformed', async () => {
+  it('responds to each streamed request on arrival, until one is malformed', async () => {
     using reader = await clientOf('reader');
     const watch = reader.stream('/v3/watch');
     watch.request.write(`${watchKey}\n{"cancel_`);
@@ -183,7 +183,7 @@ describe.each(httpVersions)('over %s', (version) => {
     expect(await watch.next()).toMatchObject({ result: { events: [{ kv: { key } }] } });
   });
 
-  it('ends the watch of a caller that leaves', async () => {
+  it('cancels the watch when the client disconnects', async () => {
     using reader = await clientOf('reader');
     const watch = reader.stream('/v3/watch');
     watch.request.end(watchKey);
@@ -203,7 +203,7 @@ describe.each(httpVersions)('over %s', (version) => {
   });
 });
 
-describe('a connection of HTTP/1.1', () => {
+describe('an HTTP/1.1 connection', () => {
   const get = (path: string) => `GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`;
   const open = async () =>
     connect({ host: '127.0.0.1', port: server.port, ...(await server.authority.client('root')) });

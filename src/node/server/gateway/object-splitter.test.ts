@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ObjectSplitter } from './object-splitter.ts';
 
-it('finds the objects of a stream, however it is cut', () => {
+it('finds objects regardless of chunk boundaries', () => {
   const text = fc.string({ unit: fc.constantFrom(...'{}[]",\\ö ') });
   const object = fc
     .dictionary(text, fc.oneof(text, fc.jsonValue()))

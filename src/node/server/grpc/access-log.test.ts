@@ -27,7 +27,7 @@ describe('accessLog', () => {
     log = new CapturedLog();
   });
 
-  it('writes a line at debug for each call that went well, with its key, escaped', () => {
+  it('logs each successful call at debug level, with its key escaped', () => {
     accessLog(log)(served);
     accessLog(log)({ ...served, key: undefined });
     expect(log.lines).toEqual([
@@ -36,7 +36,7 @@ describe('accessLog', () => {
     ]);
   });
 
-  it('writes why a call was refused, without the key', () => {
+  it('logs why a call was rejected, without the key', () => {
     const error = new MokvError('NO_LEADER', 'no leader is known');
     accessLog(log)({ ...served, code: status.UNAVAILABLE, error });
     expect(log.lines).toEqual([
@@ -48,7 +48,7 @@ describe('accessLog', () => {
     ]);
   });
 
-  it('writes a bug with its error', () => {
+  it('logs unexpected errors in full', () => {
     const error = new TypeError('x is undefined');
     accessLog(log)({ ...served, code: status.INTERNAL, error });
     expect(log.lines).toEqual([
@@ -57,7 +57,7 @@ describe('accessLog', () => {
   });
 });
 
-it('tells who was denied which method, and not the name of the key', () => {
+it('records the user and method of a denial, but not the key', () => {
   const journal = new Journal(() => 1);
   denialJournal(journal)({
     method: '/api.KV/Get',

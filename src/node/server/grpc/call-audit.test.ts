@@ -38,7 +38,7 @@ afterEach(() => server.stop());
 describe('administration', () => {
   beforeEach(() => start([], []));
 
-  it('tells which rules a new policy adds and removes', async () => {
+  it('records the rules that a new policy adds and removes', async () => {
     const next = policy.replace('p, writer, app/*, produce', '# nobody\np, eve, x, consume');
     await call(root, accessService.setPolicy, { policy: next });
     expect(server.audit.acts[0]?.object).toMatchObject({
@@ -85,7 +85,7 @@ describe('administration', () => {
 describe('writes of audited keys', () => {
   beforeEach(() => start(['app/', 'cfg/*'], []));
 
-  it('are recorded with what became of each', async () => {
+  it('are recorded with their outcomes', async () => {
     const value = Buffer.from('value');
     await call(root, kvService.set, { key: 'app/b', value });
     await call(root, kvService.set, { key: 'other', value });
@@ -104,7 +104,7 @@ describe('writes of audited keys', () => {
     expect(server.audit.acts[0]?.revision).toBe(2);
   });
 
-  it('say so when their outcome is unknown', async () => {
+  it('record an unknown outcome', async () => {
     server.node.proposal = () => Promise.reject(new MokvError('OUTCOME_UNKNOWN', 'who knows'));
     await call(root, kvService.delete, { key: 'app/b' });
     expect(server.audit.lines).toEqual([
@@ -135,7 +135,7 @@ describe('writes of audited keys', () => {
     ]);
   });
 
-  it('are recorded for who may write nothing, and for the keys that end with a lease', async () => {
+  it('are recorded for users without write permission, and for keys deleted with a lease', async () => {
     const nobody = await server.connectAs('nobody');
     await call(nobody, keysService.batch, { operations: [{ set: { key: 'app/1' } }, { get: {} }] });
     await sendAll(nobody, keysService.import, [{ items: [{ key: 'app/3' }] }]);
@@ -154,7 +154,7 @@ describe('writes of audited keys', () => {
   });
 });
 
-it('reads of audited keys are recorded: gets, ranges, watches, and writes that tell what was there', async () => {
+it('records reads of audited keys: gets, ranges, watches, and writes that return previous values', async () => {
   await start([], ['app/']);
   await call(root, kvService.get, { key: 'app/a' });
   await call(root, kvService.get, { key: 'b' });

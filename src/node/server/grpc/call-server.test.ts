@@ -41,7 +41,7 @@ describe('CallServer', () => {
 
   afterEach(() => server.stop());
 
-  it('streams both ways at once', async () => {
+  it('streams in both directions concurrently', async () => {
     const stream = await openEcho();
     stream.write({ key: 'a' });
     expect(await nextKey(stream)).toBe('a');
@@ -52,7 +52,7 @@ describe('CallServer', () => {
     expect(ended).toMatchObject({ code: status.OK });
   });
 
-  it('sends the headers of a stream before there is anything to say, and before it is asked', async () => {
+  it('sends stream headers before the first request or response', async () => {
     const client = await server.connectAs('root');
     const echoing = await openEcho();
     const { path, requestSerialize, responseDeserialize } = clusterService.events;
@@ -70,7 +70,7 @@ describe('CallServer', () => {
     for (const stream of streams) stream.cancel();
   });
 
-  it('ends a stream with the error of its method, behind what was answered before', async () => {
+  it("ends a stream with the handler's error after the earlier responses", async () => {
     const stream = await openEcho();
     stream.write({ key: 'a' });
     stream.write({ key: 'fail' });
@@ -79,16 +79,16 @@ describe('CallServer', () => {
     expect(error).toMatchObject({ code: status.NOT_FOUND, details: 'as asked' });
   });
 
-  it('tells a streaming method that its caller has gone', async () => {
+  it('notifies a streaming handler when the client disconnects', async () => {
     const stream = await openEcho();
     stream.write({ key: 'wait' });
     await nextKey(stream);
-    stream.on('error', () => {}); // its own cancelling
+    stream.on('error', () => {}); // caused by the cancel below
     stream.cancel();
     await expect.poll(() => cancelled).toContain(echo.path);
   });
 
-  it('takes no more requests from the wire than its method reads', async () => {
+  it('applies backpressure when the handler stops reading', async () => {
     const session = connect(
       `https://127.0.0.1:${server.port}`,
       await server.authority.client('root'),
@@ -120,7 +120,7 @@ describe('CallServer', () => {
     await until('the cancelling', () => cancelled.includes(deaf.path) || undefined);
   });
 
-  it('takes a stream of requests and answers once', async () => {
+  it('serves a client-streaming call', async () => {
     const client = await server.connectAs('root');
     const answer = await new Promise<api.GetResponse | undefined>((resolve, reject) => {
       const stream = client.makeClientStreamRequest(
@@ -136,7 +136,7 @@ describe('CallServer', () => {
     expect(answer?.key).toBe('abc');
   });
 
-  it('answers what a stream was asked before the server closes, and then ends it', async () => {
+  it('responds to pending stream requests on shutdown, then ends the stream', async () => {
     const stream = await openEcho();
     stream.write({ key: 'a' });
     expect(await nextKey(stream)).toBe('a');
@@ -146,7 +146,7 @@ describe('CallServer', () => {
     expect((await ended)[0]).toMatchObject({ code: status.OK });
   });
 
-  it('gives a node that has just started the time of an election to find a leader', async () => {
+  it('allows a newly started node one election period to find a leader', async () => {
     server.node.hasLeader = false;
     server.node.leaderContactMs = undefined;
     const requiresLeader = Metadata.fromHttp2Headers({ hasleader: 'true' });
@@ -162,7 +162,7 @@ describe('CallServer', () => {
   it.each([
     ['5m', status.DEADLINE_EXCEEDED],
     ['soon', status.INTERNAL],
-  ])('ends a call itself when its time, %s, is over', async (timeout, code) => {
+  ])('enforces a deadline of %s', async (timeout, code) => {
     const identity = await server.authority.client('root');
     const session = connect(`https://127.0.0.1:${server.port}`, identity);
     const stream = session.request({
@@ -177,7 +177,7 @@ describe('CallServer', () => {
     expect(answer).toBe(`${code}`);
   });
 
-  it('answers a method that it does not have, by name', async () => {
+  it('reports an unknown method by name', async () => {
     const client = await server.connectAs('root');
     expect(await call(client, { ...kvService.get, path: '/api.KV/Nothing' }, {})).toMatchObject({
       code: 'UNIMPLEMENTED',
@@ -185,7 +185,7 @@ describe('CallServer', () => {
     });
   });
 
-  it('refuses what is no gRPC with an HTTP status', async () => {
+  it('rejects non-gRPC requests with an HTTP status', async () => {
     const session = connect(
       `https://127.0.0.1:${server.port}`,
       await server.authority.client('root'),
@@ -292,12 +292,12 @@ describe('timeoutMsOf', () => {
     expect(timeoutMsOf(header)).toBeCloseTo(timeoutMs);
   });
 
-  it('knows no end without a header', () => {
+  it('returns Infinity without a header', () => {
     expect(timeoutMsOf(undefined)).toBe(Number.POSITIVE_INFINITY);
   });
 
   it.each(['', '5', 'S', '-1S', '1.5S', '123456789S', '5 S', '5x', '5S, 6S'])(
-    'refuses the malformed %j',
+    'rejects the malformed %j',
     (header) => {
       expect(() => timeoutMsOf(header)).toThrow(expect.objectContaining({ code: 'INTERNAL' }));
     },

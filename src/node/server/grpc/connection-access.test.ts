@@ -49,7 +49,7 @@ async function logIn(client: Client, times: number, passwordOf: (at: number) => 
   return [...new Set((await Promise.all(logins)).map(({ code }) => code))];
 }
 
-/** How many connections have made the calls of others than root. */
+/** Counts the connections used by non-root calls. */
 function connectionsUsed(): number {
   return new Set(server.calls.filter(({ user }) => user !== 'root').map(({ peer }) => peer)).size;
 }

@@ -8,7 +8,7 @@ beforeEach(
 );
 afterEach(() => void vi.useRealTimers());
 
-/** The second in which the drain destroys a connection that sends so many bytes in each second. */
+/** Returns the second at which the drain destroys a connection that sends `bytesAt(second)` bytes each second. */
 async function lifetime(bytesAt: (second: number) => number, grace: Partial<Grace> = {}) {
   const socket = Object.assign(new EventEmitter(), {
     bytesRead: 0,

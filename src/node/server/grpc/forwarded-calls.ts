@@ -44,7 +44,7 @@ export class ForwardedCalls {
     if (handler.type === 'unary') this.#methods.set(path, handler.handle);
   }
 
-  /** A follower rejects every call except Status. `clusterId` is that of the node that received the call. */
+  /** A follower rejects every call except Status. `clusterId` is the forwarding node's cluster ID. */
   execute(
     call: ForwardedCall,
     clusterId: string | undefined,

@@ -22,7 +22,7 @@ describe('the gRPC server', () => {
 
   afterEach(() => server.stop());
 
-  it('takes a client of its own CA over TLS 1.2 and 1.3', async () => {
+  it('accepts a client signed by its CA over TLS 1.2 and 1.3', async () => {
     const root = await server.authority.client('root');
     for (const version of ['TLSv1.2', 'TLSv1.3'] as const) {
       const socket = await handshake({ ...root, minVersion: version, maxVersion: version });
@@ -44,7 +44,7 @@ describe('the gRPC server', () => {
     ['for servers only', /^the certificate of "root" is for another purpose$/],
     ['the CA itself', /is for another purpose$/],
     ['an old TLS version', /./],
-  ])('refuses a client, and logs why: %s', async (kind, reason) => {
+  ])('rejects a client and logs why: %s', async (kind, reason) => {
     const options = await refusedClient(kind);
     const answer = await handshake(options).then(aliveAfterRoundTrip, () => false);
     expect(answer).toBe(false);
@@ -70,7 +70,7 @@ describe('the gRPC server', () => {
     expect(line).toMatchObject({ level: 'debug', message: 'connection failed' });
   });
 
-  it('speaks HTTP/1.1 with a client that names no protocol', async () => {
+  it('falls back to HTTP/1.1 without ALPN', async () => {
     const root = await server.authority.client('root');
     const socket = await handshake({ ...root, ALPNProtocols: [] });
     socket.write('GET /version HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
@@ -110,7 +110,7 @@ describe('the gRPC server', () => {
     }
   });
 
-  it('uses new credentials for new connections and lets the old ones live', async () => {
+  it('uses new credentials for new connections and keeps existing ones open', async () => {
     const before = await server.connectAs('root');
     await call(before, kvService.get, { key: 'a' });
     const next = await TestAuthority.create('next CA');
@@ -122,7 +122,7 @@ describe('the gRPC server', () => {
     expect((await call(late, kvService.get, { key: 'a' }, 300)).code).not.toBe('NOT_FOUND');
   });
 
-  it('lets calls end when it closes, and refuses new ones', async () => {
+  it('lets in-flight calls finish on close, and rejects new ones', async () => {
     const client = await server.connectAs('root');
     let commit = () => {};
     server.node.proposal = () =>
@@ -139,7 +139,7 @@ describe('the gRPC server', () => {
     expect((await call(client, kvService.get, { key: 'a' })).code).toBe('UNAVAILABLE');
   });
 
-  it('ends a call that outlives the grace time', async () => {
+  it('terminates a call that outlives the grace period', async () => {
     const client = await server.connectAs('root');
     server.node.proposal = () => new Promise(() => {});
     const pending = call(client, kvService.set, { key: 'a' });
@@ -149,7 +149,7 @@ describe('the gRPC server', () => {
     expect(['UNAVAILABLE', 'CANCELLED']).toContain((await pending).code);
   });
 
-  it('closes in order when a client resets its connection at the end', async () => {
+  it('closes cleanly when a client resets its connection during shutdown', async () => {
     const tcp = createConnection({ host: '127.0.0.1', port: server.port, allowHalfOpen: true });
     const [near, far] = duplexPair();
     far.pipe(tcp, { end: false });

@@ -79,7 +79,7 @@ describe('grpc.health.v1.Health', () => {
     expect(seen).toEqual([serving, notServing, serving]);
   });
 
-  it('does not serve when the node is about to stop, and tells its watchers before they are ended', async () => {
+  it('reports NOT_SERVING to watchers before shutdown ends their streams', async () => {
     const client = await server.connectAs('anybody');
     await until('the node to serve', () => server.readiness.state().type === 'ready' || undefined);
     const watch = openStream(client, healthService.watch, {});
@@ -91,7 +91,7 @@ describe('grpc.health.v1.Health', () => {
     await closed;
   });
 
-  it('knows its services', async () => {
+  it('recognizes its services', async () => {
     const client = await server.connectAs('anybody');
     const request = { service: 'api.Kv' };
     expect(await call(client, healthService.check, request)).toMatchObject({
@@ -102,14 +102,14 @@ describe('grpc.health.v1.Health', () => {
     expect(response?.map(({ status }) => status)).toEqual([serviceUnknown]);
   });
 
-  it('is no reason to know the state of the cluster', async () => {
+  it('does not grant access to cluster status', async () => {
     const client = await server.connectAs('anybody');
     expect((await call(client, clusterService.status, {})).code).toBe('PERMISSION_DENIED');
   });
 });
 
 describe('mokv.v1.Cluster', () => {
-  it('tells how the node sees itself and the cluster', async () => {
+  it("reports the node's view of itself and the cluster", async () => {
     const server = await TestServer.start({ policy: 'p, op, cluster, observe\n' });
     server.node.put('a', '1');
     const client = await server.connectAs('op');

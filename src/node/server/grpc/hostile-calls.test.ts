@@ -23,7 +23,7 @@ describe('a hostile client', () => {
 
   beforeEach(async () => {
     session = connect(`https://127.0.0.1:${server.port}`, await server.authority.client('nobody'));
-    session.on('error', () => {}); // being cut off is a fair answer
+    session.on('error', () => {}); // the server may drop the connection
     await once(session, 'connect');
     return async () => {
       session.destroy();
@@ -37,7 +37,7 @@ describe('a hostile client', () => {
     ['x-forwarded-user', 'root'],
     ['authorization', 'Bearer root'],
     [':authority', 'root'],
-  ])('becomes nobody else by the header %s', async (name, value) => {
+  ])('cannot impersonate a user with the header %s', async (name, value) => {
     const answer = await send(frame(getA), { [name]: value });
     expect(answer).toBe(status.PERMISSION_DENIED);
   });
@@ -63,7 +63,7 @@ describe('a hostile client', () => {
     expect(await send(body, { 'grpc-encoding': 'gzip' })).toBe(code);
   });
 
-  it('is told what it may compress with', async () => {
+  it('receives the list of accepted encodings', async () => {
     const stream = session.request(headers({ 'grpc-encoding': 'br' }));
     stream.end(frame(getA, 1));
     const [answer] = await once(stream, 'response');
@@ -91,13 +91,13 @@ describe('a hostile client', () => {
   it('is asked to stop when its call has ended while it sends', async () => {
     const stream = session.request(headers({}));
     const ended = trailersOf(stream);
-    stream.write(Buffer.from('00ffffffff', 'hex')); // and never an end
+    stream.write(Buffer.from('00ffffffff', 'hex')); // the request is never ended
     expect((await ended)['grpc-status']).toBe(`${status.RESOURCE_EXHAUSTED}`);
     if (!stream.closed) await once(stream, 'close');
     expect(stream.rstCode).toBe(constants.NGHTTP2_NO_ERROR);
   });
 
-  it('gets its answer for a message in pieces of a byte', async () => {
+  it('gets a response to a message sent one byte at a time', async () => {
     const stream = session.request(headers({}));
     const answered = once(stream, 'response');
     for (const byte of frame(getA)) stream.write(Buffer.of(byte));
@@ -105,7 +105,7 @@ describe('a hostile client', () => {
     expect((await answered)[0]['grpc-status']).toBe(`${status.PERMISSION_DENIED}`);
   });
 
-  it('is refused further calls while the server works on a thousand that it has cancelled', async () => {
+  it('is rejected while 1,000 of its canceled calls are still running', async () => {
     const waiting: (() => void)[] = [];
     using reads = vi.spyOn(StoreReads.prototype, 'barrier');
     const barrier = server.node.readBarrier;
@@ -134,7 +134,7 @@ describe('a hostile client', () => {
     root.destroy();
   });
 
-  it('is told that its metadata is too large, which ends nothing but that call', async () => {
+  it('gets an error for oversized metadata that fails only that call', async () => {
     const open = session.request(headers({}));
     for (const count of [120, 400]) {
       const many = Array.from({ length: count }, (_, index) => [`x-${index}`, 'y'.repeat(100)]);
@@ -149,10 +149,10 @@ describe('a hostile client', () => {
     expect((await trailersOf(open))['grpc-status']).toBe(`${status.PERMISSION_DENIED}`);
   });
 
-  it('holds up nobody when it reads none of its answers', async () => {
+  it('does not block others by not reading responses', async () => {
     for (let count = 0; count < 256; count += 1) {
       const stream = session.request(headers({}));
-      stream.on('error', () => {}); // it is cut off at the end
+      stream.on('error', () => {}); // the stream is destroyed during cleanup
       stream.pause();
       stream.end(frame(getA));
     }
@@ -161,7 +161,7 @@ describe('a hostile client', () => {
     expect((await call(honest, kvService.get, { key: 'a' })).code).toBe('NOT_FOUND');
   });
 
-  it('is recorded when it asks for what there is not, under one name', async () => {
+  it('has its calls to unknown methods recorded under a single name', async () => {
     const before = server.calls.length;
     const stream = session.request(headers({ ':path': `/api.KV/${'x'.repeat(5000)}` }));
     stream.end();
@@ -173,8 +173,8 @@ describe('a hostile client', () => {
     ]);
   });
 
-  it('has no more than 256 brief calls at once', async () => {
-    await send(frame(getA), {}); // the server's settings have arrived before its answer
+  it('is limited to 256 concurrent short requests', async () => {
+    await send(frame(getA), {}); // the server's SETTINGS precede its response
     expect(session.remoteSettings.maxConcurrentStreams).toBe(256);
   });
 

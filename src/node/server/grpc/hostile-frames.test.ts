@@ -31,7 +31,7 @@ describe('hostile HTTP/2 frames', () => {
   beforeEach(async () => {
     const root = await server.authority.client('root');
     socket = connect({ host: '127.0.0.1', port: server.port, ALPNProtocols: ['h2'], ...root });
-    socket.on('error', () => {}); // being cut off is a fair answer
+    socket.on('error', () => {}); // the server may drop the connection
     socket.resume();
     await once(socket, 'secureConnect');
     return async () => {
@@ -77,7 +77,7 @@ describe('hostile HTTP/2 frames', () => {
     socket.destroy();
   });
 
-  it('give no window for the answers that they ask for', async () => {
+  it('grant no flow-control window for their responses', async () => {
     const empty = answerFrameOf(Buffer.alloc(0));
     const calls = Array.from({ length: 300 }, (_, index) => [
       requestHeaders(2 * index + 1, { ':path': kvService.list.path }),
@@ -88,7 +88,7 @@ describe('hostile HTTP/2 frames', () => {
     expect(await answersPing(socket)).toBe(true);
   });
 
-  it('continue headers without end', async () => {
+  it('send endless CONTINUATION frames', async () => {
     const cut = new Promise((resolve) => socket.once('close', resolve));
     const block = requestBlock({ ':path': kvService.get.path });
     socket.write(Buffer.concat([greeting, frame(frameType.headers, 0, 1, block)]));

@@ -89,7 +89,7 @@ const untilLimit = (session: ClientHttp2Session, streams: number) =>
     () => session.remoteSettings.maxConcurrentStreams === streams || undefined,
   );
 
-describe('a connection with a stream for each', () => {
+describe('a connection with one stream per', () => {
   it.each<[string, (session: ClientHttp2Session) => ClientHttp2Stream]>([
     ["watch of etcd's API", watch],
     ['watch', (session) => open(session, keysService.watch, {}).end()],
@@ -101,7 +101,7 @@ describe('a connection with a stream for each', () => {
           .request({ ':method': 'POST', ':path': '/v3/watch' })
           .end('{"create_request": {"key": "aw=="}}'),
     ],
-  ])('%s has as many as it needs, and gives them back', async (_, lasting) => {
+  ])('%s gets as many streams as it needs, and releases them', async (_, lasting) => {
     const session = await start();
     const streams = times(300, () => lasting(session));
     expect(await counted(streams)).toEqual({ answered: 300 });
@@ -110,7 +110,7 @@ describe('a connection with a stream for each', () => {
     await untilLimit(session, 256);
   });
 
-  it('lock that it waits for can still write, and leaves no key when it gives up on all', async () => {
+  it('pending lock can still write, and leaves no keys after canceling them all', async () => {
     const session = await start({ writesPerUserMax: 512 });
     const untilKeys = (count: number) =>
       until(`${count} keys`, () => [...server.node.view().entries()].length === count || undefined);
@@ -138,10 +138,10 @@ describe('a connection with a stream for each', () => {
   });
 });
 
-describe('a connection at the limit of streams', () => {
+describe('a connection at the stream limit', () => {
   const refusal = (key: string) => expect.stringContaining(`keep-alives as ${key} allows`);
 
-  it('is told so, and can still write and keep leases alive', async () => {
+  it('gets an error, but can still write and renew leases', async () => {
     const session = await start({ watchesPerUserMax: 64 });
     expect(Object.entries(await counted(times(300, () => watch(session))))).toEqual([
       ['answered', 256],
@@ -156,7 +156,7 @@ describe('a connection at the limit of streams', () => {
     expect(await counted(times(129, () => watch(other)))).toEqual({ answered: 129 });
   });
 
-  it('gets no more by leaving the streams unread that the server has ended', async () => {
+  it('cannot exceed it by leaving ended streams unread', async () => {
     const session = await start({ watchesPerUserMax: 64 });
     await new Promise((resolve) => session.settings({ initialWindowSize: 0 }, resolve));
     times(192 + 128, () => keepAlive(session).end());
@@ -165,7 +165,7 @@ describe('a connection at the limit of streams', () => {
   });
 });
 
-describe('a fleet that fills its memory', () => {
+describe('a client population that exhausts memory', () => {
   const refusal = expect.stringMatching(/take all memory that this node has .* memory-max/);
 
   async function startSmall(): Promise<ClientHttp2Session> {
@@ -173,7 +173,7 @@ describe('a fleet that fills its memory', () => {
     return connectAs('app');
   }
 
-  it('is refused watches, then keep-alives, then connections, and can still write', async () => {
+  it('has watches, then keep-alives, then connections rejected, but can still write', async () => {
     const session = await startSmall();
     const watches: ClientHttp2Stream[] = [];
     const outcomes = new Set<string>();
@@ -193,7 +193,7 @@ describe('a fleet that fills its memory', () => {
     await expect.poll(async () => outcomeOf(watch(await connectAs('app')))).toBe('answered');
   });
 
-  it('is also refused watches that share a stream', async () => {
+  it('also has watches on a shared stream rejected', async () => {
     const stream = watch(await startSmall());
     const create = frameOf(watchMethod.requestSerialize({ createRequest: { key } }));
     stream.write(Buffer.concat(times(2048, () => create)));

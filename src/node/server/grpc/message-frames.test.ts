@@ -7,7 +7,7 @@ import { answerFrameOf, decompressed, type Frame, FrameReader } from './message-
 const messageBytesMax = 100;
 
 describe('FrameReader', () => {
-  it('gives back messages however they were cut on the way', () => {
+  it('reassembles messages regardless of chunk boundaries', () => {
     const message = fc.uint8Array({ maxLength: messageBytesMax });
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 50 });
     fc.assert(
@@ -21,13 +21,13 @@ describe('FrameReader', () => {
     );
   });
 
-  it('tells a compressed message', () => {
+  it('detects a compressed message', () => {
     const reader = new FrameReader(messageBytesMax);
     reader.push(Buffer.from('01000000027879', 'hex'));
     expect(reader.take()).toEqual({ isCompressed: true, bytes: Buffer.from('xy') });
   });
 
-  it('refuses a message that is too large as soon as it says so', () => {
+  it('rejects an oversized message from its length prefix', () => {
     const reader = new FrameReader(messageBytesMax);
     reader.push(Buffer.from('0000000065', 'hex'));
     expect(() => reader.take()).toThrow(
@@ -35,13 +35,13 @@ describe('FrameReader', () => {
     );
   });
 
-  it('refuses flags that there are none of', () => {
+  it('rejects unknown flags', () => {
     const reader = new FrameReader(messageBytesMax);
     reader.push(frameWithFlags(2));
     expect(() => reader.take()).toThrow(new MokvError('INTERNAL', 'a message has the flags 2'));
   });
 
-  it('leaves messages alone that were taken before others arrived', () => {
+  it('does not overwrite earlier messages when more data arrives', () => {
     const reader = new FrameReader(messageBytesMax);
     const [a, b] = [answerFrameOf(Buffer.from('aaaa')), answerFrameOf(Buffer.from('bbbb'))];
     for (const byte of a.subarray(0, 6)) reader.push(Buffer.of(byte));
@@ -52,7 +52,7 @@ describe('FrameReader', () => {
     expect([first, second].map((frame) => frame?.bytes.toString())).toEqual(['aaaa', 'bbbb']);
   });
 
-  it('holds no more of a message in pieces of a byte than twice its bytes', () => {
+  it('buffers at most twice the size of a message sent one byte at a time', () => {
     const reader = new FrameReader();
     const message = answerFrameOf(Buffer.alloc(1024 * 1024, 7));
     const before = process.memoryUsage().arrayBuffers;
@@ -79,7 +79,7 @@ describe('FrameReader', () => {
 });
 
 describe('answerFrameOf', () => {
-  it('refuses an answer that no caller would take', () => {
+  it('rejects a response above the client size limit', () => {
     expect(() => answerFrameOf(Buffer.alloc(5 * 1024 * 1024))).toThrow(
       new MokvError('RESOURCE_EXHAUSTED', 'the answer is larger than 4259840 bytes'),
     );

@@ -56,14 +56,14 @@ afterEach(async () => {
   await testServer.stop();
 });
 
-it('answers gRPC on HTTP/2 that begins in plain text, for the user that everybody is', async () => {
+it('serves gRPC over plaintext HTTP/2 as the anonymous user', async () => {
   const set = { key: 'a', value: Buffer.from('1') };
   expect(await call(client, kvService.set, set)).toMatchObject({ code: 'OK' });
   expect(await call(client, kvService.get, { key: 'none' })).toMatchObject({ code: 'NOT_FOUND' });
   expect(testServer.calls.map(({ user }) => user)).toEqual(['anybody', 'anybody']);
 });
 
-it('refuses TLS with one line that says why', async () => {
+it('rejects TLS and logs the reason once', async () => {
   const socket = connectTls({ port: listener.port, host: '127.0.0.1', rejectUnauthorized: false });
   await closed(socket);
   expect(testServer.log.lines.filter(({ level }) => level === 'warn')).toEqual([
@@ -85,7 +85,7 @@ it.each(['PRI * HTTP/1.1\r\nHost: a\r\n\r\n', 'POSTAL / HTTP/1.1\r\nHost: a\r\n\
   },
 );
 
-it('closes what begins as HTTP/2 and does not go on, and keeps who did, after 20 seconds', async () => {
+it('closes only connections with an incomplete HTTP/2 preface after 20 seconds', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
   await call(client, kvService.get, { key: 'a' });
@@ -101,7 +101,7 @@ it('closes what begins as HTTP/2 and does not go on, and keeps who did, after 20
 });
 
 async function closed(socket: Socket): Promise<void> {
-  socket.on('error', () => {}); // being reset is one way to be closed
+  socket.on('error', () => {}); // a reset also counts as closed
   socket.resume();
   await closeOf(socket);
 }
@@ -109,17 +109,14 @@ async function closed(socket: Socket): Promise<void> {
 it.each([
   ['HTTP/1.1', 'host'],
   ['HTTP/2', ':authority'],
-] as const)(
-  'gives no key over %s to a site that points its name at this machine',
-  async (version, header) => {
-    using http = new HttpClient(version, `http://127.0.0.1:${listener.port}`);
-    const statusAt = async (host: string) =>
-      (await http.ask('/v1/keys/a', undefined, { [header]: `${host}:8400` })).status;
-    expect(
-      await Promise.all(['site.example', 'localhost', '127.0.0.1', '[::1]'].map(statusAt)),
-    ).toEqual([403, 404, 404, 404]);
-  },
-);
+] as const)('blocks DNS rebinding over %s', async (version, header) => {
+  using http = new HttpClient(version, `http://127.0.0.1:${listener.port}`);
+  const statusAt = async (host: string) =>
+    (await http.ask('/v1/keys/a', undefined, { [header]: `${host}:8400` })).status;
+  expect(
+    await Promise.all(['site.example', 'localhost', '127.0.0.1', '[::1]'].map(statusAt)),
+  ).toEqual([403, 404, 404, 404]);
+});
 
 it('accepts absolute-form targets, whose authority overrides the Host header', async () => {
   testServer.node.put('/a/../b', 'v');

@@ -10,7 +10,7 @@ import { reflectionMethods, reflectionRpcs } from './reflection.ts';
 
 const descriptorType = protobuf.Root.fromJSON(descriptorProto).lookupType('FileDescriptorProto');
 
-// Whether the descriptors are valid is judged by Go's protobuf library, in test/interop.
+// test/interop validates the descriptors with Go's protobuf library.
 describe.each(reflectionMethods)('$path', (method) => {
   let server: TestServer;
 
@@ -27,7 +27,7 @@ describe.each(reflectionMethods)('$path', (method) => {
     return stream.messages[0];
   }
 
-  it('names the services that are served', async () => {
+  it('lists the available services', async () => {
     expect(await ask({ listServices: '' })).toMatchObject({
       listServicesResponse: { service: [{ name: 'api.KV' }, { name: 'mokv.v1.Access' }] },
     });
@@ -38,7 +38,7 @@ describe.each(reflectionMethods)('$path', (method) => {
     { fileContainingSymbol: 'mokv.v1.KV' },
     { fileContainingSymbol: 'mokv.v1.KV.Txn' },
     { fileContainingSymbol: 'mokv.v1.KeyRange.prefix' },
-  ])('answers %o with the file and all that it needs', async (request) => {
+  ])('responds to %o with the file and its imports', async (request) => {
     const files = (await ask(request))?.fileDescriptorResponse?.fileDescriptorProto;
     expect(files?.map((bytes) => descriptorType.decode(bytes))).toMatchObject([
       { name: 'mokv/v1/kv.proto', dependency: ['kv.proto'] },
@@ -53,11 +53,11 @@ describe.each(reflectionMethods)('$path', (method) => {
     [{ allExtensionNumbersOfType: 'api.Absent' }, statusCodes.NOT_FOUND],
     [{ fileContainingExtension: { containingType: 'api.Item' } }, statusCodes.NOT_FOUND],
     [{}, statusCodes.INVALID_ARGUMENT],
-  ])('refuses %o without ending the call', async (request, errorCode) => {
+  ])('rejects %o without ending the call', async (request, errorCode) => {
     expect(await ask(request)).toMatchObject({ errorResponse: { errorCode } });
   });
 
-  it('ends the call at what is no request', async () => {
+  it('fails the call on a malformed request', async () => {
     const malformed = { ...method, requestSerialize: () => Buffer.of(0xff, 0xff) };
     const { ended } = openStream(await server.connectAs('admin'), malformed, {});
     expect(await ended).toMatchObject({ code: 'INVALID_ARGUMENT' });

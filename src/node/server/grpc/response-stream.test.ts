@@ -12,13 +12,13 @@ import { serverStream } from './rpc.ts';
 
 const chunk = Buffer.alloc(16 * 1024);
 const unreadChunksMax = 16;
-/** 8 MiB: beside what the server keeps, the sockets of the system hold some MiB. */
+/** 8 MiB, because the OS socket buffers hold a few MiB in addition to the server's own. */
 const chunksOnTheWayMax = 512;
 
 describe('ResponseStream', () => {
   afterEach(() => void vi.useRealTimers());
 
-  it('asks to wait when 256 KiB are unread, until some of it is read', async () => {
+  it('applies backpressure at 256 KiB unread, until the client reads', async () => {
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);
     for (let count = 1; count < unreadChunksMax; count += 1) {
@@ -36,7 +36,7 @@ describe('ResponseStream', () => {
     expect(stream.write(chunk, chunk.length)).toBe(false);
   });
 
-  it('gives up on a reader that takes nothing', async () => {
+  it('times out a client that reads nothing', async () => {
     vi.useFakeTimers();
     const stream = new ResponseStream<Buffer>(new FakeCall());
     stream.write(chunk, 1024 * 1024);
@@ -50,7 +50,7 @@ describe('ResponseStream', () => {
     });
   });
 
-  it('does not give up on a reader that takes little by little', async () => {
+  it('does not time out a slow but progressing client', async () => {
     vi.useFakeTimers();
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);
@@ -61,7 +61,7 @@ describe('ResponseStream', () => {
     expect(await drained).toBe(unreadChunksMax - 1);
   });
 
-  it('has room again whenever the reader goes on, however late', async () => {
+  it('becomes writable whenever the client resumes, however late', async () => {
     vi.useFakeTimers();
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);
@@ -75,7 +75,7 @@ describe('ResponseStream', () => {
     expect(stream.room()).toBeUndefined();
   });
 
-  it('has room only for small responses while others hold the memory', async () => {
+  it('allows only small responses under memory pressure', async () => {
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);
     const others = call.transport.memory.forResponse(100_000).take(2 ** 40);
@@ -88,7 +88,7 @@ describe('ResponseStream', () => {
     expect(stream.room(100_000)).toBeInstanceOf(Promise);
   });
 
-  it('waits for nobody when the caller is gone', async () => {
+  it('stops waiting when the client disconnects', async () => {
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);
     stream.write(chunk, 1024 * 1024);
@@ -129,7 +129,7 @@ describe('a stream to a client that does not read', () => {
 
   afterEach(() => server.stop());
 
-  it('holds little, goes on when it reads, and ends when it is gone', async () => {
+  it('buffers little, resumes when the client reads, and ends when it disconnects', async () => {
     const client = await server.connectAs('reader');
     const { path, requestSerialize, responseDeserialize } = method;
     const stream = client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, {});
@@ -147,7 +147,7 @@ describe('a stream to a client that does not read', () => {
   });
 });
 
-it('tells a handler that only waits for its caller when a response cannot be sent', async () => {
+it('cancels a waiting handler when a response cannot be sent', async () => {
   const responseSerialize = (): never => {
     throw new MokvError('RESOURCE_EXHAUSTED', 'too large');
   };

@@ -72,7 +72,7 @@ describe('listenRpc', () => {
     expect(log.lines.filter(({ level }) => level === 'warn').length).toBeLessThan(3);
   });
 
-  it('refuses an address that is taken, with its name', async () => {
+  it('reports an address that is already in use', async () => {
     await expect(
       listenRpc({
         crowd: new Crowd(),
@@ -97,7 +97,7 @@ describe('listenRpc', () => {
   it.each([
     ['connections-per-addr-max', 1, limits.connectionsPerAddressMax],
     ['connections-max', 2, limits.connectionsMax],
-  ])('refuses a client beyond %s, and lets a peer in', async (limit, addresses, max) => {
+  ])('rejects a client beyond %s, but accepts a peer', async (limit, addresses, max) => {
     const dial = (index: number) =>
       connect({
         port: listener.port,
@@ -117,7 +117,7 @@ describe('listenRpc', () => {
     for (const socket of taken) socket.destroy();
   });
 
-  it('gives the place of a closed connection to the next one', async () => {
+  it('reuses the slot of a closed connection', async () => {
     const server = await TestServer.start({ policy: 'p, root, *, consume\n' });
     const { ca, cert, key } = await server.authority.client('root');
     for (let round = 0; round < 3; round += 1) {
@@ -137,7 +137,7 @@ describe('the handshake deadline', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
   afterEach(() => void vi.useRealTimers());
 
-  it('closes what says nothing, and what never proves who it is, after 20 seconds', async () => {
+  it('closes silent connections and unfinished handshakes after 20 seconds', async () => {
     const raft: (() => void)[] = [];
     const sockets: Socket[] = [];
     const log = new CapturedLog();
@@ -191,7 +191,7 @@ describe('the handshake deadline', () => {
 });
 
 async function closed(socket: Socket, text?: string): Promise<void> {
-  socket.on('error', () => {}); // being reset is one way to be closed
+  socket.on('error', () => {}); // a reset also counts as closed
   socket.resume();
   if (text !== undefined) socket.write(text);
   if (!socket.closed) await once(socket, 'close');

@@ -6,7 +6,7 @@ import { answerFrameOf } from './message-frames.ts';
 import { StreamingCall } from './streaming-call.ts';
 import type { TransportCall } from './transport-call.ts';
 
-it('sends what was written meanwhile together and in parts, and succeeds after the last', async () => {
+it('sends queued responses in batches, and ends with OK after the last', async () => {
   const { call, transport, told, write, take } = openCall();
   write(1, 2, 300_000, 4);
   call.end();
@@ -18,8 +18,8 @@ it('sends what was written meanwhile together and in parts, and succeeds after t
   expect(transport.sendStatus).toHaveBeenCalledExactlyOnceWith(undefined);
 });
 
-// The unread bytes of a user are counted down by these callbacks.
-it('tells of every response once, also when its caller has left', async () => {
+// These callbacks decrement the user's unread byte count.
+it('calls back once per response, even after the client disconnects', async () => {
   const { transport, told, write, take, sends } = openCall();
   write(1, 2, 3);
   transport.cancelled = true;
@@ -28,7 +28,7 @@ it('tells of every response once, also when its caller has left', async () => {
   expect([told, sends]).toEqual([[1, 2, 3, 4], []]);
 });
 
-it('tells of every response once, also when one is too large', async () => {
+it('calls back once per response, even if one is too large', async () => {
   const { transport, told, write, take, sends } = openCall();
   write(1, 2, 5_000_000, 4);
   await take();
@@ -43,7 +43,7 @@ it('sends a shared frame without a copy', () => {
   expect(sends[0]?.frames).toBe(frame);
 });
 
-/** Its responses are known by their lengths. */
+/** Opens a call whose responses are identified by their lengths. */
 function openCall(isFramed?: true) {
   const sends: { frames: Buffer; sent: () => void }[] = [];
   const told: number[] = [];

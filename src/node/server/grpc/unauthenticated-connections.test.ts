@@ -70,7 +70,7 @@ async function open(protocol: 'h2' | 'http/1.1') {
   return socket;
 }
 
-/** Moves the clock of the deadlines forward. Timers keep their pace. */
+/** Advances the clock used for deadlines. Timers still run in real time. */
 function passTime(ms: number): void {
   const aheadMs = performance.now() + ms - realNow();
   vi.spyOn(performance, 'now').mockImplementation(() => realNow() + aheadMs);
@@ -88,7 +88,7 @@ describe.each(httpVersions)('over %s', (version) => {
     return [status, headers['www-authenticate']];
   };
 
-  it('takes a burst of large first requests with a token, and says when that is wrong', async () => {
+  it('accepts a burst of large first requests with a token, and reports an invalid token', async () => {
     using bob = newClient();
     const puts = Array.from({ length: 20 }, (_, at) => put(bob, `${at}`, token));
     expect(await Promise.all(puts)).toEqual(puts.map(() => [201, undefined]));
@@ -96,7 +96,7 @@ describe.each(httpVersions)('over %s', (version) => {
     expect(await put(other, 'a', 'wrong')).toEqual([401, 'Bearer realm="mokv"']);
   });
 
-  it('takes only a small request without a token, also on the connection of a proxy', async () => {
+  it("accepts only small requests without a token, even on a proxy's connection", async () => {
     using proxy = newClient();
     const large = { a: 'a'.repeat(limits.requestBytesMax) };
     expect(await proxy.ask('/v3/auth/status', large, { authorization: token })).toMatchObject({
@@ -106,7 +106,7 @@ describe.each(httpVersions)('over %s', (version) => {
   });
 });
 
-it('answers a wrong token to a client that reads only when it has sent all', async () => {
+it('reports an invalid token to a client that reads only after sending everything', async () => {
   const socket = await open('http/1.1');
   socket.write(
     'PUT /v1/keys/a HTTP/1.1\r\nHost: a\r\nAuthorization: x\r\nConnection: close\r\nContent-Length: 4000000\r\n\r\n',
@@ -127,7 +127,7 @@ it('inflates only a small message', async () => {
   socket.destroy();
 });
 
-it('answers every rejected call of a burst, and logs only some', async () => {
+it('responds to every rejected call in a burst, and logs only some', async () => {
   server.log.lines.length = 0;
   const client = await server.connectWith('expired');
   const calls = Array.from({ length: 600 }, () =>
@@ -170,7 +170,7 @@ it('closes a connection with an unfinished request or a rejected call at its dea
   for (const { socket } of sockets) socket.destroy();
 });
 
-it('closes a connection that only causes work', async () => {
+it('closes a connection that exceeds the work limit', async () => {
   const socket = (await open('h2')).resume();
   const calls = Array.from({ length: limits.workMax / limits.callWork }, (_, at) =>
     Buffer.concat([
@@ -205,7 +205,7 @@ it('evicts the oldest connections with unfinished requests, and no idle or authe
 });
 
 it('evicts the oldest idle connection for a watch or a user only when the memory is full', async () => {
-  // 16 connections take the memory for watches, and 17 all of it. One address may have 16.
+  // 16 connections exhaust the memory available to watches, and 17 exhaust all of it. The per-address limit is 16.
   const pool = poolWithLimits({ clients: 16 * clientCosts.connectionBytes });
   await using small = await TestServer.start({ policy: policyText, takesTokens: true, pool });
   await small.untilCaughtUp();
@@ -235,9 +235,9 @@ it('evicts the oldest idle connection for a watch or a user only when the memory
 describe.each([
   ['http/1.1', badHttp1],
   ['h2', badHttp2],
-] as const)('damaged requests of %s', (protocol, requests) => {
-  // An exception in a reader ends the test run, and `afterEach` finds what is left behind.
-  it.each([false, true])('leave nothing behind (with a token: %s)', async (hasToken) => {
+] as const)('corrupt %s requests', (protocol, requests) => {
+  // An exception in a reader fails the test run, and `afterEach` detects leaks.
+  it.each([false, true])('leak nothing (with a token: %s)', async (hasToken) => {
     const { revision } = server.node;
     await fc.assert(
       fc.asyncProperty(requests(hasToken ? token : 'wrong'), async (pieces) => {

@@ -20,7 +20,7 @@ describe('a watch at a node that is behind', () => {
 
   async function watch(request: mokv.v1.IWatchRequest) {
     const stream = openStream(await server.connectAs('root'), keysService.watch, request);
-    /** Its messages, and the code that it has ended with. */
+    /** Returns the watch's messages and its final status code. */
     const story = async () => {
       const { error } = await stream.ended;
       const told = stream.messages.map(
@@ -34,7 +34,7 @@ describe('a watch at a node that is behind', () => {
   it.each([
     ['NO_LEADER', false],
     ['UNAVAILABLE', true],
-  ])('learns where to go on, and ends with %s', async (code, hasLeader) => {
+  ])('receives a resume point and ends with %s', async (code, hasLeader) => {
     const stream = await watch({ range: { prefix: 'a' } });
     await messagesOf(stream, 1);
     server.node.put('b', '');
@@ -42,12 +42,12 @@ describe('a watch at a node that is behind', () => {
     expect(await stream.story()).toEqual(['CREATED 1', 'PROGRESS 2 behind', code]);
   });
 
-  it.each([{}, { initial: true }, { fromRevision: 2 }])('is refused with %j', async (request) => {
+  it.each([{}, { initial: true }, { fromRevision: 2 }])('is rejected with %j', async (request) => {
     server.node.lagMs = 4000;
     expect(await (await watch(request)).story()).toEqual(['UNAVAILABLE']);
   });
 
-  it('gets the past that the node has, and ends even if the node catches up meanwhile', async () => {
+  it('replays the available history, then ends even if the node has caught up', async () => {
     server.node.lagMs = 4000;
     const stream = await watch({ fromRevision: 1 });
     await messagesOf(stream, 1);
@@ -60,7 +60,7 @@ describe('a watch at a node that is behind', () => {
     ]);
   });
 
-  it('does not go on waiting for its beginning', async () => {
+  it('stops waiting to start', async () => {
     server.node.readBarrier = () => {
       server.node.lagMs = 4000;
       return new Promise(() => {});
@@ -68,7 +68,7 @@ describe('a watch at a node that is behind', () => {
     expect(await (await watch({})).story()).toEqual(['UNAVAILABLE']);
   });
 
-  it('outlasts an election, in which none begins and no progress is told', async () => {
+  it('survives an election, during which no watch starts and no progress is sent', async () => {
     const open = await watch({ range: { prefix: 'a' }, progressIntervalMs: 100 });
     await messagesOf(open, 1);
     server.node.hasLeader = false;

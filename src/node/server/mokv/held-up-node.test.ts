@@ -18,7 +18,7 @@ beforeEach(async () => {
 
 afterEach(() => server.stop());
 
-it('a node that is behind is not ready, and its stale answers say how old they may be', async () => {
+it('a node that is behind is not ready, and reports the age of stale reads', async () => {
   server.node.lagMs = 9000;
   expect(server.readiness.state()).toEqual({
     type: 'notReady',
@@ -32,7 +32,7 @@ it('a node that is behind is not ready, and its stale answers say how old they m
   );
 });
 
-it('a node that is held up sends a client that finds the leader there, for linearizable reads', async () => {
+it('a slow node redirects linearizable reads from leader-aware clients', async () => {
   server.node.isHeldUp = true;
   const client = await server.connectAs('root');
   const metadata = new Metadata();

@@ -34,7 +34,7 @@ describe('writes', () => {
     return call(await server.connectAs('root'), kvService.get, { key });
   }
 
-  it('answer with what they replaced, to who may read it', async () => {
+  it('return the previous item to users who may read it', async () => {
     await set({ key: 'app/a', value: one });
     const { response } = await set({ key: 'app/a', value: two, returnPrevious: true });
     expect({ ...response }).toEqual({
@@ -50,7 +50,7 @@ describe('writes', () => {
     expect(removed.response).toMatchObject({ deleted: true, previous: { value: two } });
   });
 
-  it('tell no value to who may only write it, not by a condition either', async () => {
+  it('reveal no value to write-only users, even through a condition', async () => {
     const guess = { key: 'app/a', condition: { value: one } };
     expect((await set(guess, 'writer')).code).toBe('PERMISSION_DENIED');
     expect((await remove(guess, 'writer')).code).toBe('PERMISSION_DENIED');
@@ -65,13 +65,13 @@ describe('writes', () => {
     ['another value', { value: two }, 'CONDITION_FAILED'],
     ['none of these', {}, 'INVALID_ARGUMENT'],
     ['not absent', { absent: false }, 'INVALID_ARGUMENT'],
-  ])('hold to the condition of a key that it is: %s', async (_, condition, code) => {
+  ])('enforce the condition: %s', async (_, condition, code) => {
     await set({ key: 'a', value: one });
     expect(codeOf(await set({ key: 'a', value: two, condition }))).toBe(code);
     expect((await get('a')).response?.value).toEqual(code === 'OK' ? two : one);
   });
 
-  it('say where the key stands when a condition fails', async () => {
+  it("report the key's revision when a condition fails", async () => {
     await set({ key: 'a', value: one });
     await set({ key: 'b', value: one });
     const { error } = await set({ key: 'a', condition: { absent: true } });
@@ -87,7 +87,7 @@ describe('writes', () => {
     });
   });
 
-  it('let a key end, keep its time, or give it another one', async () => {
+  it('set, keep or change a TTL', async () => {
     const { timeMs } = server.node;
     await set({ key: 'a', value: one, ttlMs: 5000 });
     await set({ key: 'a', value: two, keepTtl: true });
@@ -120,7 +120,7 @@ describe('writes', () => {
     expect(server.node.commands).toEqual([]);
   });
 
-  it('with a request id are done once, and answer again as they did', async () => {
+  it('with a request ID are applied once and return the same result on retry', async () => {
     const request = { key: 'a', value: one, requestId: first };
     const { response } = await set(request);
     await set({ key: 'a', value: two });
@@ -132,14 +132,14 @@ describe('writes', () => {
     });
   });
 
-  it('of two users never meet in one request id', async () => {
+  it('by different users never share a request ID', async () => {
     const request = { key: 'app/a', value: one, requestId: first };
     await set(request);
     const { response } = await set(request, 'writer');
     expect(response).toMatchObject({ revision: 2 });
   });
 
-  it('can be asked for what became of them, by their user alone', async () => {
+  it('expose their outcome only to their own user', async () => {
     await set({ key: 'app/a', value: one, requestId: first });
     const ask = async (user: string, requestId: api.IRequestId) => {
       const client = await server.connectAs(user);
@@ -179,13 +179,13 @@ describe('DeleteRange', () => {
     expect((await deleteRange({})).response).toMatchObject({ deleted: 3 });
   });
 
-  it('says what it would delete, and deletes nothing', async () => {
+  it('only counts the keys on a dry run', async () => {
     const { response } = await deleteRange({ range: { prefix: 'app/' }, dryRun: true });
     expect({ ...response }).toEqual({ revision: 3, deleted: 2 });
     expect(server.node.status().keys).toBe(3);
   });
 
-  it('needs the right on the whole range', async () => {
+  it('requires permission on the whole range', async () => {
     expect(await deleteRange({ range: { prefix: 'app/' } }, 'writer')).toMatchObject({
       code: 'OK',
     });

@@ -33,7 +33,7 @@ describe('api.KV over mutual TLS', () => {
     expect(Buffer.from(response?.value ?? [])).toEqual(value);
   });
 
-  it('tells an empty value from an absent key', async () => {
+  it('distinguishes an empty value from a missing key', async () => {
     const client = await server.connectAs('root');
     server.node.put('empty', '');
     expect(await call(client, kvService.get, { key: 'empty' })).toMatchObject({ code: 'OK' });
@@ -58,7 +58,7 @@ describe('api.KV over mutual TLS', () => {
     expect((await call(client, kvService.get, { key: 'a' })).code).toBe('NOT_FOUND');
   });
 
-  it('refuses keys and values beyond their limits without touching the store', async () => {
+  it('rejects oversized keys and values without touching the store', async () => {
     const client = await server.connectAs('root');
     const key = 'k'.repeat(4096);
     const mebibyte = Buffer.alloc(1024 * 1024);
@@ -84,7 +84,7 @@ describe('api.KV over mutual TLS', () => {
     expect(commands.length).toBe(before);
   });
 
-  it('answers a key that is not UTF-8 with INVALID_ARGUMENT', async () => {
+  it('rejects a non-UTF-8 key with INVALID_ARGUMENT', async () => {
     const client = await server.connectAs('root');
     const raw = { ...kvService.get, requestSerialize: () => Buffer.from([0x0a, 1, 0xff]) };
     expect(await call(client, raw, {})).toMatchObject({
@@ -101,7 +101,7 @@ describe('api.KV over mutual TLS', () => {
     expect(server.node.commands).toEqual([]);
   });
 
-  it('passes on what the node refuses, with its code, facts and hint', async () => {
+  it('propagates node errors with their code, metadata and hint', async () => {
     const client = await server.connectAs('root');
     server.node.proposal = () =>
       Promise.reject(
@@ -119,7 +119,7 @@ describe('api.KV over mutual TLS', () => {
     });
   });
 
-  it('tells clients where they reach the servers, and not where the nodes do', async () => {
+  it('reports client addresses rather than peer addresses', async () => {
     const client = await server.connectAs('root');
     server.node.clientAddresses.set('n1', 'out.example:1').set('n2', 'out.example:2');
     const { response } = await call(client, kvService.getServers, {});
@@ -139,7 +139,7 @@ describe('api.KV over mutual TLS', () => {
     expect(batch.response?.results).toMatchObject([{ failure: { metadata: leader } }]);
   });
 
-  it('shows nothing of an error that is a bug, and logs it', async () => {
+  it('logs an internal error without exposing it', async () => {
     const client = await server.connectAs('root');
     server.node.proposal = () => Promise.reject(new TypeError('secret of the heap'));
     const answer = await call(client, kvService.set, { key: 'a' });
@@ -204,19 +204,19 @@ describe('api.KV over mutual TLS', () => {
     expect(await listed('reader')).toEqual(readers.map((key) => [key, `value of ${key}`]));
   });
 
-  it('lists an empty store as nothing', async () => {
+  it('returns no keys for an empty store', async () => {
     const client = await server.connectAs('root');
     const answer = await readAll(client, kvService.list, {});
     expect(answer).toMatchObject({ code: 'OK', response: [] });
   });
 
-  it('names the servers of the configuration and the leader', async () => {
+  it('lists the configured servers and the leader', async () => {
     const client = await server.connectAs('reader');
     const { response } = await call(client, kvService.getServers, {});
     expect(response?.servers).toEqual([{ id: 'n1', rpcAddr: '127.0.0.1:8400', isLeader: true }]);
   });
 
-  it('answers no read while no leader is known', async () => {
+  it('rejects reads while no leader is known', async () => {
     const client = await server.connectAs('root');
     server.node.put('a', '1');
     server.node.hasLeader = false;
@@ -226,7 +226,7 @@ describe('api.KV over mutual TLS', () => {
     expect(response?.servers).toMatchObject([{ isLeader: false }]);
   });
 
-  it("takes mökv's list, which has no request at all", async () => {
+  it("accepts mökv's empty List request", async () => {
     const client = await server.connectAs('root');
     server.node.put('a', '1');
     const request = google.protobuf.Empty.encode({}).finish();
@@ -236,7 +236,7 @@ describe('api.KV over mutual TLS', () => {
     expect(response?.[0]?.ageMs).toBeNull();
   });
 
-  it('answers stale reads without a leader, and says when it last heard from one', async () => {
+  it('serves stale reads without a leader, and reports the time since leader contact', async () => {
     const client = await server.connectAs('root');
     server.node.put('a', '1');
     await until('the node to have caught up', () => server.readiness.hasCaughtUp || undefined);
@@ -251,7 +251,7 @@ describe('api.KV over mutual TLS', () => {
     expect((await call(client, kvService.get, { key: 'a' })).code).toBe('UNAVAILABLE');
   });
 
-  it('says on a leader that a stale answer has no age', async () => {
+  it('reports an age of zero for stale reads on the leader', async () => {
     const client = await server.connectAs('root');
     server.node.put('a', '1');
     await until('the node to have caught up', () => server.readiness.hasCaughtUp || undefined);
@@ -261,7 +261,7 @@ describe('api.KV over mutual TLS', () => {
     expect(linearizable.response?.ageMs).toBeNull();
   });
 
-  it('answers stale reads after a start without a leader, and says how old its last batch is', async () => {
+  it('serves stale reads after starting without a leader, with the age of its last batch', async () => {
     await using fresh = await TestServer.start({ policy, hasLeader: false });
     fresh.node.timeMs = Date.now() - 60_000;
     fresh.node.put('a', '1');
@@ -272,7 +272,7 @@ describe('api.KV over mutual TLS', () => {
     expect((await call(client, kvService.get, fussy)).code).toBe('UNAVAILABLE');
   });
 
-  it('refuses stale reads while it holds nothing, for it cannot tell their age', async () => {
+  it('rejects stale reads on an empty node, whose data age is unknown', async () => {
     await using fresh = await TestServer.start({ policy, hasLeader: false });
     const client = await fresh.connectAs('root');
     expect(await call(client, kvService.get, { key: 'a', ...stale })).toMatchObject({
@@ -281,14 +281,14 @@ describe('api.KV over mutual TLS', () => {
     });
   });
 
-  it('takes a consistency that it does not know for linearizable', async () => {
+  it('treats an unknown consistency level as linearizable', async () => {
     const client = await server.connectAs('root');
     server.node.hasLeader = false;
     const raw = { ...kvService.get, requestSerialize: () => Buffer.from('0a0161800109', 'hex') };
     expect((await call(client, raw, {})).code).toBe('UNAVAILABLE');
   });
 
-  it('refuses a fifth concurrent list of one user', async () => {
+  it("rejects a user's fifth concurrent list", async () => {
     const client = await server.connectAs('root');
     let open = () => {};
     const opened = new Promise<void>((resolve) => {

@@ -39,7 +39,7 @@ describe('a lease', () => {
     as(user, kvService.set, { value: Buffer.from('1'), ...request });
   const ids = ({ leases }: mokv.v1.ILeasesResponse) => (leases ?? []).map(({ id }) => id);
 
-  it('ends with all its keys when its owner says so', async () => {
+  it('is revoked by its owner, deleting all its keys', async () => {
     await set('owner', { key: 'app/a', leaseId });
     await set('owner', { key: 'app/b' });
     const { response } = await as('owner', keysService.revokeLease, { leaseId });
@@ -50,7 +50,7 @@ describe('a lease', () => {
     expect((await set('owner', { key: 'app/a', leaseId })).code).toBe('NOT_FOUND');
   });
 
-  it('is kept by its owner', async () => {
+  it('is renewed by its owner', async () => {
     server.node.timeMs += 4000;
     const kept = await as('owner', keysService.keepLease, { leaseId });
     expect(kept.response).toEqual({ ttlMs: 5000 });
@@ -58,7 +58,7 @@ describe('a lease', () => {
     expect(response?.leases).toMatchObject([{ expiresAtMs: server.node.timeMs + 5000 }]);
   });
 
-  it('is nobody else’s business but that of an admin', async () => {
+  it('is inaccessible to other users except admins', async () => {
     for (const user of ['other', 'observer']) {
       expect((await as(user, keysService.keepLease, { leaseId })).code).toBe('NOT_FOUND');
       expect((await as(user, keysService.revokeLease, { leaseId })).code).toBe('NOT_FOUND');
@@ -67,7 +67,7 @@ describe('a lease', () => {
     expect((await as('admin', keysService.revokeLease, { leaseId })).code).toBe('OK');
   });
 
-  it('without an owner is for those who may write its keys', async () => {
+  it('without an owner is usable by anyone who may write its keys', async () => {
     leaseId = 77;
     server.node.apply({ type: 'grantLease', leaseId, ttlMs: 5000, owner: noOwner });
     expect((await set('owner', { key: 'blind/a', leaseId })).code).toBe('OK');
@@ -78,7 +78,7 @@ describe('a lease', () => {
     );
   });
 
-  it('is shown to its owner and to who observes the cluster', async () => {
+  it('is visible to its owner and to observers', async () => {
     const seen = async (user: string) => {
       const { response } = await as(user, keysService.leases, {});
       return ids(response ?? {});
@@ -88,7 +88,7 @@ describe('a lease', () => {
     expect((await as('other', keysService.leases, { leaseId })).code).toBe('NOT_FOUND');
   });
 
-  it('shows its keys to who may read them', async () => {
+  it('shows its keys to users who may read them', async () => {
     await set('owner', { key: 'app/a', leaseId });
     await set('root', { key: 'blind/b', leaseId });
     const shown = async (user: string) =>
@@ -108,7 +108,7 @@ describe('a lease', () => {
     expect(await shown('observer')).toEqual([{ ...lease, keys: [] }]);
   });
 
-  describe('whose owner lost a right', () => {
+  describe('whose owner lost a permission', () => {
     beforeEach(async () => {
       await set('owner', { key: 'app/held', leaseId });
       await set('owner', { key: 'blind/b', leaseId });
@@ -119,7 +119,7 @@ describe('a lease', () => {
       );
     });
 
-    it('is neither ended nor kept by the owner, but by an admin', async () => {
+    it('can be revoked or renewed by an admin, but not by the owner', async () => {
       const kept = await as('owner', keysService.keepLease, { leaseId });
       expect(kept.code).toBe('PERMISSION_DENIED');
       const requestId = { client: 'c', sequence: 1 };
@@ -130,13 +130,13 @@ describe('a lease', () => {
       expect(response).toMatchObject({ deleted: 2 });
     });
 
-    it('is the owner’s again when that key has gone', async () => {
+    it('is usable by the owner again once the forbidden key is deleted', async () => {
       await as('root', kvService.delete, { key: 'app/held' });
       expect((await as('owner', keysService.keepLease, { leaseId })).code).toBe('OK');
     });
   });
 
-  it('takes no key that its owner may not write, nor one of who may not write the others', async () => {
+  it('rejects keys that its owner may not write, and users who may not write its other keys', async () => {
     await set('owner', { key: 'blind/b', leaseId });
     expect((await set('root', { key: 'secret', leaseId })).code).toBe('NOT_FOUND');
     expect((await set('other', { key: 'app/a', leaseId })).code).toBe('NOT_FOUND');
@@ -150,7 +150,7 @@ describe('a lease', () => {
     expect((await set('other', { key: 'app/a', leaseId })).code).toBe('OK');
   });
 
-  it('is granted once for one request, and ended once', async () => {
+  it('is granted and revoked only once per request ID', async () => {
     const grant = { ttlMs: 5000, requestId: { client: 'c', sequence: 1 } };
     const { response } = await as('owner', keysService.grantLease, grant);
     expect((await as('owner', keysService.grantLease, grant)).response).toEqual(response);
@@ -159,7 +159,7 @@ describe('a lease', () => {
     expect(await as('owner', keysService.revokeLease, revoke)).toEqual(revoked);
   });
 
-  it.each([0, 999, 365 * 24 * 3_600_000 + 1])('cannot last %i ms', async (ttlMs) => {
+  it.each([0, 999, 365 * 24 * 3_600_000 + 1])('cannot have a TTL of %i ms', async (ttlMs) => {
     expect((await as('owner', keysService.grantLease, { ttlMs })).code).toBe('INVALID_ARGUMENT');
   });
 });

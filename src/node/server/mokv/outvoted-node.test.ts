@@ -10,7 +10,7 @@ import { memberIdOf } from '../etcd/member.ts';
 
 const policy = 'p, root, cluster, admin\np, root, *, consume\n';
 
-it('answers nothing from its store, and ends its watches', async () => {
+it('serves nothing from its store, and ends its watches', async () => {
   await using server = await TestServer.start({ policy });
   server.node.put('a', '1');
   const root = await server.connectAs('root');
@@ -36,7 +36,7 @@ it('answers nothing from its store, and ends its watches', async () => {
   expect((await call(root, clusterService.hash, { contents: true })).code).toBe('OK');
 });
 
-it("is in etcd's alarm CORRUPT, which cannot be disarmed", async () => {
+it("raises etcd's CORRUPT alarm, which cannot be disarmed", async () => {
   await using server = await TestServer.start({ policy });
   const root = await server.connectAs('root');
   server.node.isOutvoted = true;

@@ -10,7 +10,7 @@ import { kvMethods } from '../etcd/kv-service.ts';
 const key = Buffer.from('a/over');
 const range = { prefix: 'a/' };
 
-describe('a key whose time is over, and that the log has not deleted yet', () => {
+describe('an expired key that has not been deleted yet', () => {
   let server: TestServer;
   let client: Client;
 
@@ -58,7 +58,7 @@ describe('a key whose time is over, and that the log has not deleted yet', () =>
         (await call(client, kvMethods.txn, { compare: [{ key, version: 0 }] })).response?.succeeded,
       true,
     ],
-  ])('holds up %s until it is deleted', async (_, read, expected) => {
+  ])('blocks %s until it is deleted', async (_, read, expected) => {
     const { barriers } = server.node;
     const answer = read();
     await until('the read to ask again', () => server.node.barriers > barriers + 1 || undefined);
@@ -66,7 +66,7 @@ describe('a key whose time is over, and that the log has not deleted yet', () =>
     expect(await answer).toEqual(expected);
   });
 
-  it('holds up neither a stale read nor one of other keys', async () => {
+  it('does not block stale reads or reads of other keys', async () => {
     const consistency = api.Consistency.CONSISTENCY_STALE;
     const stale = await call(client, kvService.get, { key: 'a/over', consistency });
     expect(stale.response).toMatchObject({ key: 'a/over', remainingMs: 0 });
@@ -76,7 +76,7 @@ describe('a key whose time is over, and that the log has not deleted yet', () =>
     }
   });
 
-  it('is read under a new leader by whose clock it is not over', async () => {
+  it('is readable under a new leader by whose clock it has not expired', async () => {
     const { barriers } = server.node;
     const answer = call(client, kvService.get, { key: 'a/over' });
     await until('the read to ask again', () => server.node.barriers > barriers + 1 || undefined);

@@ -56,7 +56,7 @@ describe('Range', () => {
     [{ reverse: true, limit: 1 }, ['single']],
     [{ range: { start: 'x', end: 'b' } }, []],
     [{ range: { prefix: 'app/x/1/and/more' } }, []],
-  ])('gives the keys of %j', async (request, expected) => {
+  ])('returns the keys for %j', async (request, expected) => {
     expect(await keysOf(request)).toEqual(expected);
   });
 
@@ -66,13 +66,13 @@ describe('Range', () => {
     expect(response).toMatchObject([{ items: [], count: 0, more: false, matched: true }]);
   });
 
-  it('looks only in values that the user may read, and for no long text', async () => {
+  it('searches only readable values, and rejects long search text', async () => {
     expect(await keysOf({ valueContains: 'of b' })).toEqual(['b']);
     expect(await keysOf({ valueContains: 'of b' }, 'reader')).toEqual([]);
     expect((await range({ valueContains: 'x'.repeat(257) })).code).toBe('INVALID_ARGUMENT');
   });
 
-  it('cuts long values, and says their size', async () => {
+  it('truncates long values and reports their size', async () => {
     const { response } = await range({ limit: 2, valueBytesMax: 10 });
     expect(
       response?.[0]?.items.map(({ value, valueBytes }) => [`${value}`, valueBytes ?? 0]),
@@ -82,7 +82,7 @@ describe('Range', () => {
     ]);
   });
 
-  it('makes no group of one key at a soft delimiter', async () => {
+  it('does not group a single key at a soft delimiter', async () => {
     server.node.putAll(['app/c:1', 'app/c:2/x', 'app/d/e:1', 'app/h:80'].map((key) => [key, '']));
     const bounds = { prefix: 'app/', start: 'app/c', end: 'app/i' };
     const { response } = await range({ range: bounds, delimiter: '/', softDelimiter: ':' });
@@ -93,14 +93,14 @@ describe('Range', () => {
     expect(response).toMatchObject([{ groups, items: [{ key: 'app/h:80' }], count: 4 }]);
   });
 
-  it('refuses a pattern that is too long', async () => {
+  it('rejects a pattern that is too long', async () => {
     expect(await range({ match: 'ä'.repeat(513) })).toMatchObject({
       code: 'INVALID_ARGUMENT',
       details: 'the pattern has 1026 bytes, at most 1024 are allowed',
     });
   });
 
-  it('says of each key all that the store knows, and of the whole its revision and count', async () => {
+  it('returns full metadata per key, plus the revision and count', async () => {
     const client = await server.connectAs('root');
     await call(client, kvService.set, { key: 'app/1', value: Buffer.from('2'), ttlMs: 1000 });
     const { response } = await range({ range: { prefix: 'app/' }, limit: 1 });
@@ -127,7 +127,7 @@ describe('Range', () => {
     ]);
   });
 
-  it('leaves values out, or everything but the count', async () => {
+  it('supports keys-only and count-only requests', async () => {
     const keysOnly = await range({ range: { prefix: 'app/' }, keysOnly: true, limit: 1 });
     expect({ ...keysOnly.response?.[0]?.items[0] }).toEqual({
       key: 'app/1',
@@ -139,7 +139,7 @@ describe('Range', () => {
     expect(response).toMatchObject([{ items: [], count: 5, more: false }]);
   });
 
-  it('counts what is behind a delimiter in groups', async () => {
+  it('groups and counts keys by delimiter', async () => {
     const request = { range: { prefix: 'app/' }, delimiter: '/' };
     const whole = await range(request);
     expect(whole.response).toMatchObject([
@@ -159,7 +159,7 @@ describe('Range', () => {
     ]);
   });
 
-  it('leaves out what the caller may not read, and refuses what is nothing but that', async () => {
+  it('omits forbidden keys, and rejects an entirely forbidden range', async () => {
     expect(await keysOf({}, 'reader')).toEqual([
       'app/1',
       'app/2',
@@ -186,7 +186,7 @@ describe('Range', () => {
     expect(await keysOf(next)).toEqual(['app/3', 'app/x/1']);
   });
 
-  it('reads the past without asking the leader, and says what is no past yet', async () => {
+  it('reads past revisions without the leader, and rejects future ones', async () => {
     const { revision } = server.node;
     server.node.put('app/1', 'new');
     server.node.hasLeader = false;
@@ -198,7 +198,7 @@ describe('Range', () => {
     });
   });
 
-  it('refuses a stale read from a node that may be further behind than is wanted', async () => {
+  it('rejects a stale read that could exceed the maximum lag', async () => {
     server.node.leaderContactMs = 700;
     const stale = { consistency: api.Consistency.CONSISTENCY_STALE };
     const client = await server.connectAs('root');
@@ -211,7 +211,7 @@ describe('Range', () => {
     expect(response).toMatchObject([{ ageMs: 700, last: true }]);
   });
 
-  it('streams more than a message holds in chunks, of which the last says so', async () => {
+  it('streams a large result in chunks and marks the last one', async () => {
     server.node.putAll(
       Array.from({ length: 100 }, (_, index) => [`big/${100 + index}`, 'x'.repeat(4096)]),
     );
@@ -223,7 +223,7 @@ describe('Range', () => {
     expect(response.flatMap(({ items }) => items)).toHaveLength(100);
   });
 
-  it('reads a key as it was', async () => {
+  it('reads a key at a past revision', async () => {
     const client = await server.connectAs('root');
     server.node.put('b', 'new');
     const { response } = await call(client, kvService.get, { key: 'b', revision: 8 });
@@ -243,7 +243,7 @@ describe('Range', () => {
 describe('listKeys', () => {
   const clock = { timeMs: 0 };
 
-  it('lets the event loop turn while it lists many keys', async () => {
+  it('yields to the event loop while listing many keys', async () => {
     let turns = 0;
     let listing = true;
     const countTurn = () => {
@@ -285,7 +285,7 @@ describe('listKeys', () => {
     expect(read).toBe(5);
   });
 
-  it('asks for the right to each key when it comes to it', async () => {
+  it("checks each key's permission when it is reached", async () => {
     const sink = new Sink();
     let revoked = false;
     const allows = (key: string) => {
@@ -298,7 +298,7 @@ describe('listKeys', () => {
 });
 
 describe('a search', () => {
-  /** The keys that the search looks at. Its caller is gone as soon as the event loop turns. */
+  /** Returns the keys that the search visits. The client disconnects at the first yield to the event loop. */
   async function visited(view: StoreView, match: string): Promise<string[]> {
     const keys: string[] = [];
     const stream = {
@@ -315,13 +315,13 @@ describe('a search', () => {
     return keys;
   }
 
-  it('looks only at the keys that begin as its pattern does', async () => {
+  it("visits only keys with the pattern's literal prefix", async () => {
     const node = new FakeNode();
     node.putAll(['a', 'b/1', 'b/2', 'c'].map((key) => [key, '']));
     expect(await visited(node.view(), 'b/*x')).toEqual(['b/1', 'b/2']);
   });
 
-  it('sends what it has found while it goes on', async () => {
+  it('streams matches during the search', async () => {
     let nowMs = 0;
     using _now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
     const allows = () => ++nowMs > 0;
@@ -341,7 +341,7 @@ describe('a search', () => {
     expect(sent).toEqual([['key 1'], [], []]);
   });
 
-  it('lets others in though it finds nothing, and ends when its caller is gone', async () => {
+  it('yields even without matches, and stops when the client disconnects', async () => {
     expect((await visited(viewOf(2000), '*none*')).length).toBeLessThan(2000);
   });
 });
@@ -380,7 +380,7 @@ function viewWith(keys: readonly string[]): StoreView {
   return { ...new Store().view(), revision: 1, ...readsOf(items) };
 }
 
-it('answers the same whether it counts groups in the tree or walks through them', async () => {
+it('returns the same result whether groups are counted in the tree or scanned', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', '/', '\u{10ffff}'), maxLength: 5 });
   const requests = fc.record({
     range: fc.record(

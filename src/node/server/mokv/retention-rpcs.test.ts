@@ -22,7 +22,7 @@ beforeEach(async () => {
 });
 afterEach(() => server.stop());
 
-/** A second passes after each. */
+/** Writes each value, advancing the clock by a second after each. */
 async function write(key: string, ...values: string[]) {
   for (const value of values) {
     await call(root, kvService.set, { key, value: Buffer.from(value) });
@@ -38,7 +38,7 @@ async function forgetHistory() {
 const get = async (key: string) => (await call(root, kvService.get, { key })).response;
 
 describe('an author', () => {
-  it('is recorded whichever call writes', async () => {
+  it('is recorded by every write method', async () => {
     const note = 'für den Verkauf';
     await call(root, kvService.set, { key: 'a', note });
     await call(root, keysService.txn, { success: [{ set: { key: 'b' } }], note });
@@ -49,7 +49,7 @@ describe('an author', () => {
     expect((await get('d'))?.author).toEqual(author);
   });
 
-  it('is in a range that asks for it', async () => {
+  it('is included in a range on request', async () => {
     await write('a', '1');
     const userOf = async (authors: boolean) =>
       (await readAll(root, keysService.range, { authors })).response?.[0]?.items[0]?.author?.user;
@@ -62,8 +62,8 @@ describe('an author', () => {
   });
 });
 
-describe('kept versions', () => {
-  it('answer for a time that the history has forgotten, if the caller asks for them', async () => {
+describe('retained versions', () => {
+  it('serve reads of compacted history on request', async () => {
     await write('app/a', 'good', 'bad');
     await forgetHistory();
     const { response } = await call(root, keysService.revisionAt, { range: app, agoMs: 3500 });
@@ -74,7 +74,7 @@ describe('kept versions', () => {
     );
   });
 
-  it('name the key that does not reach back, but only to those who may read it', async () => {
+  it('name the key with missing history only to users who may read it', async () => {
     await write('app/open', '1');
     await write('app/secret', '1', '2', '3');
     await forgetHistory();
@@ -105,7 +105,7 @@ describe('kept versions', () => {
     expect((await call(root, kvService.set, request)).code).toBe('OK');
   });
 
-  it('are not made of more than 10,000 keys in one step', async () => {
+  it('are limited to 10,000 deleted keys per command', async () => {
     server.node.putAll(Array.from({ length: 10_001 }, (_, at) => [`app/${at}`, '']));
     expect((await call(root, keysService.deleteRange, {})).code).toBe('INVALID_ARGUMENT');
     expect(server.node.status().keys).toBe(10_001);
@@ -125,7 +125,7 @@ describe('an increment', () => {
   const increment = (by: string, more = {}) =>
     call(root, keysService.increment, { key: 'n', by, ...more });
 
-  it('counts with 64 bits, once for each request id, and keeps the time to live', async () => {
+  it('uses 64 bits, applies once per request ID, and keeps the TTL', async () => {
     await call(root, kvService.set, { key: 'n', value: Buffer.from('-1'), ttlMs: 5000 });
     const once = () =>
       increment('9223372036854775807', { requestId: { client: 'c', sequence: 1 } });
@@ -138,7 +138,7 @@ describe('an increment', () => {
   });
 
   it.each(['', 'x', '1\n', ' 1', '1e3', '0x10', '9223372036854775808'])(
-    'refuses the value %j',
+    'rejects the value %j',
     async (value) => {
       await write('n', value);
       expect((await increment('-1')).code).toBe('FAILED_PRECONDITION');

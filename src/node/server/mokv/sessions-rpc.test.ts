@@ -31,14 +31,14 @@ describe('Sessions', () => {
     return (await call(await server.connectAs(user), keysService.sessions, { limit })).response;
   }
 
-  it('shows a user the own clients and no others', async () => {
+  it('shows users only their own sessions', async () => {
     expect(await sessionsOf('ann')).toEqual({
       sessions: [{ user: 'ann', client: 'bäcker', lastSequence: 3, answers: 2, idleMs: 1_100_000 }],
       total: 1,
     });
   });
 
-  it('shows an observer those of all users that wrote last, and how many there are', async () => {
+  it('shows an observer the most recent sessions of all users, and the total', async () => {
     expect(await sessionsOf('observer', 2)).toMatchObject({
       sessions: [{ client: 'c1099' }, { client: 'c1098' }],
       total: 1101,

@@ -30,7 +30,7 @@ describe('Txn', () => {
     return call(await server.connectAs(user), keysService.txn, request);
   }
 
-  it('does all of one list at one revision when everything compares, and answers each', async () => {
+  it('runs the success branch in one revision when all comparisons hold, and returns each result', async () => {
     const { response } = await txn({
       compares: [
         { key: 'a', relation: EQUAL, value: one },
@@ -80,7 +80,7 @@ describe('Txn', () => {
     expect(server.node.status().keys).toBe(0);
   });
 
-  it('does the other list when something does not', async () => {
+  it('runs the failure branch when a comparison fails', async () => {
     const { response } = await txn({
       compares: [{ key: 'a', version: 7 }],
       success: [{ delete: { key: 'a' } }],
@@ -89,7 +89,7 @@ describe('Txn', () => {
     expect(response).toMatchObject({ succeeded: false, results: [{ get: { key: 'a' } }] });
   });
 
-  it('is refused as a whole when one right is missing, in the list that would not be done too', async () => {
+  it('is rejected if any permission is missing, even in the branch not taken', async () => {
     const write = { set: { key: 'app/counter', value: one } };
     const allowed = { compares: [{ key: 'app/counter', version: 0 }], success: [write] };
     expect(await txn(allowed, 'writer')).toMatchObject({ code: 'OK' });
@@ -115,7 +115,7 @@ describe('Txn', () => {
     expect(server.node.status().keys).toBe(4098);
   });
 
-  it('goes by the number when a client sends a number and a value to compare', async () => {
+  it('prefers the numeric target when a comparison also has a value', async () => {
     const { response } = await txn({
       compares: [{ key: 'new', version: 0, value: Buffer.from('x') }],
     });
@@ -144,14 +144,14 @@ describe('Txn', () => {
     expect(server.node.commands).toEqual([]);
   });
 
-  it('refuses more than one entry of the log should hold', async () => {
+  it('is rejected if too large for one log entry', async () => {
     const success = Array.from({ length: 3 }, () => ({
       set: { key: 'a', value: Buffer.alloc(1024 * 1024) },
     }));
     expect((await txn({ success })).code).toBe('RESOURCE_EXHAUSTED');
   });
 
-  it('says that it was done when its answer is too large to send', async () => {
+  it('reports that it was applied when the response is too large to send', async () => {
     server.node.putAll([['big', 'x'.repeat(1024 * 1024)]]);
     const success = Array.from({ length: 5 }, () => ({ get: { key: 'big' } }));
     const { code, details } = await txn({ success: [{ set: { key: 'c' } }, ...success] });

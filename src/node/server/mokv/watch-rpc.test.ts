@@ -36,7 +36,7 @@ describe('Watch', () => {
     return openStream(await server.connectAs(user), keysService.watch, request);
   }
 
-  /** A watch that has begun. */
+  /** Opens a watch and waits for its first message. */
   async function liveWatch(request: mokv.v1.IWatchRequest, user = 'root'): Promise<WatchStream> {
     const stream = await watch(request, user);
     await messagesOf(stream, 1);
@@ -52,7 +52,7 @@ describe('Watch', () => {
 
   const remove = (key: string) => server.node.apply({ type: 'delete', key: byteStringOfText(key) });
 
-  it('brings every change of its keys, and no other', async () => {
+  it('delivers every change to its keys, and no others', async () => {
     const stream = await liveWatch({ range: { prefix: 'app/' } });
     server.node.put('app/a', '1');
     server.node.put('b', '2');
@@ -63,7 +63,7 @@ describe('Watch', () => {
     expect(stream.messages.at(-1)).toMatchObject({ kind: CHANGES, revision: 4, partial: false });
   });
 
-  it('ends at once when the server closes, so that its caller goes on elsewhere', async () => {
+  it('ends immediately on shutdown, so that the client fails over', async () => {
     const stream = await liveWatch({});
     const closed = server.server.close({ idleMs: 60_000 });
     const { code, error } = await stream.ended;
@@ -80,13 +80,13 @@ describe('Watch', () => {
     [{ end: 'b' }, ['1 a=']],
     [{ start: 'b', end: 'b\0' }, ['2 b=']],
     [{}, ['1 a=', '2 b=', '3 c=', '4 d=']],
-  ])('of %j brings what is in it', async (range, expected) => {
+  ])('on %j delivers the changes in that range', async (range, expected) => {
     const stream = await liveWatch({ range });
     for (const key of ['a', 'b', 'c', 'd']) server.node.put(key, '');
     expect(await changesOf(stream, expected.length)).toEqual(expected);
   });
 
-  it('begins in the past and goes on without a gap or a duplicate', async () => {
+  it('starts at a past revision and continues without gaps or duplicates', async () => {
     const total = 3000;
     for (let index = 1; index <= total / 2; index += 1) server.node.put('a', String(index));
     const stream = await watch({ fromRevision: 11 });
@@ -99,14 +99,14 @@ describe('Watch', () => {
     expect(stream.messages[0]).toMatchObject({ kind: CREATED, revision: 10 });
   });
 
-  it('can wait for a revision that is still to come', async () => {
+  it('can wait for a future revision', async () => {
     server.node.put('a', '1');
     const stream = await liveWatch({ fromRevision: 4 });
     server.node.putAll(['2', '3', '4', '5'].map((value) => ['a', value]));
     expect(await changesOf(stream, 2)).toEqual(['4 a=4', '5 a=5']);
   });
 
-  it('gives the keys as they are first, then what changed since', async () => {
+  it('sends the initial keys, then later changes', async () => {
     server.node.putAll([
       ['app/a', '1'],
       ['app/b', '2'],
@@ -125,7 +125,7 @@ describe('Watch', () => {
     expect(stream.messages.flatMap(eventsOf)).toEqual(['1 app/a=1', '2 app/b=2', '4 app/a=4']);
   });
 
-  it('loses nothing that happens while it gives many keys', async () => {
+  it('loses no changes while sending many initial keys', async () => {
     const keys = Array.from({ length: 20_000 }, (_, index) => `k${index}`);
     server.node.putAll(keys.map((key) => [key, 'x'.repeat(50)]));
     const stream = await watch({ initial: true, keysOnly: true });
@@ -146,7 +146,7 @@ describe('Watch', () => {
     expect(await changesOf(stream, expected.length)).toEqual(expected);
   });
 
-  it('says what a key was before, and that its time had ended', async () => {
+  it('reports previous values and expiry', async () => {
     server.node.apply({
       type: 'set',
       key: byteStringOfText('a'),
@@ -173,7 +173,7 @@ describe('Watch', () => {
     });
   });
 
-  it('brings all of a transaction in one message, as one revision', async () => {
+  it('delivers a transaction in one message, as one revision', async () => {
     const stream = await liveWatch({ keysOnly: true });
     const set = (key: string) =>
       ({ type: 'set', key: byteStringOfText(key), value: Buffer.from('1') }) as const;
@@ -182,7 +182,7 @@ describe('Watch', () => {
     expect(stream.messages).toHaveLength(2);
   });
 
-  it('cuts what is too large for a message, and says that the revision goes on', async () => {
+  it('splits an oversized revision and marks the messages as partial', async () => {
     server.node.putAll(Array.from({ length: 40 }, (_, at) => [`k${10 + at}`, 'x'.repeat(8192)]));
     const stream = await liveWatch({ previous: true });
     server.node.apply({ type: 'deleteRange', start: byteStringOfText(''), end: undefined });
@@ -192,7 +192,7 @@ describe('Watch', () => {
     expect(parts).toEqual(parts.map((_, at) => [41, at < parts.length - 1]));
   });
 
-  it('says how far it is while nothing of its keys changes', async () => {
+  it('reports progress while idle', async () => {
     const stream = await liveWatch({ range: { prefix: 'a' }, progressIntervalMs: 100 });
     server.node.put('b', '');
     const progress = await until('progress', () =>
@@ -201,7 +201,7 @@ describe('Watch', () => {
     expect({ ...progress }).toEqual({ kind: PROGRESS, revision: 1, events: [] });
   });
 
-  it('says so early when the history is about to drop the revision from which it would go on', async () => {
+  it('reports progress early when its resume point is about to be compacted', async () => {
     const stream = await liveWatch({ range: { prefix: 'a' }, progressIntervalMs: 600_000 });
     const large = 'v'.repeat(1_000_000);
     while (server.node.history.compactedRevision === 0) server.node.put('b', large);
@@ -209,7 +209,7 @@ describe('Watch', () => {
     expect({ ...mark }).toEqual({ kind: PROGRESS, revision: server.node.revision, events: [] });
   });
 
-  it('refuses what is no longer known, with where to go on', async () => {
+  it('rejects a compacted revision and reports where to resume', async () => {
     server.node.put('a', '1');
     server.node.restore(restoredStore());
     const stream = await watch({ fromRevision: 1 });
@@ -221,7 +221,7 @@ describe('Watch', () => {
     });
   });
 
-  it('ends when a snapshot without the changes in between takes the place of the store', async () => {
+  it('ends when the store is replaced by a snapshot without the intervening changes', async () => {
     const stream = await liveWatch({});
     server.node.restore(restoredStore());
     const { error } = await stream.ended;
@@ -236,7 +236,7 @@ describe('Watch', () => {
     expect((await (await watch(request)).ended).code).toBe('INVALID_ARGUMENT');
   });
 
-  it('leaves out what its user may not read, live, from the past and at the start', async () => {
+  it('omits forbidden keys from live, replayed and initial events', async () => {
     server.node.putAll([
       ['app/a', '1'],
       ['secret', '2'],
@@ -254,7 +254,7 @@ describe('Watch', () => {
     expect(initial.messages.flatMap(eventsOf)).toEqual(['1 app/a=1', '4 single=4']);
   });
 
-  it('says that a revision goes on only if its user may read more of it', async () => {
+  it('marks a revision as partial only if the user may read more of it', async () => {
     const value = 'x'.repeat(40_000);
     server.node.putAll(['app/a', 'app/b', 'secret/a', 'secret/b'].map((key) => [key, value]));
     const stream = await liveWatch({}, 'reader');
@@ -263,7 +263,7 @@ describe('Watch', () => {
     expect(stream.messages.slice(1).map(({ partial }) => partial)).toEqual([true, false]);
   });
 
-  it('ends when the right on all that it watches is revoked, also while nothing changes', async () => {
+  it('ends when permission on its whole range is revoked, even while idle', async () => {
     const stream = await liveWatch({ range: { prefix: 'app/' } }, 'reader');
     const other = await liveWatch({ range: { start: 's' } }, 'reader');
     await server.replacePolicy('p, root, *, produce\np, reader, single, consume\n');
@@ -275,7 +275,7 @@ describe('Watch', () => {
     expect(await changesOf(other, 1)).toEqual(['1 single=1']);
   });
 
-  it('sends nothing of a key whose right was revoked a moment ago', async () => {
+  it('sends nothing for a key whose permission was just revoked', async () => {
     const stream = await liveWatch({}, 'reader');
     await server.replacePolicy('p, reader, single, consume\n');
     server.node.put('app/a', '1');
@@ -298,7 +298,7 @@ describe('Watch', () => {
     expect(revisions).toEqual(Array.from({ length: 41 }, (_, at) => at));
   });
 
-  it('keeps the pace of its caller in the past, whatever there is of it', async () => {
+  it('respects backpressure while replaying any amount of history', async () => {
     const value = 'x'.repeat(64 * 1024);
     for (let index = 0; index < 200; index += 1) server.node.put(`k${1000 + index}`, value);
     for (const request of [{ initial: true }, { fromRevision: 1 }]) {
@@ -312,7 +312,7 @@ describe('Watch', () => {
     }
   });
 
-  it('brings a revision of thousands of keys whole and in its place, also one that the history cannot hold', async () => {
+  it('delivers a revision with thousands of keys completely and in order, even if too large for the history', async () => {
     const keys = Array.from({ length: 5000 }, (_, at) => `app/${10_000 + at}`);
     const deleteAll = {
       type: 'deleteRange',
@@ -348,7 +348,7 @@ describe('Watch', () => {
     await until('nobody to follow', () => server.node.listeners.size === 0 || undefined);
   });
 
-  it('of one key goes on through revisions that the history cannot hold', async () => {
+  it('on one key continues through revisions too large for the history', async () => {
     const large = (prefix: string) =>
       Array.from({ length: 2100 }, (_, at) => [`${prefix}/${at}`, 'x'.repeat(32_000)] as const);
     server.node.putAll([...large('a'), ...large('b')]);
@@ -362,7 +362,7 @@ describe('Watch', () => {
     expect(await changesOf(stream, 2)).toEqual(['4201 -a/7', '4203 a/7=1']);
   });
 
-  it('follows the store only while somebody watches', async () => {
+  it('subscribes to the store only while watches are open', async () => {
     expect(server.node.listeners.size).toBe(0);
     const streams = await Promise.all([
       liveWatch({}),

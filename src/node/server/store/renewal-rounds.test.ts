@@ -7,7 +7,7 @@ function afterRenewalsOf(connections: number) {
   return rounds;
 }
 
-it('gathers the renewals of a fleet', async () => {
+it('batches renewals from many connections', async () => {
   const rounds = afterRenewalsOf(500);
   const first = rounds.join('a', 40_000, 1000);
   expect(rounds.join('b', 40_000, 1001)).toBe(first);
@@ -15,17 +15,17 @@ it('gathers the renewals of a fleet', async () => {
   expect(rounds.join('c', 40_000, 1060)).not.toBe(first);
 });
 
-it('lets nobody wait where few connections renew', () => {
+it('adds no delay when few connections renew', () => {
   expect(afterRenewalsOf(10).join('a', 40_000, 1000)).toBeUndefined();
 });
 
-it('does not hold up a lease that ends soon, nor a connection twice in a second', () => {
+it('does not delay a nearly expired lease, or a connection twice per second', () => {
   const rounds = afterRenewalsOf(500);
   expect(rounds.join('a', 2000, 1000)).toBeUndefined();
   expect(rounds.join('b', 40_000, 1000)).toBeDefined();
   expect(rounds.join('b', 40_000, 1999)).toBeUndefined();
 });
 
-it('lets nobody wait when the fleet has left', () => {
+it('stops batching when most connections are gone', () => {
   expect(afterRenewalsOf(500).join('a', 40_000, 60_000)).toBeUndefined();
 });

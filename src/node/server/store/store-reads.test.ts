@@ -8,7 +8,7 @@ import { StoreReads } from './store-reads.ts';
 describe('StoreReads', () => {
   let node: FakeNode;
   let reads: StoreReads;
-  /** Confirms each barrier that the node was asked for. */
+  /** One callback per requested barrier; calling it completes that barrier. */
   let confirm: (() => void)[];
 
   beforeEach(() => {
@@ -38,7 +38,7 @@ describe('StoreReads', () => {
     expect(confirm).toHaveLength(2);
   });
 
-  it('gives up on a barrier after 30 s', async () => {
+  it('times out a barrier after 30 s', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     const read = reads.get(byteStringOfText('a'), {}, carefreeReader);
     await nextTurn();
@@ -46,7 +46,7 @@ describe('StoreReads', () => {
     await expect(read).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
   });
 
-  it('refuses reads while 65,536 wait, and takes them again afterwards', async () => {
+  it('rejects reads while 65,536 are waiting, then recovers', async () => {
     for (let count = 0; count < 65_536; count += 1) void reads.barrier();
     await expect(reads.barrier()).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
     node.readBarrier = async () => undefined;
@@ -55,7 +55,7 @@ describe('StoreReads', () => {
     await reads.barrier();
   });
 
-  it('answers with a large value as it is when its turn comes', async () => {
+  it('rereads a large value after waiting for capacity', async () => {
     const value = 'v'.repeat(100_000);
     node.put('a', value);
     const read = reads.getPresent(byteStringOfText('a'), carefreeReader);

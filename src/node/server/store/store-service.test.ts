@@ -29,7 +29,7 @@ function reset(): void {
   server.audit.acts.length = 0;
 }
 
-/** Takes the records, without the names of their methods. */
+/** Returns and clears the audit records, without method names. */
 function records(): string[] {
   const lines = server.audit.lines.map((line) => line.replace(/^\w+ (\w+) \w+:/, '$1 '));
   reset();
@@ -37,7 +37,7 @@ function records(): string[] {
 }
 
 describe.each(['both', 'writer', 'reader'])(
-  'all ways in give %s the same rights and records',
+  'all APIs give %s the same permissions and audit records',
   (user) => {
     it.each([
       {
@@ -81,14 +81,14 @@ describe.each(['both', 'writer', 'reader'])(
   },
 );
 
-it("leaves forbidden keys out of mokv's lists, and refuses the range to etcd's clients", async () => {
+it('omits forbidden keys from mokv lists, but rejects the range for etcd clients', async () => {
   const client = await server.connectAs('reader');
   const { response } = await readAll(client, keysService.range, { range: { prefix: 'app/' } });
   expect(response).toMatchObject([{ items: [{ key: 'app/a' }], count: 1 }]);
   expect((await call(client, kvMethods.range, app)).code).toBe('PERMISSION_DENIED');
 });
 
-it('checks the rights before the limits, and records either refusal', async () => {
+it('checks permissions before limits, and audits either rejection', async () => {
   const request = { key: 'app/a', ttlMs: 2 ** 50 };
   await call(await server.connectAs('reader'), kvService.set, request);
   await call(await server.connectAs('writer'), kvService.set, request);
@@ -98,19 +98,19 @@ it('checks the rights before the limits, and records either refusal', async () =
   ]);
 });
 
-it('records the key of a call that the gate refuses', async () => {
+it('audits the key of a call that the interceptor rejects', async () => {
   await call(await server.connectAs('no, name'), kvService.get, { key: 'app/a' });
   expect(records()).toEqual(['read get {"key":"app/a"} UNAUTHENTICATED']);
 });
 
-it('writes nothing for a user without rights, not even to a range without keys', async () => {
+it('writes nothing for a user without permissions, even to an empty range', async () => {
   const request = { range: { start: 'z', end: 'a' } };
   expect(
     (await call(await server.connectAs('nobody'), keysService.deleteRange, request)).code,
   ).toBe('PERMISSION_DENIED');
 });
 
-it('counts a range as it was at its place in a transaction, or at its revision', async () => {
+it('counts a range as of its position in a transaction, or as of its revision', async () => {
   const client = await server.connectAs('both');
   await call(client, kvMethods.put, { key });
   const { revision } = server.node;
@@ -126,7 +126,7 @@ it('counts a range as it was at its place in a transaction, or at its revision',
   ]);
 });
 
-it('records a forbidden write as that, whatever its request id', async () => {
+it('audits a forbidden write as denied, regardless of its request ID', async () => {
   await call(await server.connectAs('reader'), kvService.set, {
     key: 'app/a',
     requestId: { client: 'c' },
@@ -134,7 +134,7 @@ it('records a forbidden write as that, whatever its request id', async () => {
   expect(records()).toEqual(['write set {"key":"app/a"} PERMISSION_DENIED']);
 });
 
-it('refuses what is forbidden without waiting for the cluster or for earlier operations', async () => {
+it('rejects forbidden operations without waiting for the cluster or earlier operations', async () => {
   await using fresh = await TestServer.start({ policy });
   await fresh.untilCaughtUp();
   fresh.node.readBarrier = () => new Promise(() => {});

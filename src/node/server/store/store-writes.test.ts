@@ -31,7 +31,7 @@ describe('StoreWrites', () => {
     vi.useRealTimers();
   });
 
-  it('lets one user take no more than its part of the writes under way', async () => {
+  it('enforces the per-user limit on in-flight writes', async () => {
     const decisions: (() => void)[] = [];
     node.proposal = (command) =>
       new Promise((resolve) => {
@@ -54,7 +54,7 @@ describe('StoreWrites', () => {
     expect(node.commands).toHaveLength(5);
   });
 
-  it('frees the place of a write that failed', async () => {
+  it('frees the slot of a failed write', async () => {
     node.proposal = () => Promise.reject(new Error('refused'));
     const writes = new StoreWrites(node, { ...limits, writesPerUserMax: 1 }, anyLease);
     for (const key of ['1', '2', '3']) {
@@ -62,7 +62,7 @@ describe('StoreWrites', () => {
     }
   });
 
-  it('says of a write that is not decided in time that it may still be, once', async () => {
+  it('reports an unknown outcome exactly once when a write times out', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     const decisions: (() => void)[] = [];
     node.proposal = (command) =>
@@ -92,7 +92,7 @@ describe('StoreWrites', () => {
     expect(told.slice(3)).toEqual(['fourth OUTCOME_UNKNOWN']);
   });
 
-  it('takes nothing that adds to a store that is full, and everything that does not', async () => {
+  it('rejects only writes that add data when the store is full', async () => {
     node.limitStore(12);
     const writes = new StoreWrites(node, limits, anyLease);
     await writes.propose('a', set('key 1'));

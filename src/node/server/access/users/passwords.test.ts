@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-/** Resolves with the answer, and how long it took. */
+/** Resolves with the result and the elapsed time. */
 async function attempt(
   password: string,
   { peer = '10.0.0.1:1', name = 'bob', cancelled = false } = {},
@@ -32,7 +32,7 @@ async function answers(attempts: ReturnType<typeof attempt>[]) {
   return Promise.all(attempts);
 }
 
-it('hashes one password at a time, and answers each further wrong one later', async () => {
+it('hashes one password at a time, and increases the delay after each failure', async () => {
   expect(await answers(['a', 'b', 'c'].map((guess) => attempt(guess)))).toEqual([
     [false, 40],
     [false, 80 + 250],
@@ -40,7 +40,7 @@ it('hashes one password at a time, and answers each further wrong one later', as
   ]);
 });
 
-it('hashes once for a fleet, and not for a caller that has left', async () => {
+it('hashes a shared password once, and skips canceled callers', async () => {
   const fleet = Array.from({ length: 5000 }, () => attempt('right'));
   void attempt('gone', { cancelled: true });
   expect((await answers(fleet)).map(([answer]) => answer)).toEqual(Array(5000).fill(true));
@@ -53,7 +53,7 @@ it('hashes a repeated wrong password once for each name', async () => {
   expect(hashed).toEqual(['wrong', 'wrong']);
 });
 
-it('does not answer a known password ahead of the guesses before it', async () => {
+it('does not let a cached password jump the queue', async () => {
   await answers([attempt('right')]);
   expect((await answers([attempt('a'), attempt('b'), attempt('right')]))[2]).toEqual([true, 80]);
 });
@@ -79,7 +79,7 @@ it.each([
   expect(hashed).toEqual(['wrong', 'guess 0', 'right']);
 });
 
-it('stores passwords as scrypt does in RFC 7914, each with a salt of its own', async () => {
+it('hashes passwords with RFC 7914 scrypt and a unique salt', async () => {
   const salt = Buffer.from('SodiumChloride').toString('base64url');
   const [, , hash = ''] = (await hashOfPassword('pleaseletmein', `scrypt$${salt}$`)).split('$');
   expect(Buffer.from(hash, 'base64url').toString('hex')).toMatch(

@@ -60,8 +60,8 @@ function passTime(ms: number) {
   vi.spyOn(Date, 'now').mockImplementation(() => now() + ms);
 }
 
-describe('rules of the cluster', () => {
-  it('add to those of the file, also through roles, and say where they are from', async () => {
+describe('cluster rules', () => {
+  it('add to the policy file, including through roles, and report their origin', async () => {
     await change({
       name: 'ops',
       isRole: true,
@@ -92,7 +92,7 @@ describe('rules of the cluster', () => {
     expect(response?.subject?.fileRules).toEqual(['p, bob, jobs/a, consume']);
   });
 
-  it('lose against a deny of the file', async () => {
+  it('are overridden by a deny in the policy file', async () => {
     const model = modelText
       .replace(/^p = .*/m, '$&, eft')
       .replace(/^e = .*/m, '$& && !some(where (p.eft == deny))');
@@ -109,7 +109,7 @@ describe('rules of the cluster', () => {
     ]);
   });
 
-  it('refuse what is wrong, and stay as they were', async () => {
+  it('are unchanged by invalid requests', async () => {
     const before = server.node.subjects;
     const many = Array.from({ length: 1000 }, (_, at) => read(`${at}`.padEnd(1100, 'x'))).flat();
     const refusals: [mokv.v1.IChangeSubjectRequest, string][] = [
@@ -130,7 +130,7 @@ describe('rules of the cluster', () => {
     expect(server.node.subjects).toBe(before);
   });
 
-  it('get a warning if they can hardly be meant', async () => {
+  it('produce a warning for likely mistakes', async () => {
     expect(
       (await change({ grant: ['jobs', 'jobs/', 'jobs/a', 'motd'].flatMap(read) })).response
         ?.warnings,
@@ -140,7 +140,7 @@ describe('rules of the cluster', () => {
     ]);
   });
 
-  it('are never proposed for all keys to a user who has asked for a few', async () => {
+  it('are never suggested for all keys when only some were requested', async () => {
     const bob = await server.connectAs('bob');
     const hintOf = async (end: string) =>
       String(
@@ -152,12 +152,12 @@ describe('rules of the cluster', () => {
     expect(await hintOf('z')).toContain('--read PREFIX/');
   });
 
-  it('lose none of the changes that come at once', async () => {
+  it('lose no concurrent changes', async () => {
     await Promise.all([...'abcdefgh'].map((key) => change({ grant: read(key) })));
     expect(server.node.subjects.byName.get('bob')?.rules).toHaveLength(9);
   });
 
-  it('let no administrator lock out itself, or leave the file without one', async () => {
+  it('prevent admin self-lockout and a policy file without an admin', async () => {
     const admin = [{ action: 'admin', object: 'cluster' }];
     await change({ grant: admin });
     const bob = await server.connectAs('bob');
@@ -168,8 +168,8 @@ describe('rules of the cluster', () => {
   });
 });
 
-describe('a node that is out of touch', () => {
-  it('honours only its file, and all again when it is back', async () => {
+describe('a stale node', () => {
+  it('applies only the policy file until it is up to date again', async () => {
     const clients = [
       root,
       await server.connectAs('bob'),
@@ -193,7 +193,7 @@ describe('a node that is out of touch', () => {
 });
 
 describe('a token', () => {
-  it('names the user beside a good certificate, and never makes up for a bad one', async () => {
+  it('overrides the user of a valid certificate, but does not excuse an invalid one', async () => {
     const { secret, id } = await token();
     const good = await server.authority.client('root');
     const foreign = { ...(await (await TestAuthority.create()).client('root')), ca: good.ca };
@@ -210,7 +210,7 @@ describe('a token', () => {
     ).toBe('UNAUTHENTICATED');
   });
 
-  it('is checked again by the leader, because a follower may lack its revocation', async () => {
+  it('is rechecked by the leader, because a follower may have missed its revocation', async () => {
     const { secret, id } = await token();
     const caller = {
       user: 'bob',
@@ -233,7 +233,7 @@ describe('a token', () => {
     });
   });
 
-  it('means nothing to a node that takes none', async () => {
+  it('is ignored when token auth is disabled', async () => {
     const { secret } = await token();
     await using strict = await TestServer.start({ policy: policyText, node: server.node });
     expect(await get(await strict.connectWith(secret))).toBe('UNAVAILABLE');
@@ -243,7 +243,7 @@ describe('a token', () => {
     );
   });
 
-  it.each(httpVersions)('holds for its own call only, as a proxy needs it: %s', async (version) => {
+  it.each(httpVersions)('applies only to its own call, as proxies require: %s', async (version) => {
     await change({ name: 'eve', add: true });
     const { ca } = await server.authority.client('root');
     using proxy = new HttpClient(version, `https://127.0.0.1:${server.port}`, { ca });
@@ -263,7 +263,7 @@ describe('a token', () => {
     expect(statuses).toEqual([200, 400, 403, 401, 200]);
   });
 
-  it('and a password are in no record and no error, and their hashes open nothing', async () => {
+  it('and a password never appear in records or errors, and their hashes are not credentials', async () => {
     const [{ secret }, login] = [await token(), await logIn()];
     const answers = [
       await call(root, accessService.revokeToken, { id: secret }),
@@ -322,7 +322,7 @@ describe('an open watch', () => {
 });
 
 describe('a connection', () => {
-  it('keeps a log-in of any age, but not on a node that is out of touch', async () => {
+  it('accepts a login token of any age, except on a stale node', async () => {
     const login = await logIn();
     const open = new ConnectionUsers(server.users, {});
     passTime(400 * 24 * 3600_000);
@@ -332,7 +332,7 @@ describe('a connection', () => {
   });
 });
 
-it('paces a client of etcd that opens its watch again and again with a bad log-in', async () => {
+it('throttles an etcd client that keeps reopening a watch with an invalid login token', async () => {
   const client = await server.connectWith('wrong');
   await get(client);
   const beginMs = performance.now();

@@ -74,7 +74,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     await server.stop();
   });
 
-  /** The body goes without a length. Each answer is held against the OpenAPI file. */
+  /** Sends the body without a Content-Length, and validates the response against the OpenAPI file. */
   async function ask(line: string, sent: Record<string, string> = {}, value?: string | Buffer) {
     const [method = '', rest = ''] = line.split(' ');
     const target = rest.startsWith('/v1/') ? rest : `/v1/keys/${rest}`;
@@ -87,7 +87,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     return { status, headers, bytes, text: `${bytes}` };
   }
 
-  /** In one revision. The keys are bytes. */
+  /** Sets all keys, given as byte strings, in one revision. */
   function setAll(keys: string[], value = Buffer.from('v')): void {
     const success = keys.map((key) => ({ type: 'set', key: key as ByteString, value }) as const);
     server.node.apply({ type: 'txn', compares: [], success, failure: [] });
@@ -100,7 +100,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     });
   }
 
-  it('gives every status that the OpenAPI file names', async () => {
+  it('returns every status listed in the OpenAPI file', async () => {
     const seen = new Set<string>();
     const gives = async (status: number, ...request: Parameters<typeof ask>) => {
       expect((await ask(...request)).status, request[0]).toBe(status);
@@ -139,7 +139,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     expect(seen).toEqual(new Set(named));
   });
 
-  it('returns the largest value as it came, and never as a page', async () => {
+  it('returns a maximum-size value unchanged, and never as a web page', async () => {
     const value = randomBytes(limits.valueBytesMax);
     await ask('PUT a.html?ttl=1.5h&note=a+b', { 'content-type': 'text/html' }, value);
     expect(server.node.commands).toMatchObject([{ ttlMs: 5_400_000, note: 'a b' }]);
@@ -156,7 +156,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     });
   });
 
-  it('leaves keys as they are', async () => {
+  it('does not normalize keys', async () => {
     for (const path of [
       '/a',
       'a//b/',
@@ -213,7 +213,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
       expect((await ask(`GET a?prefix=${on}&keys_only=${on}`)).text).toContain('"a","rev"');
   });
 
-  it('refuses what it cannot be sure to understand, and writes nothing', async () => {
+  it('rejects ambiguous requests without writing', async () => {
     for (const line of [
       'PUT ',
       'PUT %FF',
@@ -297,7 +297,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     }
   });
 
-  it('asks for a body only if it can take it', async () => {
+  it('sends 100 Continue only if it can accept the body', async () => {
     const put = (bytes: number) =>
       client.open('PUT', '/v1/keys/a', { expect: '100-continue', 'content-length': `${bytes}` });
     const small = put(1);
@@ -341,7 +341,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     await expect.poll(() => server.node.listeners.size).toBe(0);
   });
 
-  it('resumes inside a revision, also after the rights have changed', async () => {
+  it('resumes mid-revision, even after permissions have changed', async () => {
     setAll([...'cadb'], Buffer.alloc(200_000, 'v'));
     const resumed = async (id = '') =>
       (await ask('GET ?prefix&watch&once&after=0', { 'last-event-id': id })).text;
@@ -357,7 +357,7 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     expect(await resumed(ids[0])).toContain('id: 0\nevent: error\n');
   });
 
-  it('begins a watch at once, and says why it ends', async () => {
+  it('starts a watch immediately, and reports why it ends', async () => {
     const { request, response } = client.open('GET', '/v1/keys/a?watch', {});
     request.end();
     const stream = text((await response).body);

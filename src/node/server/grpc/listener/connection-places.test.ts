@@ -4,7 +4,7 @@ import { poolWithLimits } from '../../../../../test/support/server/memory-pool.t
 import { ClientMemory } from '../../memory/client-memory.ts';
 import { ConnectionPlaces } from './connection-places.ts';
 
-/** One place, which is taken, and two spare ones of each kind. */
+/** One occupied regular slot, and two spare slots of each kind. */
 function fullPlaces() {
   const places = new ConnectionPlaces({ connectionsMax: 1, connectionsPerAddressMax: 1 }, 2);
   const arrive = (): Socket => {
@@ -15,7 +15,7 @@ function fullPlaces() {
   return { places, arrive, admitted: arrive() };
 }
 
-it('closes the oldest silent connection beyond the limit for a new one, but no peer', () => {
+it('evicts the oldest silent over-limit connection, but never a peer', () => {
   const { places, arrive, admitted } = fullPlaces();
   const peer = arrive();
   places.leaveSpare(peer);
@@ -23,7 +23,7 @@ it('closes the oldest silent connection beyond the limit for a new one, but no p
   expect(all.map(({ destroyed }) => destroyed)).toEqual([false, false, true, false, false]);
 });
 
-it('keeps few clients for their refusal, each for at least a second', () => {
+it('holds a limited number of clients for rejection, each for at least a second', () => {
   const { places, arrive } = fullPlaces();
   const first = arrive();
   places.keepForRefusal(first, 0);
@@ -32,7 +32,7 @@ it('keeps few clients for their refusal, each for at least a second', () => {
   expect([places.keepForRefusal(arrive(), 1000), first.destroyed]).toEqual([true, true]);
 });
 
-it('leaves room for other addresses when the memory holds fewer connections than the limit', () => {
+it('reserves slots for other addresses when memory lowers the connection limit', () => {
   const memory = new ClientMemory(poolWithLimits({ clients: 128 * 1024 }), {
     watchesMax: 1,
     watchesPerUserMax: 1,

@@ -13,7 +13,7 @@ function storm() {
   return { queue, all, started };
 }
 
-it('begins the newest handshakes, and another for each that ends', () => {
+it('starts the newest handshakes first, and another as each one finishes', () => {
   const { queue, all, started } = storm();
   expect([started.length, Math.min(...started)]).toEqual([128, 72]);
   for (const handshake of all.slice(-3)) queue.remove(handshake);
@@ -21,7 +21,7 @@ it('begins the newest handshakes, and another for each that ends', () => {
   expect(started.slice(128)).toEqual([71, 70, 69]);
 });
 
-it('does not wait for clients that stall, and skips those that have left', () => {
+it('does not wait for stalled clients, and skips disconnected ones', () => {
   const { queue, all, started } = storm();
   for (const handshake of all.slice(0, 10)) queue.remove(handshake);
   vi.advanceTimersByTime(600);

@@ -27,7 +27,7 @@ describe('Batch', () => {
 
   const value = (text: string) => Buffer.from(text);
 
-  it('answers each operation in its place, whatever becomes of the others', async () => {
+  it('returns each result at its position, independently of the others', async () => {
     const { response } = await batch([
       { get: { key: 'app/a' } },
       { set: { key: 'b', value: value('2'), condition: { exists: true } } },
@@ -56,7 +56,7 @@ describe('Batch', () => {
     ]);
   });
 
-  it('applies a delete once that comes again under its request id', async () => {
+  it('deduplicates a retried delete by request ID', async () => {
     const deletion = { delete: { key: 'app/a', requestId: { client: 'c', sequence: 1 } } };
     const first = await batch([deletion]);
     server.node.put('app/a', '2');
@@ -66,7 +66,7 @@ describe('Batch', () => {
     expect(server.node.get(byteStringOfText('app/a'))?.value).toBe('2');
   });
 
-  it('shows a get the writes of its key before it, and not those behind it', async () => {
+  it('lets a get see earlier writes to its key, but not later ones', async () => {
     const { response } = await batch([
       { get: { key: 'app/a' } },
       { set: { key: 'app/a', value: value('2') } },
@@ -91,7 +91,7 @@ describe('Batch', () => {
     ]);
   });
 
-  it('proposes its writes together and asks the leader once for all its gets', async () => {
+  it('proposes its writes together and uses one read barrier for all gets', async () => {
     await server.untilCaughtUp();
     const before = server.node.barriers;
     let open = () => {};
@@ -113,7 +113,7 @@ describe('Batch', () => {
     expect(server.node.barriers - before).toBe(1);
   });
 
-  it('checks the right to each operation, before any of its state shows', async () => {
+  it("checks each operation's permission before revealing any state", async () => {
     const operations = [
       { get: { key: 'app/a' } },
       { get: { key: 'b' } },
@@ -135,14 +135,14 @@ describe('Batch', () => {
     });
   });
 
-  it('refuses none and more than 1,000 operations', async () => {
+  it('rejects an empty batch and more than 1,000 operations', async () => {
     expect((await batch([])).code).toBe('INVALID_ARGUMENT');
     const many = Array.from({ length: 1001 }, () => ({ get: { key: 'app/a' } }));
     expect((await batch(many)).code).toBe('INVALID_ARGUMENT');
     expect((await batch(many.slice(1))).code).toBe('OK');
   });
 
-  it('refuses millions of empty operations before they take memory', async () => {
+  it('rejects millions of empty operations before allocating them', async () => {
     const client = await server.connectAs('root');
     const bytes = Buffer.alloc(4 * 1024 * 1024).fill(Buffer.from([0x0a, 0]));
     const raw = { ...keysService.batch, requestSerialize: () => bytes };
@@ -157,7 +157,7 @@ describe('Batch', () => {
     expect((await batch([set, set, set, set])).code).toBe('OK');
   });
 
-  it('leaves values out that its answer has no room for, and says so', async () => {
+  it('returns errors for values that do not fit in the response', async () => {
     server.node.put('app/a', 'x'.repeat(1024 * 1024));
     const { response } = await batch(Array.from({ length: 5 }, () => ({ get: { key: 'app/a' } })));
     expect(response?.results.map(summary)).toEqual([
@@ -169,7 +169,7 @@ describe('Batch', () => {
     ]);
   });
 
-  it('passes on why a write was refused, as if it had come alone', async () => {
+  it('reports the same error for a rejected write as a standalone call', async () => {
     server.node.proposal = async () => {
       throw new MokvError('NOT_LEADER', 'n2 leads', { metadata: { leader_addr: 'n2:1' } });
     };
@@ -180,7 +180,7 @@ describe('Batch', () => {
     ]);
   });
 
-  it('ends with an error that is a bug, and shows nothing of it', async () => {
+  it('fails on an internal error without leaking details', async () => {
     server.node.proposal = () => Promise.reject(new TypeError('secret'));
     expect(await batch([{ set: { key: 'a' } }])).toMatchObject({
       code: 'INTERNAL',

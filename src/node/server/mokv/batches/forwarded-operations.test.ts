@@ -19,26 +19,26 @@ const set = (key: string, value: string) => ({ set: { key, value: Buffer.from(va
 const get = (key: string) => ({ get: { key } });
 const staleGet = { get: { key: 'a', consistency: api.Consistency.CONSISTENCY_STALE } };
 
-describe('operations at a node that does not lead', () => {
-  it('are repeated from the write that was refused, with the gets that missed it', async () => {
+describe('operations on a follower', () => {
+  it('are retried from the rejected write, including the gets that missed it', async () => {
     const { leader, run } = await nodes({ refuses: [2] });
     const results = await run([set('a', '1'), set('a', '2'), set('', 'no key'), get('a')]);
     expect(results).toEqual(['done', 'done', 'INVALID_ARGUMENT', '2']);
     expect(leader.revision).toBe(2);
   });
 
-  it('are not repeated after a later write', async () => {
+  it('are not retried after a later write', async () => {
     const { run } = await nodes({ refuses: [1] });
     expect(await run([set('a', '1'), set('a', '2'), get('a')])).toEqual(['NO_LEADER', 'done', '2']);
   });
 
-  it('do not overtake those of an earlier message that are repeated', async () => {
+  it('do not overtake retried operations from an earlier message', async () => {
     const { run } = await nodes({ refuses: [1, 2] });
     const results = await Promise.all([run([set('a', '1')]), run([get('a')])]);
     expect(results).toEqual([['done'], ['1']]);
   });
 
-  it('are not repeated when their answer is lost', async () => {
+  it('are not retried when the response is lost', async () => {
     const { leader, leaderCalls, run } = await nodes();
     const { execute } = leaderCalls;
     leaderCalls.execute = (call) =>
@@ -47,7 +47,7 @@ describe('operations at a node that does not lead', () => {
     expect(leader.revision).toBe(1);
   });
 
-  it('read what the node has when no leader takes them', async () => {
+  it('read locally when no leader accepts them', async () => {
     const { follower, leaderCalls, run } = await nodes();
     follower.put('a', 'old');
     expect(await run([staleGet])).toEqual(['old']);
@@ -104,7 +104,7 @@ describe('an import whose node loses leadership', () => {
   });
 });
 
-/** The leader refuses the proposals with these numbers, as while leadership moves. */
+/** The leader rejects the proposals with these numbers, as during a leader change. */
 async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } = {}) {
   const [leader, follower] = [new FakeNode(), new FakeNode()];
   follower.hasLeader = false;

@@ -28,7 +28,7 @@ describe('Import', () => {
   const item = (key: string): mokv.v1.IImportedItem => ({ key, value: Buffer.from('new') });
   const stored = (key: string) => server.node.get(byteStringOfText(key))?.value;
 
-  it('sets every key, with the time that is left to it', async () => {
+  it('sets every key with its remaining TTL', async () => {
     const { response } = await importAll([
       { items: [item('app/0'), { ...item('app/1'), ttlMs: 1000 }] },
       { items: [item('app/2')] },
@@ -47,8 +47,8 @@ describe('Import', () => {
     expect(sets?.outcomes).toEqual({ ok: 2, refused: 0, failed: 0 });
   });
 
-  it('takes far more than a batch, in batches of at most 256 keys', async () => {
-    // The calls of other tests are long past, so the import is alone.
+  it('splits a large import into batches of at most 256 keys', async () => {
+    // Advance the clock so that the pacer no longer counts calls from other tests.
     const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
     onTestFinished(() => clock.mockRestore());
     let underWay = 0;
@@ -68,7 +68,7 @@ describe('Import', () => {
     expect(most).toBe(256);
   });
 
-  it('leaves keys as they are when it may only add', async () => {
+  it('skips existing keys with if_absent', async () => {
     const { response } = await importAll([
       { items: [item('app/0')], ifAbsent: true },
       { items: [item('app/1'), item('app/1')] },
@@ -77,7 +77,7 @@ describe('Import', () => {
     expect(stored('app/0')).toBe('old');
   });
 
-  it('names the revision of its last write when it has skipped a large value before', async () => {
+  it('reports the revision of its last write after skipping a large value', async () => {
     server.node.put('app/large', 'x'.repeat(64 * 1024));
     const { response } = await importAll([
       { items: [item('app/large'), item('app/1')], ifAbsent: true },
@@ -85,7 +85,7 @@ describe('Import', () => {
     expect({ ...response }).toEqual({ written: 1, skipped: 1, revision: 3 });
   });
 
-  it('says what it would do, and writes nothing', async () => {
+  it('reports counts on a dry run without writing', async () => {
     const { response } = await importAll([
       { items: [item('app/0'), item('app/1'), item('app/1')], ifAbsent: true, dryRun: true },
     ]);
@@ -93,7 +93,7 @@ describe('Import', () => {
     expect(server.node.commands).toEqual([]);
   });
 
-  it('remembers no more than 64 MiB of new keys to tell what it would do', async () => {
+  it('tracks at most 64 MiB of new keys on a dry run', async () => {
     const names = (part: number) =>
       Array.from({ length: 900 }, (_, at) => item(`${part * 900 + at}`.padStart(4096, '0')));
     const requests = Array.from({ length: 19 }, (_, part) => ({ items: names(part) }));
@@ -106,7 +106,7 @@ describe('Import', () => {
     });
   });
 
-  it('ends at a key that it may not set, and says which', async () => {
+  it('fails at a forbidden key and names it', async () => {
     const items = [item('app/1'), item('b')];
     expect(await importAll([{ items }], 'writer')).toMatchObject({
       code: 'PERMISSION_DENIED',
@@ -139,7 +139,7 @@ describe('Import', () => {
     },
   );
 
-  it('of nothing is nothing', async () => {
+  it('succeeds with no items', async () => {
     const { code, response } = await importAll([]);
     expect([code, { ...response }]).toEqual(['OK', {}]);
   });

@@ -5,7 +5,7 @@ import { byteStringOfText } from '../../../../shared/keys/byte-string.ts';
 import { KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 
-/** A key begins a write, and a number decides the open write at that place. */
+/** Each key starts a write, and each number completes the pending write at that index. */
 async function answersTo(all: readonly (string | number)[]): Promise<number[]> {
   const keys = new KeyOrder();
   const order = new WriteOrder(keys);
@@ -34,8 +34,8 @@ async function answersTo(all: readonly (string | number)[]): Promise<number[]> {
   return answered;
 }
 
-describe('the order of writes', () => {
-  it('answers those of a key in their order, in whichever they are decided', async () => {
+describe('write ordering', () => {
+  it('delivers results in per-key order, regardless of completion order', async () => {
     const steps = fc.array(fc.oneof(fc.constantFrom('a', 'b', 'pause'), fc.nat(2)), {
       maxLength: 30,
     });
@@ -51,7 +51,7 @@ describe('the order of writes', () => {
   });
 });
 
-it('records a transaction as done that has read too much for its answer', () => {
+it('records a transaction as applied when its response is too large', () => {
   const order = new WriteOrder(new KeyOrder());
   const answers: unknown[] = [];
   const write = new PendingWrite({ type: 'txn', compares: [], success: [], failure: [] }, 0, {

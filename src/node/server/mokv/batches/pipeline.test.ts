@@ -25,7 +25,7 @@ describe('Pipeline', () => {
     return openStream(await server.connectAs(user), keysService.pipeline);
   }
 
-  /** A node on which no proposal is decided before `release`. */
+  /** Blocks all proposals until `release` is called. */
   function heldProposals(): { release(): void } {
     const waiting: (() => void)[] = [];
     server.node.proposal = (command) =>
@@ -42,7 +42,7 @@ describe('Pipeline', () => {
   const answersOf = (messages: readonly mokv.v1.PipelineResponse[]) =>
     messages.flatMap(({ results }) => results.map(summary));
 
-  it('answers each operation under its id until the caller ends', async () => {
+  it('returns each result with its ID until the client ends the stream', async () => {
     const stream = await open();
     stream.write(request([1, { set: { key: 'b', value: Buffer.from('2') } }]));
     stream.write(request([7, { get: { key: 'b' } }], [9, { get: { key: 'absent' } }]));
@@ -71,7 +71,7 @@ describe('Pipeline', () => {
     expect(ofKey).toEqual(['1 get 1', '2 get 1', '3 get 1', '4 set', '5 get 2']);
   });
 
-  it('applies a delete once that comes again under its request id', async () => {
+  it('deduplicates a retried delete by request ID', async () => {
     const deletion = { delete: { key: 'app/a', requestId: { client: 'c', sequence: 1 } } };
     const stream = await open();
     stream.write(request([1, deletion], [2, { set: { key: 'app/a', value: Buffer.from('2') } }]));
@@ -87,7 +87,7 @@ describe('Pipeline', () => {
     });
   });
 
-  it('answers in one message what is ready at the same time', async () => {
+  it('batches results that are ready together into one message', async () => {
     const stream = await open();
     const gets = Array.from({ length: 100 }, (_, id) => [id, { get: { key: 'app/a' } }] as const);
     stream.write(request(...gets));
@@ -96,7 +96,7 @@ describe('Pipeline', () => {
     stream.cancel();
   });
 
-  it('keeps the order of one key over messages, and lets others overtake', async () => {
+  it('keeps per-key order across messages, and lets other keys overtake', async () => {
     const held = heldProposals();
     const stream = await open();
     stream.write(request([1, { set: { key: 'k', value: Buffer.from('1') } }]));
@@ -135,7 +135,7 @@ describe('Pipeline', () => {
     ]);
   });
 
-  it('reads no further while 1,024 operations are under way', async () => {
+  it('stops reading while 1,024 operations are in flight', async () => {
     const held = heldProposals();
     const stream = await open();
     const total = 5000;
@@ -154,7 +154,7 @@ describe('Pipeline', () => {
     expect(answersOf(stream.messages)).toHaveLength(total);
   });
 
-  it('goes on with a key of which a write was refused', async () => {
+  it('continues with a key after a rejected write', async () => {
     const error = new MokvError('RESOURCE_EXHAUSTED', 'too many');
     server.node.proposal = () => Promise.reject(error);
     const stream = await open();
@@ -170,7 +170,7 @@ describe('Pipeline', () => {
     ]);
   });
 
-  it('ends operations at once when the right to them is revoked', async () => {
+  it('rejects operations as soon as permission is revoked', async () => {
     const stream = await open('reader');
     stream.write(request([1, { get: { key: 'app/a' } }]));
     await messagesOf(stream, 1);
@@ -180,7 +180,7 @@ describe('Pipeline', () => {
     stream.cancel();
   });
 
-  it('ends with what is wrong with a message as a whole', async () => {
+  it('fails the stream on an invalid message', async () => {
     const stream = await open();
     stream.write(request());
     expect(await stream.ended).toMatchObject({
@@ -189,7 +189,7 @@ describe('Pipeline', () => {
     });
   });
 
-  it('ends with an error that is a bug', async () => {
+  it('fails the stream on an internal error', async () => {
     server.node.proposal = () => Promise.reject(new TypeError('secret'));
     const stream = await open();
     stream.write(request([1, { set: { key: 'a' } }]));
@@ -199,7 +199,7 @@ describe('Pipeline', () => {
     });
   });
 
-  it('waits for nothing more when its caller goes away', async () => {
+  it('stops waiting when the client disconnects', async () => {
     heldProposals();
     const stream = await open();
     stream.write(request([1, { set: { key: 'a' } }]));
