@@ -17,7 +17,7 @@ export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failu
     else {
       alarms.raise({
         kind: 'log-not-written',
-        message: `its log is not written: ${failure}`,
+        message: `cannot write log output: ${failure}`,
         remedy: 'free up space on the disk that stderr is written to, or restart the log collector',
       });
     }
@@ -26,7 +26,7 @@ export function watchFilesBeside(alarms: Alarms, logger: Pick<NodeLogger, 'failu
     else {
       alarms.raise({
         kind: 'file-hangs',
-        message: `${file} does not answer, so changed certificates and access rules are not read`,
+        message: `I/O on ${file} is hanging, so certificates and access rules cannot be reloaded`,
         remedy: 'check the file system that contains the file',
       });
     }

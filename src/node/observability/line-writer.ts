@@ -61,7 +61,7 @@ export class LineWriter {
     if (this.#waitingBytes + line.length > limits.waitingBytesMax) {
       this.#lost += 1;
       this.#options.onLost();
-      if (this.#failure === undefined) this.#fail('more comes than can be written');
+      if (this.#failure === undefined) this.#fail('the write buffer is full');
       return;
     }
     this.#reportLost();
@@ -126,7 +126,7 @@ export class LineWriter {
   /** Writes a batch. Resolves with false if the node stops before all of it is written. */
   async #deliver(batch: Buffer): Promise<boolean> {
     const slow = setTimeout(() => {
-      if (this.#failure === undefined) this.#fail('nobody takes what is written');
+      if (this.#failure === undefined) this.#fail('writes are stalled');
     }, limits.slowMs).unref();
     const isWritten = await this.#options.file.inTurn(() => this.#appendAll(batch));
     clearTimeout(slow);

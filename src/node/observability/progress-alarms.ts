@@ -17,7 +17,7 @@ export function diagnose(status: RaftStatus): Alarm[] {
   const isBehind = status.leader !== undefined && !status.isCurrent && status.lagMs !== undefined;
   const behind: Alarm = {
     kind: 'behind',
-    message: `it is behind: ${lagText(status)}`,
+    message: `behind the leader: ${lagText(status)}`,
     remedy: "if 'mokv doctor' shows no other cause, check the node's CPU and network",
   };
   return [
@@ -30,12 +30,12 @@ export function diagnose(status: RaftStatus): Alarm[] {
 
 /** Describes how far a node is behind its leader. */
 export function lagText({ lagMs }: Currency): string {
-  if (lagMs === undefined) return 'it has not applied what the leader has committed';
-  return `it has not applied what was committed ${seconds(lagMs)} ago`;
+  if (lagMs === undefined) return 'committed entries are not applied yet';
+  return `entries committed ${seconds(lagMs)} ago are not applied yet`;
 }
 
 function diskAlarms({ disk: { writingMs, lastWriteMs, isSlow } }: RaftStatus): Alarm[] {
-  const waiting = `a write to its disk has been waiting for ${seconds(writingMs)}`;
+  const waiting = `a disk write has been pending for ${seconds(writingMs)}`;
   if (writingMs >= limits.hangMs) {
     const remedy =
       'check the data-dir device (dmesg, iostat -x); if it has failed, replace the node';
@@ -48,7 +48,7 @@ function diskAlarms({ disk: { writingMs, lastWriteMs, isSlow } }: RaftStatus): A
   return [
     {
       kind: 'disk-slow',
-      message: `its disk is slow: the last write took ${seconds(lastWriteMs)}`,
+      message: `disk is slow: the last write took ${seconds(lastWriteMs)}`,
       remedy,
     },
   ];
@@ -60,7 +60,7 @@ function linkAlarms({ peers }: RaftStatus): Alarm[] {
     .map(({ id }) => ({
       kind: 'entries-not-delivered',
       subject: id,
-      message: `entries do not reach ${id}, heartbeats do`,
+      message: `${id} receives heartbeats but no log entries`,
       remedy: `the network path to ${id} drops large packets or is too slow: check its MTU (ping -M do -s 1472 HOST)`,
     }));
 }
@@ -77,16 +77,15 @@ function commitAlarms({ uncommittedMs, peers, disk, leader }: RaftStatus): Alarm
   )
     return [];
   const causes = [
-    ...(writing.length > 0 ? [`it waits for the disk of ${writing.join(', ')}`] : []),
-    ...(unreached.length > 0 ? [`entries do not reach ${unreached.join(', ')}`] : []),
+    ...(writing.length > 0 ? [`waiting for disk writes on ${writing.join(', ')}`] : []),
+    ...(unreached.length > 0 ? [`log entries are not reaching ${unreached.join(', ')}`] : []),
   ];
   return [
     {
       kind: 'nothing-committed',
-      message: [
-        `it leads, and has committed nothing for ${seconds(uncommittedMs)}`,
-        ...causes,
-      ].join('; '),
+      message: [`the leader has committed nothing for ${seconds(uncommittedMs)}`, ...causes].join(
+        '; ',
+      ),
       remedy: "a different leader would not help: fix the other problems reported by 'mokv doctor'",
     },
   ];

@@ -22,10 +22,10 @@ export function storeAlarms(
     remedy: quota.remedy,
   };
   const [cause, close] = quota.isLimitedByClients(quota.own)
-    ? [' next to its connections and watches', 'close connections or watches on this node, ']
+    ? [' with the current connections and watches', 'close connections or watches on this node, ']
     : ['', ''];
   const ofMemory = {
-    message: `${holds}, and the node's ${formatBytes(memory.bytes)} of memory are enough for ${formatBytes(ownBytesMax)}${cause}`,
+    message: `${holds}, and the node's ${formatBytes(memory.bytes)} of memory supports ${formatBytes(ownBytesMax)}${cause}`,
     remedy: `${close}${quota.wayToShrink}, or ${wayToMoreMemory(memory)}`,
   };
   if (isSet ? quota.isFull : bytes >= ownBytesMax) {
@@ -33,7 +33,7 @@ export function storeAlarms(
     return [
       {
         kind: 'store-full',
-        message: `writes that add are refused: ${message}${quota.hasRules ? dropWarning : ''}`,
+        message: `writes that add data are rejected: ${message}${quota.hasRules ? dropWarning : ''}`,
         remedy,
       },
     ];
